@@ -49,11 +49,11 @@ func (p *planner) complete(w *queue.Work) {
 
 // endEarly proposes to end an attempt of which only that many units are known to be out.
 func (p *planner) endEarly(w *queue.Work, units int) {
-	if p.noteStop(w, units); !p.toldRisk() {
+	if p.awaitsPages(w, units) || !p.toldRisk() {
 		return
 	}
 	end := &queuepb.Done{
-		Units: uint32(units), Stopped: true, Unclear: p.session.unclear == w.Attempt && units < lastUnit(w),
+		Units: uint32(units), Stopped: true, Unclear: (p.session.unclear == w.Attempt || p.dropped()) && units < lastUnit(w),
 	}
 	if s := p.session.labels.beyond(w.Attempt, units); end.Unclear {
 		if end.Part = uint32(s.Part); s.Discarded {

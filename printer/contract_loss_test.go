@@ -14,21 +14,22 @@ import (
 	"printq/queue/queuepb"
 )
 
+// faultBefore causes a fault just before a text is written, and lets it last.
+func (x *route) faultBefore(text string, fault func()) {
+	x.onWrite.Store(new(func(data string) string {
+		if strings.Contains(data, text) {
+			x.onWrite.Store(nil)
+			fault()
+		}
+		return data
+	}))
+	time.Sleep(30 * time.Second)
+}
+
 // A printer that confirms nothing may have lost what it had when a fault struck.
 func TestContractWarnsOfLoss(t *testing.T) {
 	t.Parallel()
-	// at causes a fault just before a text is written, and lets it last.
-	at := func(x *route, text string, fault func()) {
-		x.onWrite.Store(new(func(data string) string {
-			if strings.Contains(data, text) {
-				x.onWrite.Store(nil)
-				fault()
-			}
-			return data
-		}))
-		time.Sleep(30 * time.Second)
-	}
-	jam := func(x *route) { at(x, "sheet9", x.zebra.Jam); x.zebra.ClearJam() }
+	jam := func(x *route) { x.faultBefore("sheet9", x.zebra.Jam); x.zebra.ClearJam() }
 	for name, c := range map[string]struct {
 		counts  bool
 		out     int // sheets before the scenario
@@ -37,23 +38,23 @@ func TestContractWarnsOfLoss(t *testing.T) {
 	}{
 		"jam": {false, 1, jam, "paper-jammed"},
 		"jam, held": {false, 1, func(x *route) {
-			at(x, "sheet9", x.zebra.Jam)
+			x.faultBefore("sheet9", x.zebra.Jam)
 			x.hold(false)
 			time.Sleep(time.Minute)
 			x.zebra.ClearJam()
 		}, "paper-jammed"},
 		"jam, counted": {true, 1, jam, ""},
 		"jam before":   {false, 0, func(x *route) { time.Sleep(30 * time.Second); x.zebra.ClearJam() }, ""},
-		"empty":        {false, 1, func(x *route) { at(x, "sheet9", x.zebra.PaperOut); x.zebra.PaperIn() }, ""},
+		"empty":        {false, 1, func(x *route) { x.faultBefore("sheet9", x.zebra.PaperOut); x.zebra.PaperIn() }, ""},
 		"empty, answers": {false, 1, func(x *route) {
 			x.zebra.AfterPages(3, x.zebra.PaperOut)
 			time.Sleep(2 * time.Minute)
 			x.zebra.PaperIn()
 		}, ""},
 		"off between two pages": {false, 3, func(x *route) {
-			at(x, "INFO STATUS", func() { x.off.Store(true); x.zebra.Reset() })
+			x.faultBefore("INFO STATUS", func() { x.off.Store(true); x.zebra.Reset() })
 			x.off.Store(false)
-		}, "connection-lost"},
+		}, "pages-dropped"},
 	} {
 		for _, way := range []string{direct, behindHead, atShop} {
 			t.Run(name+"/"+way, func(t *testing.T) {
@@ -91,6 +92,13 @@ func (x *route) cutPower() {
 	x.zebra.PowerOff()
 	time.Sleep(20 * time.Second)
 	_ = x.zebra.PowerOn()
+}
+
+// handOver ends the leader's work, as before a planned change of leader.
+func (x *route) handOver() {
+	ctx, cancel := context.WithTimeout(x.t.Context(), 5*time.Second)
+	defer cancel()
+	_ = x.driver.Finish(ctx)
 }
 
 func (x *route) warningCodes() string {
@@ -220,9 +228,7 @@ func TestContractUncountedHandover(t *testing.T) {
 	onUncounted(t, "last page", "pages state", func(x *route) {
 		x.submitSheets(1, 1, 0)
 		time.Sleep(3 * time.Second)
-		ctx, cancel := context.WithTimeout(x.t.Context(), 5*time.Second)
-		defer cancel()
-		_ = x.driver.Finish(ctx)
+		x.handOver()
 		x.lead()
 		x.shows("sent")
 		x.wantSheets(1, 0)
@@ -251,10 +257,10 @@ func TestContractUncountedUnheard(t *testing.T) {
 					x.awaitSheets(7)
 					outage(x, fault)
 					out, job := x.end()
-					if x.warningCodes() == "" {
-						x.t.Errorf("%d pages and %s, without a warning", out, job)
+					if x.warningCodes() == "" || out < pages && !strings.Contains(job, "doubt") {
+						x.t.Errorf("%d pages and %s, with the warnings %q", out, job, x.warningCodes())
 					}
-					if least := queue.ProgressOf(x.firstJob()).AtLeast; int(least) > out && x.way != direct {
+					if least := queue.ProgressOf(x.firstJob()).AtLeast; int(least) > out {
 						x.t.Errorf("the question takes %d pages for granted, but %d are out", least, out)
 					}
 				})
@@ -283,4 +289,103 @@ func TestContractUncountedCancelUnheard(t *testing.T) {
 			})
 		})
 	}
+}
+
+// A power cut destroys the pages inside, even if none is being sent. No policy may take them for printed, or leave out another one.
+func TestContractUncountedBetweenPages(t *testing.T) {
+	t.Parallel()
+	takeOverWhileOff := func(x *route) {
+		x.off.Store(true)
+		x.zebra.PowerOff()
+		x.lead()
+		x.cutPower()
+		x.off.Store(false)
+	}
+	for name, fault := range map[string]func(*route){
+		"back at once": func(x *route) { x.faultBefore("INFO STATUS", func() { x.zebra.PowerOff(); _ = x.zebra.PowerOn() }) },
+		"handover":     func(x *route) { x.handOver(); takeOverWhileOff(x) },
+		"failover":     func(x *route) { x.lose(); takeOverWhileOff(x) },
+	} {
+		for _, policy := range []string{"wait", "reprint", "skip"} {
+			onUncounted(t, name+", "+policy, "pages state", func(x *route) {
+				x.setPolicy(policy)
+				x.submitSheets(1, 40, 0)
+				x.awaitSheets(7)
+				time.Sleep(300 * time.Millisecond)
+				fault(x)
+				out, job := x.end()
+				g := queue.ProgressOf(x.firstJob())
+				if policy == "skip" && !strings.HasPrefix(job, "completed, doubt") ||
+					policy != "skip" && (!strings.HasPrefix(job, "held, doubt") || int(g.AtLeast) > out || int(g.AtMost) < out) {
+					x.t.Errorf("%d pages and %s: %+v", out, job, g)
+				}
+			})
+		}
+	}
+}
+
+// Whatever interrupts a job, it does not go on or end while its pages are inside the printer.
+func TestContractUncountedInterrupted(t *testing.T) {
+	t.Parallel()
+	for name, c := range map[string]struct {
+		pages     int
+		interrupt func(*route)
+	}{
+		"hold":     {30, func(x *route) { x.hold(false) }},
+		"move":     {30, func(x *route) { x.moveToSpare(false) }},
+		"handover": {3, func(x *route) { x.handOver(); x.lead() }},
+		"failover": {3, func(x *route) { x.lose(); x.restart() }},
+	} {
+		for _, way := range []string{direct, behindHead, atShop} {
+			t.Run(name+"/"+way, func(t *testing.T) {
+				model := emulator.Options{NoPageCount: true, NoStatus: true, PageTime: time.Second, Mechanics: emulator.Mechanics{PathTime: 40 * time.Second}}
+				onWay(t, way, model, withPJL, func(x *route) {
+					x.setPolicy("reprint")
+					x.submitSheets(1, c.pages, 0)
+					time.Sleep(10500 * time.Millisecond)
+					c.interrupt(x)
+					time.Sleep(10 * time.Second)
+					x.off.Store(true)
+					x.cutPower()
+					x.off.Store(false)
+					out, job := x.end()
+					if g := queue.ProgressOf(x.firstJob()); !strings.HasPrefix(job, "held, doubt") || g.AtLeast > 0 {
+						x.t.Errorf("%d pages and %s: %+v", out, job, g)
+					}
+				})
+			})
+		}
+	}
+}
+
+// At a printer that has stopped, a hold waits for the pages inside. After a move, somebody has to say where the job continues.
+func TestContractUncountedStopWhileEmpty(t *testing.T) {
+	t.Parallel()
+	onUncounted(t, "hold", "pages state", func(x *route) {
+		x.submitSheets(1, 30, 0)
+		x.awaitSheets(3)
+		x.faultBefore("INFO STATUS", x.zebra.PaperOut)
+		x.hold(false)
+		time.Sleep(5 * time.Minute)
+		expect(x.t, x.reason(1), "media-empty")
+		x.zebra.PaperIn()
+		time.Sleep(time.Minute)
+		x.release()
+		x.want(30, "completed")
+	})
+	onUncounted(t, "move", "pages state", func(x *route) {
+		x.submitSheets(1, 30, 0)
+		x.awaitSheets(3)
+		x.faultBefore("INFO STATUS", x.zebra.PaperOut)
+		x.moveToSpare(false)
+		if _, job := x.end(); !strings.HasPrefix(job, "held, doubt") || x.firstJob().Printer != "q" {
+			x.t.Errorf("the job is %s at %s: %s", job, x.firstJob().Printer, x.shown())
+		}
+	})
+}
+
+func (x *route) setPolicy(inDoubt string) {
+	x.fact(&queuepb.Command{Body: &queuepb.Command_SetPrinter{SetPrinter: &queuepb.SetPrinter{
+		Name: "p", Settings: &queuepb.PrinterSettings{Devices: []string{x.uri}, InDoubt: inDoubt},
+	}}})
 }

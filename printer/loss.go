@@ -1,14 +1,18 @@
 package printer
 
 import (
+	"errors"
 	"slices"
+	"time"
 
 	"printq/internal/ticket"
+	"printq/printer/device"
 	"printq/printer/internal/risk"
 	"printq/queue"
 )
 
 // At a printer that confirms nothing, a unit counts as out when it has arrived. A fault after that may destroy it, so the job gets a warning.
+// If a loss is likely (risk.Dropped), the attempt also ends in doubt.
 // The device reports what happens on its connection (device.Sent.Risk). This file adds what happens between two connections.
 
 var riskWarnings = [...]ticket.Warning{
@@ -29,13 +33,37 @@ func (c *Core) confirmsNothing() bool {
 
 func (c *Core) uncountedLaser() bool { return c.confirmsNothing() && c.session.state.Options.PJL }
 
-// noteFault takes the error of an operation that has left the session intact.
-func (c *Core) noteFault(op *Operation, err error) {
+// watchedLaser reports whether the device is an uncounted laser that answers. A print head does not say whether its printer does.
+func (c *Core) watchedLaser() bool {
+	return c.uncountedLaser() && (c.session.state.Reports || c.session.state.Relays)
+}
+
+// dropped reports whether the current attempt has to end in doubt. An older cluster only gets the warning.
+func (c *Core) dropped() bool {
+	w := c.drive.Work
+	return w != nil && w.Watched && c.risk.Of(w.Attempt) == risk.Dropped
+}
+
+// seemsOff reports whether an error is that of a printer which cannot be reached, and may have lost power.
+func (c *Core) seemsOff(err error) bool {
+	if c.drive.Class == queue.Fenced {
+		return offBehindAgent(err)
+	}
+	return errors.Is(err, device.ErrUnreachable) && !needsAttention(err)
+}
+
+// noteFault takes the error of an operation that has sent nothing.
+func (c *Core) noteFault(now time.Time, op *Operation, err error) {
 	w := c.drive.Work
 	switch {
+	case w != nil && op.Kind == OpenDevice && (c.seemsOff(err) || w.Moving && needsAttention(err)):
+		c.foundOff = w.Attempt // only its answer tells a new leader what kind of printer it is
 	case w == nil || op.Work == nil || op.Work.Attempt != w.Attempt || !c.confirmsNothing() || c.unitsOut() == w.Start:
 	case reasonOf(err) == queue.Jammed:
 		c.risk.Raise(w.Attempt, risk.Jammed)
+	case c.seemsOff(err) && c.watchedLaser() && w.Watched:
+		c.risk.Raise(w.Attempt, risk.Dropped)
+		c.breakSession(now, op) // the next Resume tells the log
 	case offBehindAgent(err):
 		c.risk.Raise(w.Attempt, risk.Disconnected)
 	}
@@ -43,33 +71,69 @@ func (c *Core) noteFault(op *Operation, err error) {
 
 // inheritRisk is called when the device was opened, perhaps in the middle of a job.
 func (c *Core) inheritRisk() {
-	w, s := c.drive.Work, &c.session.state
-	if w == nil {
+	w, s, off := c.drive.Work, &c.session.state, c.foundOff
+	if c.foundOff = 0; w == nil {
 		return
 	}
 	c.risk.Raise(w.Attempt, s.Risk.Of(w.Attempt))
-	local := s.Reports && w.Printed > w.Start
-	cutOff := s.Mark.Unclear && s.Mark.Attempt == w.Attempt && s.Mark.Units(w.Units) > w.Start
-	if c.uncountedLaser() && (local || cutOff) {
+	out, marked := w.Printed, s.Mark.Attempt == w.Attempt
+	if marked {
+		out = s.Mark.Units(w.Units)
+	} else if i := c.interruption; i != nil && i.attempt == w.Attempt {
+		out = max(out, i.units)
+	}
+	switch {
+	case !c.watchedLaser() || out <= w.Start || marked && out >= lastUnit(w):
+	case off == w.Attempt:
+		c.risk.Raise(w.Attempt, risk.Dropped)
+	case s.Reports, marked && s.Mark.Unclear:
 		c.risk.Raise(w.Attempt, risk.Unwatched)
 	}
 }
 
-// leaveLastUnit stops waiting for an uncounted laser's last page before a handover. The job gets a warning, since the next
-// leader could only ask a person.
-func (p *planner) leaveLastUnit(w *queue.Work) {
+// leaveLastUnit stops waiting for an uncounted laser's last page before a handover, since the next leader could only ask a person. It
+// reports whether the job stays at the device for that leader to watch. In an older cluster the job ends at once.
+func (p *planner) leaveLastUnit(w *queue.Work) bool {
 	sends := p.op != nil && p.op.Kind == SendWindow
-	if p.drain && sends && w != nil && p.uncountedLaser() && p.session.accepted == (progress{w.Attempt, lastUnit(w)}) &&
-		!p.allOut() && !queue.Blocking(p.trouble.reason) {
+	if !p.drain || !sends || w == nil || !p.uncountedLaser() || p.session.accepted != (progress{w.Attempt, lastUnit(w)}) {
+		return false
+	}
+	if !p.allOut() && !queue.Blocking(p.trouble.reason) {
 		p.risk.Raise(w.Attempt, risk.Unwatched)
 		p.session.printed.raise(w.Attempt, lastUnit(w))
 	}
+	return w.Watched && p.allOut()
 }
 
-// noteStop is called before a job stops after so many units. Nobody watches them come out, but the job may continue from there.
-func (c *Core) noteStop(w *queue.Work, units int) {
-	if (w.Holding || w.Moving) && c.uncountedLaser() && units > w.Start && units < lastUnit(w) {
-		c.risk.Raise(w.Attempt, risk.Unwatched)
+// awaitsPages is called before a job stops after so many units. If it may continue from there, an uncounted laser first has to put them out.
+// Opening the device waits for that, so a new claim ends the attempt.
+func (p *planner) awaitsPages(w *queue.Work, units int) bool {
+	if !w.Holding && !w.Moving || !p.uncountedLaser() || units <= w.Start || units >= lastUnit(w) {
+		return false
+	}
+	p.risk.Raise(w.Attempt, risk.Unwatched)
+	switch {
+	case !w.Watched, !p.watchedLaser(), p.dropped(), p.session.unclear == w.Attempt:
+		return false
+	case p.drain, w.Moving && queue.Blocking(p.drive.Reason): // there is no time to wait, so a person has to look
+		p.session.unclear = w.Attempt
+		return false
+	}
+	p.interruption = &interruption{token: p.drive.Token, attempt: w.Attempt, units: units, sent: units, clear: true, stopped: true}
+	p.session.broken = true
+	p.wake(p.now)
+	return true
+}
+
+// askPages lets an Opening wait for the pages that leaveLastUnit or awaitsPages has left in the printer.
+func (c *Core) askPages(o *device.Opening) {
+	switch w, i := c.drive.Work, c.interruption; {
+	case w == nil:
+	case i != nil && i.stopped && i.attempt == w.Attempt:
+		o.InFlight = (w.Holding || w.Moving) && c.foundOff != w.Attempt
+		o.Ending = o.Ending && !o.InFlight
+	case c.drive.Class == queue.Blind && w.Printed == lastUnit(w):
+		o.InFlight = true
 	}
 }
 
@@ -91,6 +155,9 @@ func (c *Core) withRisk(w *queue.Work, warnings []ticket.Warning) []ticket.Warni
 	}
 	if level == risk.None || slices.ContainsFunc(warnings, covers) {
 		return warnings
+	}
+	if level == risk.Dropped { // it says more about the same event
+		warnings = slices.DeleteFunc(warnings, func(x ticket.Warning) bool { return x.Code == queue.WarningConnectionLost })
 	}
 	return append(warnings, riskWarnings[level])
 }

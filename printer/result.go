@@ -124,7 +124,7 @@ func (c *Core) failed(now time.Time, op *Operation, r Result) {
 		c.session.ready = readiness{}
 		c.keepWatching(op, r.Err)
 		c.noteMissed(op, r.Err)
-		c.noteFault(op, r.Err)
+		c.noteFault(now, op, r.Err)
 		c.noteReturn(now, op, r.Err)
 		if op.Closing.Discard && errors.As(r.Err, new(*device.Trouble)) { // a long batch has used up the short pauses
 			c.retry.count = min(c.retry.count, watchRetries)

@@ -105,6 +105,7 @@ type interruption struct {
 	part    int  // labels known to be out beyond them
 	sent    int  // accepted completely by the device, and not lost since
 	clear   bool // no unit after units was begun
+	stopped bool // by awaitsPages
 	unmade  bool // this member could not make the next unit
 }
 

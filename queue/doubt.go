@@ -67,6 +67,19 @@ func (t *transition) inDoubtNear(d *device, likely, last uint32, why string, val
 	}
 }
 
+// doubtDropped puts the attempt's units in doubt although they counted as out, and reports whether it has any. No unit is in flight.
+func (t *transition) doubtDropped(d *device) bool {
+	j := d.job
+	a, last := j.attempt(), j.Printed
+	if last <= a.From || d.Remote != "" {
+		return false
+	}
+	d.noteReached()
+	j.Printed, j.PrintedPiece = a.From, a.FromPiece
+	t.inDoubt(d, last, "cut-off")
+	return true
+}
+
 // The limits of in_doubt=reprint (R27). They change only with the cluster version.
 const (
 	// maxTries is how many tries in a row may end in doubt before a person is asked.

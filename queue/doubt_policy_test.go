@@ -96,6 +96,7 @@ func TestDoubtAfterALoss(t *testing.T) {
 	for _, c := range []struct{ policy, warning, asks string }{
 		{"wait", "content-scaled", "page 7 of 10"},
 		{"wait", "connection-lost", "pages 1 to 7 of 10"},
+		{"wait", "printer-unwatched", "pages 1 to 7 of 10"},
 		{"hold", "paper-jammed", "pages 1 to 7 of 10"},
 		{"reprint", "pages-dropped", "pages 1 to 7 of 10"},
 		{"reprint", "connection-lost", ""},
@@ -119,5 +120,27 @@ func TestDoubtAfterALoss(t *testing.T) {
 		w.drain()
 		w.doubtsAfter(0)
 		w.waitsWith(id, "page 4 of 10")
+	}
+}
+
+// With no unit in flight, the doubt ends at the last one that was sent.
+func TestDroppedUnitsAreInDoubt(t *testing.T) {
+	for _, class := range []Class{Blind, Fenced} {
+		for _, policy := range []string{"wait", "skip"} {
+			w := worldOf(t, class, policy)
+			id := w.submit("p", 10, 1)
+			d := w.Drive(1)
+			answer := &queuepb.Resume{Class: uint32(class), Dropped: true, Mark: &queuepb.Mark{Attempt: d.Work.Attempt, Copy: 1, Page: 6}}
+			if class == Blind {
+				w.sends(1, 7)
+				answer.Mark, answer.Before, answer.Units, answer.Clear = nil, d.Token.message(), 6, true
+			}
+			w.answers(1, answer)
+			if w.drain(); policy == "wait" {
+				w.waitsWith(id, "pages 1 to 6 of 10")
+			} else if g := ProgressOf(w.job(id)); g.Out != 6 || g.Uncertain != 6 {
+				t.Errorf("%v: skip has left %+v", class, g)
+			}
+		}
 	}
 }

@@ -74,7 +74,7 @@ func ProgressOf(j *Job) Progress {
 // applies to quantities, whose bounds are in the log. Nor does it after a skip, since a lower answer would be refused.
 func doubtsProgress(j *Job) bool {
 	return j.Reason == reasonInDoubt && j.Uncertain == 0 && piecesOf(j).runs == nil &&
-		hasWarning(j, WarningConnectionLost, WarningJammed, WarningDropped)
+		hasWarning(j, WarningUnwatched, WarningConnectionLost, WarningJammed, WarningDropped)
 }
 
 // UnitWith returns the unit that makes a piece, as [Progress] counts them. Both are numbered from 1.

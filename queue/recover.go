@@ -28,7 +28,7 @@ func (t *transition) continueJob(d *device, m *queuepb.Resume, amnesia bool, bef
 	case d.class() != Fenced:
 		outcome = t.recoverUnfenced(d, m, amnesia, before)
 	default:
-		outcome = t.recoverFenced(d, mark, m.Drain, amnesia)
+		outcome = t.recoverFenced(d, m, amnesia)
 	}
 	if amnesia || d.isBehind(mark) { // the device goes on from what it has now
 		d.Reached = nil
@@ -41,8 +41,8 @@ func (t *transition) continueJob(d *device, m *queuepb.Resume, amnesia bool, bef
 
 // recoverFenced goes on with the job of a fenced device: after the mark if it is of this attempt, or from the beginning
 // if it is of an earlier one. Where the mark contradicts the log, the rest of the job is in doubt.
-func (t *transition) recoverFenced(d *device, mark *queuepb.Mark, seen *queuepb.Drain, amnesia bool) (outcome string) {
-	j, a := d.job, d.job.attempt()
+func (t *transition) recoverFenced(d *device, m *queuepb.Resume, amnesia bool) (outcome string) {
+	j, a, mark := d.job, d.job.attempt(), m.Mark
 	same := mark.GetAttempt() == d.Attempt
 	units, mapped := j.unit(mark)
 	if t.version >= WaitVersion && j.Units == 1 && units == j.total() && !mark.GetClosed() {
@@ -69,7 +69,7 @@ func (t *transition) recoverFenced(d *device, mark *queuepb.Mark, seen *queuepb.
 	j.Printed = units
 	switch {
 	case mark.GetUnclear() && units < j.total(), mark.GetClosed() && j.insideUnit():
-		if !t.doubtUnits(d, seen, j.cutOff(mark.GetFurther())) { // the mark cannot go on, so a new attempt does
+		if !t.doubtUnits(d, m.Drain, j.cutOff(mark.GetFurther())) { // the mark cannot go on, so a new attempt does
 			d.notePart(units, math.MaxInt32) // all but the last label
 			t.recordDoubt(j, units+1, "cut-off")
 			t.continueAfter(d, units+1)
@@ -78,6 +78,8 @@ func (t *transition) recoverFenced(d *device, mark *queuepb.Mark, seen *queuepb.
 	case units >= j.total():
 		t.complete(d)
 		return "completed"
+	case m.Dropped && t.doubtDropped(d):
+		return reasonInDoubt
 	case !mark.GetClosed():
 		t.updateJobState(d)
 		return "continue"

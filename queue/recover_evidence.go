@@ -52,6 +52,8 @@ func (t *transition) recoverUnfenced(d *device, m *queuepb.Resume, replaced bool
 		j.Printed = e.doubt
 	}
 	switch {
+	case m.Dropped && t.doubtDropped(d):
+		return reasonInDoubt
 	case j.Printed >= j.total():
 		t.complete(d)
 		return "completed"

@@ -231,6 +231,7 @@ var decided = []string{
 	"./printer/head.Open.Ending",
 	"./printer/head.Open.Force",
 	"./printer/head.Open.Hold",
+	"./printer/head.Open.InFlight",
 	"./printer/head.Open.Unwanted",
 	"./printer/head.Problem.Has",
 	"./printer/head.Problem.Moves",

@@ -134,7 +134,7 @@ func (s *Server) settle(ctx context.Context, o Open, uri string) error {
 	o.Discard = o.Discard || s.forced
 	opening.Midway = b != nil || s.store.record.Mark.Page > 0 && !s.store.record.Mark.Closed
 	s.mu.Unlock()
-	opening.InFlight = b != nil // a receipt may still come out when the printer is refilled
+	opening.InFlight = b != nil || o.InFlight // a receipt may still come out when the printer is refilled
 	opening.MayResend = b != nil && b.Flight.Whole < b.Unit.number()
 	if b != nil && b.Counts {
 		opening.Since = b.since(s.boot)

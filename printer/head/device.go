@@ -120,7 +120,7 @@ const identityPrefix = "head:"
 func (d *Device) Open(ctx context.Context, o device.Opening) (device.State, error) {
 	d.expect(strings.TrimPrefix(o.Identity, identityPrefix))
 	var s State
-	request := Open{Token: tokenOf(o.Token), Cluster: o.Cluster, Adopt: o.Adopt, Renew: o.Renew, Printable: o.Printable, Ending: o.Ending}
+	request := Open{Token: tokenOf(o.Token), Cluster: o.Cluster, Adopt: o.Adopt, Renew: o.Renew, Printable: o.Printable, Ending: o.Ending, InFlight: o.InFlight}
 	if wait.Closed(o.Discard) {
 		request.Discard, request.Force, request.Hold, request.Unwanted = true, o.Force, o.Hold, o.Unwanted
 	}

@@ -34,6 +34,13 @@ func (s *Server) noteLabels(attempt uint64, sent device.Sent) {
 	s.labels = labelReport{attempt, sent.Out, sent.Part, sent.Discarded, sent.PartAtMost, sent.NoPaper || r.NoPaper == attempt, sent.Sides, r.Risk.Of(attempt)}
 }
 
+// hasDropped reports whether the printer has probably lost units of an attempt that are in the mark.
+func (s *Server) hasDropped(attempt uint64) bool {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return s.store.record.Risk.Of(attempt) == risk.Dropped
+}
+
 // noteSpoiled saves that the counter can no longer confirm the units under way, if the printer's trouble means that. The caller holds mu.
 func (s *Server) noteSpoiled(reason string) {
 	if r := s.store.record; r.Begun != nil && (r.Begun.Labels || reason == queue.Jammed) && !r.Begun.Spoiled && queue.SpoilsLabel(reason) {

@@ -267,6 +267,9 @@ func (s *Server) prepare(ctx context.Context, u Unit, job device.Job, to int) (*
 	if u.Confirmed && !confirms(s.about) { // a new claim tells the log
 		return nil, fmt.Errorf("%w: the printer no longer confirms its pages", device.ErrRefused)
 	}
+	if u.Limited && s.hasDropped(u.Attempt) { // likewise
+		return nil, fmt.Errorf("%w: the printer may have lost earlier pages of the job", device.ErrRefused)
+	}
 	if s.ready.attempt != u.Attempt || s.ready.Single || s.hungUp() {
 		ready, err := s.printer.Ready(ctx, job)
 		if err != nil {

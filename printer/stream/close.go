@@ -29,10 +29,11 @@ func (c *connection) abort() {
 // the next job and a handover must not depend on a printer that never closes.
 func (d *Device) close(c *connection) {
 	close(c.closing)
+	d.leftPages = d.hasUncounted(c)
 	half, ok := c.conn.(interface{ CloseWrite() error })
 	c.halfClosed = ok && half.CloseWrite() == nil
 	over := c.awaitEnd(linger) || c.unsent() && c.awaitEnd(lingerUnsent-linger)
-	if over || !c.unconfirmed && !c.unsent() {
+	if over || !c.unconfirmed && !c.unanswered && !c.unsent() {
 		c.end()
 		return
 	}
@@ -63,7 +64,7 @@ func (c *connection) awaitEnd(limit time.Duration) bool {
 			unsent.Drop(c.conn)
 			return true
 		}
-		if c.heard.Swap(false) || c.unsent() {
+		if c.heard.Swap(false) || c.unsent() || c.unanswered {
 			silentUntil = time.Now().Add(lingerSilent)
 		}
 		left := min(time.Until(until), time.Until(silentUntil))

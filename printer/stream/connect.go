@@ -8,6 +8,7 @@ import (
 	"syscall"
 	"time"
 
+	"printq/internal/wait"
 	"printq/printer/device"
 )
 
@@ -58,6 +59,7 @@ func (d *Device) probe(ctx context.Context, c *connection) error {
 		}
 		return nil
 	}
+	c.probed.Store(true)
 	err := c.query(ctx, d.o.Probe, nil, nil)
 	switch {
 	case err == nil:
@@ -72,9 +74,24 @@ func (d *Device) probe(ctx context.Context, c *connection) error {
 		return fmt.Errorf("%w: %s accepts connections but does not answer within %v: it is serving another host, or hangs "+
 			"(if it never answers, use pjl=oneway or pjl=off)", device.ErrUsed, d.name, d.o.Probe)
 	case errors.Is(err, errNoAnswer), errors.Is(err, io.EOF) && !required && c.stillAccepts(ctx):
+		c.unanswered = d.o.PJL == Auto && !errors.Is(err, errNotPJL)
 		return nil
 	}
 	return d.closesAtOnce(err)
+}
+
+// answersLate waits a little longer for the answer to the only probe of pjl=auto, on a connection that is closing. A printer that
+// has not closed its side may be asleep, or serve another host. If it answers even later, Ready notices.
+func (d *Device) answersLate(ctx context.Context, c *connection) bool {
+	if !c.unanswered {
+		return false
+	}
+	for until := time.Now().Add(min(4*d.o.Probe, wakeTime-d.o.Probe)); time.Now().Before(until); {
+		if d.echoed.Load() || wait.Closed(c.ended) || wait.Sleep(ctx, writeSlice) != nil {
+			break
+		}
+	}
+	return d.echoed.Load()
 }
 
 // isReset reports whether the other side has reset the connection.

@@ -37,9 +37,11 @@ type connection struct {
 	closing  chan struct{} // closed when answers no longer matter
 	quit     chan struct{}
 	reading  sync.WaitGroup
+	probed   atomic.Bool // the printer was asked whether it answers PJL
 	heard    atomic.Bool // the printer has sent something since awaitEnd last looked
 
 	unconfirmed bool // a unit was sent that the printer has not reported as printed
+	unanswered  bool // the only probe of pjl=auto has timed out
 	halfClosed  bool // our side of a socket is closed
 
 	written     int64

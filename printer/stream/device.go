@@ -13,6 +13,7 @@ import (
 	"printq/internal/device/snmp"
 	"printq/internal/wait"
 	"printq/printer/device"
+	"printq/printer/internal/risk"
 	"printq/printer/internal/setting"
 	"printq/printer/pjl"
 	"printq/printer/reach"
@@ -89,6 +90,10 @@ type Device struct {
 
 	awaitsEnd bool // it prints only when the data has ended, so no window slides
 
+	echoed    atomic.Bool   // it has answered an ECHO of this Device, however late
+	hangUp    risk.Note     // from noteHangUp
+	leftPages bool          // the last connection was closed after units that no counter shows
+	awaited   time.Duration // of earlierPagesTime, over all tries of Open
 	reprobe   reprobe
 	model     model
 	counting  counting
@@ -140,8 +145,10 @@ const (
 // Open implements device.Device.
 func (d *Device) Open(ctx context.Context, o device.Opening) (device.State, error) {
 	d.keepTurn(o)
-	_ = d.Release()                                            // it never fails
-	if d.o.PJL == Listed && d.answers && o.Learned == silent { // it has answered in Ready
+	_ = d.Release()      // it never fails
+	if o.Learned == "" { // it may be another printer
+		d.echoed.Store(false)
+	} else if o.Learned == silent && d.echoed.Load() {
 		o.Learned = answersPJL
 	}
 	d.answers, d.traits = o.Learned == answersPJL, o.Traits
@@ -152,7 +159,7 @@ func (d *Device) Open(ctx context.Context, o device.Opening) (device.State, erro
 		d.term, d.cut, d.drain = o.Token.Term, false, drain{}
 	}
 	d.hearing.since(o.Since)
-	c, err := d.connect(ctx, d.o.PJL == On || (d.o.PJL == Auto || d.o.PJL == Listed) && o.Learned != silent)
+	c, err := d.connectAfterPages(ctx, o)
 	if err != nil {
 		return device.State{}, err
 	}
@@ -169,7 +176,10 @@ func (d *Device) Open(ctx context.Context, o device.Opening) (device.State, erro
 		c.abort()
 		return device.State{}, err
 	}
-	d.close(c)
+	if d.close(c); d.answersLate(ctx, c) {
+		o.Learned = answersPJL
+		return d.Open(ctx, o)
+	}
 	state.Address = d.resolved
 	state.Unwatched = o.InFlight && state.Counts && (d.hearing.gapEnd.After(o.Since) || d.traits.MayCountOthers())
 	if o.InFlight && d.counts && state.Counts && (!d.watch.OnSince(o.Since) || d.hearing.broke.After(o.Since)) {
@@ -230,11 +240,11 @@ func (d *Device) Ready(ctx context.Context, j device.Job) (device.Readiness, err
 		return device.Readiness{}, err
 	}
 	c.job = pjlJob{attempt: j.Attempt, framed: d.printer().PJL}
-	d.conn, d.counting.withheld, d.drain = c, false, drain{}
+	d.conn, d.counting.withheld, d.drain, d.leftPages = c, false, drain{}, false
 	if !j.Limited { // an older cluster could forget that an early job was only sent
 		d.counting.left = rest{}
 	}
-	if again && c.answers {
+	if again && c.answers || !d.answers && d.echoed.Load() {
 		d.finishJob(ctx)
 		return device.Readiness{}, fmt.Errorf("%w: %s now answers PJL, and has to be opened again", device.ErrRefused, d.name)
 	} else if again {
@@ -265,6 +275,7 @@ func (d *Device) Release() error {
 	if d.conn == nil {
 		return nil
 	}
+	d.noteHangUp()
 	ctx, cancel := context.WithTimeout(context.Background(), 2*time.Second)
 	defer cancel()
 	d.finishJob(ctx)

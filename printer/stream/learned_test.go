@@ -97,3 +97,29 @@ func TestMutePrinterDelaysFewJobs(t *testing.T) {
 		}
 	})
 }
+
+// A printer that serves another host reads the probe late.
+func TestBusyPrinterIsNotTakenForSilent(t *testing.T) {
+	for busy, first := range map[time.Duration]queue.Class{12 * time.Second: queue.Counted, 10 * time.Minute: queue.Blind} {
+		withEmulator(t, emulator.Options{}, "", func(x *labelRig) {
+			dial := x.d.dial
+			x.d.dial = func(context.Context) (Conn, error) {
+				x.d.dial = dial
+				here, there := net.Pipe()
+				time.AfterFunc(busy, func() { _, _ = io.WriteString(there, "@PJL ECHO printq ABC\r\n\f"); there.Close() })
+				return &fakeSocket{Conn: here}, nil
+			}
+			s, err := x.d.Open(x.t.Context(), device.Opening{})
+			if err != nil || s.Class != first {
+				x.t.Errorf("busy for %v: %v, %v", busy, s.Class, err)
+			}
+			time.Sleep(busy)
+			if _, err := x.d.Ready(x.t.Context(), textJob(1)); errors.Is(err, device.ErrRefused) != (first == queue.Blind) {
+				x.t.Errorf("busy for %v, before a job: %v", busy, err)
+			}
+			if s, err = x.d.Open(x.t.Context(), device.Opening{Learned: s.Learned}); err != nil || s.Class != queue.Counted {
+				x.t.Errorf("busy for %v, opened again: %v, %v", busy, s.Class, err)
+			}
+		})
+	}
+}

@@ -56,7 +56,7 @@ func (p *pjlPrinter) awaitReady(s *sending) error {
 		if !p.d.status.Stopped() {
 			break
 		}
-		if p.reportWaiting(); s.stopping() {
+		if p.reportWaiting(); s.stopping() && !s.awaitsRefill() {
 			return errStopped
 		}
 		if err := wait.Sleep(s.ctx, time.Second); err != nil {
@@ -78,7 +78,7 @@ func (p *pjlPrinter) awaitReady(s *sending) error {
 // askState waits for the answer to a question. Without a counter, earlier pages may be ahead of it, and a reset could drop them.
 // So the printer then gets all the time that it needs.
 func (p *pjlPrinter) askState(s *sending) error {
-	if p.d.counts || !s.unconfirmed {
+	if !p.d.hasUncounted(p.c) {
 		return s.query(s.ctx, p.d.answerTimeout(), p.d.question(), p.receive)
 	}
 	p.echo, p.polled = newEchoToken(), time.Now()

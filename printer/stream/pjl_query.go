@@ -27,6 +27,9 @@ func (p *silence) read() error {
 	limit := garbageLimit{from: p.c, left: maxGarbage, exceeded: func() { close(p.notPJL) }}
 	return dialect.Each(pjl.NewReader(&limit).Next, func(m pjl.Message) bool {
 		limit.left = 0 // the printer speaks PJL, whatever else it sends
+		if text, ok := m.Echo(); ok && p.c.probed.Load() && strings.HasPrefix(text, echoPrefix) {
+			p.d.echoed.Store(true)
+		}
 		return deliver(p.c, p.messages, m)
 	})
 }
@@ -107,8 +110,10 @@ func (d *Device) tryLanguage(ctx context.Context, c *connection, listed []string
 	return err
 }
 
+const echoPrefix = "printq "
+
 // newEchoToken returns a text that no other host's ECHO has.
-func newEchoToken() string { return "printq " + rand.Text() }
+func newEchoToken() string { return echoPrefix + rand.Text() }
 
 // stillAccepts reports whether a printer that has closed its side of the connection still takes data.
 func (c *connection) stillAccepts(ctx context.Context) bool {

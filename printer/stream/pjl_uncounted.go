@@ -42,8 +42,7 @@ func (p *pjlPrinter) carried() volume {
 }
 
 // pagesDue returns the fewest pages that the printer reports if it has lost none.
-func (p *pjlPrinter) pagesDue() int {
-	v := p.carried()
+func (p *pjlPrinter) pagesDue(v volume) int {
 	if p.d.traits&queue.CountsSides != 0 {
 		return v.pages - v.blanks
 	}
@@ -52,9 +51,13 @@ func (p *pjlPrinter) pagesDue() int {
 
 // lacksPages reports whether the printer has reported fewer, although it is known to report them or had a jam.
 func (p *pjlPrinter) lacksPages() bool {
-	job := &p.s.job
-	tells := job.named > 0 || !job.ownPJL && (job.reportsPages || p.d.traits&queue.ReportsPages != 0)
-	return (tells || p.jammed) && job.allPages() < p.pagesDue()
+	return (p.tellsPages() || p.jammed) && p.s.job.allPages() < p.pagesDue(p.carried())
+}
+
+// tellsPages reports whether the printer is known to report its pages, one by one or at the end of a job.
+func (p *pjlPrinter) tellsPages() bool {
+	job := &p.c.job
+	return job.named > 0 || !job.ownPJL && (job.reportsPages || p.d.traits&queue.ReportsPages != 0)
 }
 
 // carryUncountedOver adds a window to the earlier ones, and notes what the printer's reports can show.
@@ -80,7 +83,7 @@ func (p *pjlPrinter) uncountedShortfall() error {
 	if p.s.acknowledged < p.s.w.Job.Total() || !p.finished() || !p.lacksPages() {
 		return nil
 	}
-	return device.Lost(fmt.Sprintf("the printer has finished, and has reported %d of the last %d pages", p.s.job.allPages(), p.pagesDue()))
+	return device.Lost(fmt.Sprintf("the printer has finished, and has reported %d of the last %d pages", p.s.job.allPages(), p.pagesDue(p.carried())))
 }
 
 // risk returns what may have happened to the units at such a printer, as long as the connection lasts.
@@ -93,11 +96,4 @@ func (s *sending) risk() risk.Level {
 		return risk.Unwatched
 	}
 	return risk.None
-}
-
-// noteBreak records the risk of a window that has failed, if earlier units count as out because they have arrived.
-func (s *sending) noteBreak(level risk.Level) {
-	if s.listener != nil && !s.d.counts && s.ctx.Err() == nil && s.sent.Out > s.w.Job.Start {
-		s.sent.Risk = max(s.sent.Risk, level)
-	}
 }

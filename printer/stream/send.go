@@ -69,6 +69,7 @@ func (d *Device) Send(ctx context.Context, w device.Window) (device.Sent, error)
 		return s.sent, nil
 	}
 	if err := d.checkConnection(&w); err != nil {
+		s.sent.Risk, d.hangUp = d.hangUp.Of(w.Job.Attempt), risk.Note{}
 		return s.sent, err
 	}
 	s.connection = d.conn
@@ -86,7 +87,7 @@ func (d *Device) Send(ctx context.Context, w device.Window) (device.Sent, error)
 func (d *Device) checkConnection(w *device.Window) error {
 	if c := d.conn; c != nil {
 		ours := w.Job.Follows == (len(c.ahead) > 0) && (w.Job.Follows || c.job.attempt == w.Job.Attempt)
-		if !ours || c.asked && c.readError() != nil {
+		if d.noteHangUp(); !ours || c.asked && c.readError() != nil || d.hangUp.Of(w.Job.Attempt) != risk.None {
 			d.abort()
 		}
 	}
@@ -166,7 +167,7 @@ func (s *sending) check() error {
 func (s *sending) awaitsRefill() bool {
 	reason := s.progress.reason
 	full := !s.dropsLabels() && s.monitor.isFull(s)
-	return s.holding() && s.begun > s.sent.Out && queue.Blocking(reason) && (reason != timedOut || full)
+	return s.holding() && (s.begun > s.sent.Out || s.d.hasUncounted(s.connection)) && queue.Blocking(reason) && (reason != timedOut || full)
 }
 
 func (s *sending) backedUp() bool { return s.blocked || s.progress.inFlight > 0 }
@@ -319,7 +320,7 @@ func (s *sending) finish(err error) (device.Sent, error) {
 	case lost && !s.d.counting.lose(lostUnit{s.w.Job.ID, s.sent.Out + 1}) && !s.w.Job.Limited:
 		return s.sent, fmt.Errorf("%w: %s has stopped at the same place %d times: %w", device.ErrFormat, s.d.name, maxLosses, err)
 	case s.begun == s.w.From && !lost:
-		s.noteBreak(risk.Disconnected)
+		s.noteBreak(s.breakRisk())
 		return s.sent, s.d.unreachable(readable(err))
 	}
 	s.sent.Unclear, s.sent.Part = !settled, s.part

@@ -395,7 +395,9 @@ type Resume struct {
 	// Nobody has watched the printer for long enough to miss a fault, so what only the counter shows counts as sent.
 	Unwatched bool `protobuf:"varint,50,opt,name=unwatched,proto3" json:"unwatched,omitempty"`
 	// The IP address and port, or the file, that the device's name has led to.
-	Address       string `protobuf:"bytes,51,opt,name=address,proto3" json:"address,omitempty"`
+	Address string `protobuf:"bytes,51,opt,name=address,proto3" json:"address,omitempty"`
+	// The printer confirms nothing, and has probably lost units of the current attempt that count as out.
+	Dropped       bool `protobuf:"varint,52,opt,name=dropped,proto3" json:"dropped,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -617,6 +619,13 @@ func (x *Resume) GetAddress() string {
 		return x.Address
 	}
 	return ""
+}
+
+func (x *Resume) GetDropped() bool {
+	if x != nil {
+		return x.Dropped
+	}
+	return false
 }
 
 // Drain is what a new claim has seen of the batch that a label printer was printing, as in device.Drain.
@@ -2168,7 +2177,7 @@ const file_decisions_proto_rawDesc = "" +
 	"\aJobMark\x12\x18\n" +
 	"\aattempt\x18\x01 \x01(\x04R\aattempt\x12\x10\n" +
 	"\x03out\x18\x02 \x01(\bR\x03out\x12\x1b\n" +
-	"\tonly_sent\x18\x03 \x01(\bR\bonlySent\"\xc4\x06\n" +
+	"\tonly_sent\x18\x03 \x01(\bR\bonlySent\"\xde\x06\n" +
 	"\x06Resume\x12\x16\n" +
 	"\x06device\x18\x01 \x01(\x04R\x06device\x12,\n" +
 	"\x05token\x18\x02 \x01(\v2\x16.printq.queue.v1.TokenR\x05token\x12)\n" +
@@ -2198,7 +2207,8 @@ const file_decisions_proto_rawDesc = "" +
 	"\x05drain\x18) \x01(\v2\x16.printq.queue.v1.DrainR\x05drain\x12\x1b\n" +
 	"\tonly_sent\x18* \x01(\bR\bonlySent\x12\x1c\n" +
 	"\tunwatched\x182 \x01(\bR\tunwatched\x12\x18\n" +
-	"\aaddress\x183 \x01(\tR\aaddress\"\x8f\x01\n" +
+	"\aaddress\x183 \x01(\tR\aaddress\x12\x18\n" +
+	"\adropped\x184 \x01(\bR\adropped\"\x8f\x01\n" +
 	"\x05Drain\x12\x14\n" +
 	"\x05first\x18\x01 \x01(\rR\x05first\x12\x12\n" +
 	"\x04last\x18\x02 \x01(\rR\x04last\x12\x12\n" +

@@ -1,0 +1,86 @@
+package stream
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"io"
+	"time"
+
+	"printq/internal/wait"
+	"printq/printer/device"
+	"printq/printer/internal/motion"
+	"printq/printer/internal/risk"
+)
+
+// This file follows the pages that a PJL printer without a counter still has when their connection ends.
+
+// hasUncounted reports whether the connection has carried units to such a printer.
+func (d *Device) hasUncounted(c *connection) bool { return c.answers && !d.counts && c.unconfirmed }
+
+// earlierPagesTime is how long a printer may take for the pages of a connection that has ended. Some say "printing" long after them.
+const earlierPagesTime = 3 * time.Minute
+
+// connectAfterPages is connect for Open. Many printers serve a new connection only when they have finished the last one, which is no
+// trouble while that is this Device's own.
+func (d *Device) connectAfterPages(ctx context.Context, o device.Opening) (*connection, error) {
+	for {
+		began, ours := time.Now(), o.InFlight && d.leftPages && d.awaited < earlierPagesTime
+		c, err := d.connect(ctx, d.o.PJL == On || (d.o.PJL == Auto || d.o.PJL == Listed) && o.Learned != silent)
+		if !ours || !errors.Is(err, device.ErrUsed) || wait.Sleep(ctx, settleIdle) != nil {
+			return c, err
+		}
+		d.awaited += time.Since(began)
+		motion.Note(ctx)
+	}
+}
+
+// awaitEarlierPages waits until the pages of earlier connections are out. Before that, a person would count too few, and a power cut could still destroy them.
+func (p *pjlPrinter) awaitEarlierPages(ctx context.Context) error {
+	for d := p.d; ; d.awaited += settleIdle {
+		_, err := d.readCounter(ctx, p.c)
+		if err = cmp.Or(err, p.trouble()); err != nil {
+			return err
+		}
+		if !d.status.Busy() || d.awaited >= earlierPagesTime {
+			d.awaited = 0
+			return nil
+		}
+		motion.Note(ctx)
+		if err := wait.Sleep(ctx, settleIdle); err != nil {
+			return d.unreachable(err)
+		}
+	}
+}
+
+// noteBreak records the risk of a window that has failed, if earlier units count as out because they have arrived.
+func (s *sending) noteBreak(level risk.Level) {
+	if s.listener != nil && !s.d.counts && s.ctx.Err() == nil && s.sent.Out > s.w.Job.Start {
+		s.sent.Risk = max(s.sent.Risk, level)
+	}
+}
+
+// breakRisk returns the risk to earlier units when the connection has ended between two of them. A printer that has answered every question and
+// then closes in good order has only found the connection idle, unless its page reports have stopped short.
+func (c *connection) breakRisk() risk.Level {
+	p, answers := c.monitor.(*pjlPrinter)
+	if !answers {
+		return risk.Disconnected
+	}
+	job, v := &c.job, c.job.earlier
+	allOut := c.unconfirmed && (job.ended() || job.allPages() >= max(1, v.pages-v.blanks))
+	idle := p.echo == "" && errors.Is(c.readError(), io.EOF) && (!p.tellsPages() || job.allPages() >= p.pagesDue(v))
+	if (allOut || idle) && !job.canceled {
+		return risk.Disconnected
+	}
+	return risk.Dropped
+}
+
+// noteHangUp checks whether such a printer has ended the connection since the last window, and lost pages. The next Send reports that.
+func (d *Device) noteHangUp() {
+	if c := d.conn; d.hasUncounted(c) && c.readError() != nil {
+		if c.monitor.receiveAll(); c.breakRisk() == risk.Dropped {
+			d.hangUp.Raise(c.job.attempt, risk.Dropped)
+		}
+	}
+}

@@ -1,0 +1,58 @@
+package stream
+
+import (
+	"context"
+	"testing"
+	"time"
+
+	"printq/integration/emulator"
+	"printq/printer/device"
+	"printq/printer/internal/risk"
+)
+
+// A printer may close a connection that is idle between two pages. Only missing page reports make that a loss.
+func TestHangUpBetweenPages(t *testing.T) {
+	sheet := func(int) (device.Piece, error) { return piece("a\f"), nil }
+	for name, c := range map[string]struct {
+		model emulator.Options
+		after time.Duration
+		lost  bool
+	}{
+		"all reported": {emulator.Options{}, time.Minute, false},
+		"no reports":   {emulator.Options{NoStatus: true}, time.Minute, false},
+		"one inside":   {emulator.Options{Mechanics: emulator.Mechanics{PathTime: 5 * time.Second}}, time.Second, true},
+	} {
+		for _, reconnects := range []bool{false, true} {
+			c.model.NoPageCount = true
+			withEmulator(t, c.model, "pjl=on", func(x *labelRig) {
+				dial := x.d.dial
+				x.d.dial = func(ctx context.Context) (Conn, error) {
+					conn, err := dial(ctx)
+					return acknowledging{conn}, err
+				}
+				ctx, job := x.t.Context(), textJob(4)
+				if _, err := x.d.Open(ctx, device.Opening{}); err != nil {
+					x.t.Fatal(err)
+				}
+				_, _ = x.d.Ready(ctx, job)
+				_, _ = x.d.Send(ctx, window(job, 0, 1, sheet))
+				time.Sleep(10 * time.Second)
+				if _, err := x.d.Send(ctx, window(job, 1, 2, sheet)); err != nil {
+					x.t.Fatal(err)
+				}
+				time.AfterFunc(c.after, x.Reset)
+				if time.Sleep(2 * time.Minute); reconnects { // as a print head does
+					_, _ = x.d.Ready(ctx, job)
+				}
+				sent, err := x.d.Send(ctx, window(job, 2, 3, sheet))
+				if lost := sent.Risk == risk.Dropped; lost != c.lost || lost && (sent.Whole != 2 || sent.Unclear) {
+					x.t.Errorf("%s, reconnects %v: %+v, %v", name, reconnects, sent, err)
+				}
+			})
+		}
+	}
+}
+
+type acknowledging struct{ Conn }
+
+func (acknowledging) Unacknowledged() (int, error) { return 0, nil }
