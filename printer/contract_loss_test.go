@@ -305,6 +305,23 @@ func TestContractUncountedBetweenPages(t *testing.T) {
 		"back at once": func(x *route) { x.faultBefore("INFO STATUS", func() { x.zebra.PowerOff(); _ = x.zebra.PowerOn() }) },
 		"handover":     func(x *route) { x.handOver(); takeOverWhileOff(x) },
 		"failover":     func(x *route) { x.lose(); takeOverWhileOff(x) },
+		"back while dialed": func(x *route) {
+			x.lose()
+			slowDial(x, 4*time.Second)
+			x.restart()
+			x.zebra.PowerOff()
+			_ = x.zebra.PowerOn()
+		},
+		"silent before a failover": func(x *route) {
+			x.zebra.Hang(true)
+			time.Sleep(40 * time.Second)
+			expect(x.t, x.reason(1), "timed-out")
+			x.lose()
+			x.zebra.PowerOff()
+			x.zebra.Hang(false)
+			_ = x.zebra.PowerOn()
+			x.lead()
+		},
 	} {
 		for _, policy := range []string{"wait", "reprint", "skip"} {
 			onUncounted(t, name+", "+policy, "pages state", func(x *route) {

@@ -54,6 +54,11 @@ func (s *Server) openPrinter(ctx context.Context, o device.Opening) error {
 		return asTrouble(err)
 	}
 	s.about = about
+	if r := s.store.record; about.Risk.Attempt == r.Mark.Attempt && r.Risk.Raise(about.Risk.Attempt, about.Risk.Level) {
+		if err := s.save(r); err != nil {
+			return err
+		}
+	}
 	said := encodeAnswer(s.uri, about)
 	if about.Learned == o.Learned && s.store.record.Traits == o.Traits && s.store.record.Answer == said {
 		return nil

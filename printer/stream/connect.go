@@ -19,8 +19,10 @@ func (d *Device) connect(ctx context.Context, ask bool) (*connection, error) {
 		return nil, fmt.Errorf("%w: %s has not yet taken the end of the last job: check that it has paper and is on line", device.ErrUsed, d.name)
 	}
 	limited, cancel := context.WithTimeout(ctx, d.o.Connect)
+	began, wasSlow := time.Now(), d.dialedSlowly
 	conn, endTurn, err := d.dialInTurn(limited)
 	cancel()
+	d.dialedSlowly = time.Since(began) > lossTime
 	if d.socket && (err == nil || isReset(err)) { // a port opens whether or not its printer is on
 		d.watch.Seen(time.Now())
 	}
@@ -30,7 +32,7 @@ func (d *Device) connect(ctx context.Context, ask bool) (*connection, error) {
 		return nil, d.unreachable(err)
 	}
 	c := d.newConnection(conn)
-	c.endTurn = endTurn
+	c.endTurn, c.wasAway = endTurn, d.dialedSlowly && !wasSlow
 	if c.asked && c.writeOnly {
 		c.abort()
 		return nil, d.unreachable(errors.New("it cannot be read from: remove status=" + d.o.dialect().Name))

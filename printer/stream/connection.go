@@ -27,6 +27,7 @@ type connection struct {
 	endTurn   func() // lets another name of the printer connect
 	asked     bool   // the printer has to answer, in any dialect
 	answers   bool   // it answers PJL
+	wasAway   bool   // unlike the last connection, it took long to make
 	writeOnly bool   // nothing can be read
 
 	monitor  monitor
@@ -42,6 +43,7 @@ type connection struct {
 
 	unconfirmed bool // a unit was sent that the printer has not reported as printed
 	unanswered  bool // the only probe of pjl=auto has timed out
+	lostEnd     bool // the printer has not acknowledged the end of the data, although it had room
 	halfClosed  bool // our side of a socket is closed
 
 	written     int64

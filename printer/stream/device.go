@@ -76,6 +76,8 @@ type Device struct {
 	o    Options
 	conn *connection // made by Ready, used by Send; nil: none
 
+	dialedSlowly bool // the last time
+
 	socket bool          // dial returns a *net.TCPConn
 	port   *port         // of a file: URI; else nil
 	policy *reach.Policy // of a socket; else nil
@@ -91,7 +93,7 @@ type Device struct {
 	awaitsEnd bool // it prints only when the data has ended, so no window slides
 
 	echoed    atomic.Bool   // it has answered an ECHO of this Device, however late
-	hangUp    risk.Note     // from noteHangUp
+	hangUp    risk.Note     // from noteHangUp and checkClosed
 	leftPages bool          // the last connection was closed after units that no counter shows
 	awaited   time.Duration // of earlierPagesTime, over all tries of Open
 	reprobe   reprobe
@@ -180,7 +182,7 @@ func (d *Device) Open(ctx context.Context, o device.Opening) (device.State, erro
 		o.Learned = answersPJL
 		return d.Open(ctx, o)
 	}
-	state.Address = d.resolved
+	state.Address, state.Risk = d.resolved, d.hangUp
 	state.Unwatched = o.InFlight && state.Counts && (d.hearing.gapEnd.After(o.Since) || d.traits.MayCountOthers())
 	if o.InFlight && d.counts && state.Counts && (!d.watch.OnSince(o.Since) || d.hearing.broke.After(o.Since)) {
 		// After the counter, so that the uptime covers the time until it was read.
@@ -295,6 +297,9 @@ func (d *Device) HungUp() bool {
 func (d *Device) finishJob(ctx context.Context) {
 	c := d.conn
 	d.conn = nil
+	if d.leavesPages(c) {
+		defer d.checkClosed(c)
+	}
 	_, _ = c.writeAll(ctx, time.Second, append(d.endLabels(c), c.job.finish(c.answers)...)) // a printer that takes nothing now may still have pages to read
 	d.close(c)
 }

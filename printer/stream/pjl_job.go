@@ -43,6 +43,7 @@ type pjlJob struct {
 	succeeded bool        // the last one was reported with RESULT=OK
 	unitPages map[int]int // by unit of the window, the pages with which its own PJL job has ended
 	canceled  bool
+	done      bool // all units of the attempt count as out
 
 	early      bool // this is the first window, and the printer said "printing" before it
 	namesPages bool // the end of a PJL job had a number of pages

@@ -34,6 +34,8 @@ func (p *pjlPrinter) open(ctx context.Context, o device.Opening, state *device.S
 		d.stopReported = d.stopReported && !o.Printable // a head must pass the reason on before it counts as silent
 		state.Counter, err = d.awaitIdle(ctx, p.c, timeToSettle(o))
 		state.Class, state.Counts, state.Skips = queue.Counted, !d.counting.withheld && !d.status.Busy(), d.o.Start
+	} else if (o.Midway || o.InFlight) && p.c.wasAway { // the next try succeeds, but the driver has to know
+		err = d.unreachable(errors.New("it accepted no connection for some seconds, and may have restarted"))
 	} else if o.InFlight {
 		err = p.awaitEarlierPages(ctx)
 	}

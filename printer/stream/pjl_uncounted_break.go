@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"io"
+	"net"
 	"time"
 
 	"printq/internal/wait"
@@ -60,6 +61,11 @@ func (s *sending) noteBreak(level risk.Level) {
 	}
 }
 
+// allReported reports whether the printer has said that the earlier windows are out.
+func (p *pjlJob) allReported() bool {
+	return p.done || p.ended() || p.allPages() >= max(1, p.earlier.pages-p.earlier.blanks)
+}
+
 // breakRisk returns the risk to earlier units when the connection has ended between two of them. A printer that has answered every question and
 // then closes in good order has only found the connection idle, unless its page reports have stopped short.
 func (c *connection) breakRisk() risk.Level {
@@ -68,19 +74,35 @@ func (c *connection) breakRisk() risk.Level {
 		return risk.Disconnected
 	}
 	job, v := &c.job, c.job.earlier
-	allOut := c.unconfirmed && (job.ended() || job.allPages() >= max(1, v.pages-v.blanks))
 	idle := p.echo == "" && errors.Is(c.readError(), io.EOF) && (!p.tellsPages() || job.allPages() >= p.pagesDue(v))
-	if (allOut || idle) && !job.canceled {
+	if (c.unconfirmed && job.allReported() || idle) && !job.canceled {
 		return risk.Disconnected
 	}
 	return risk.Dropped
 }
 
-// noteHangUp checks whether such a printer has ended the connection since the last window, and lost pages. The next Send reports that.
+// noteHangUp checks whether such a printer has ended the connection since the last window, and lost pages. The next Open or Send reports that.
 func (d *Device) noteHangUp() {
 	if c := d.conn; d.hasUncounted(c) && c.readError() != nil {
 		if c.monitor.receiveAll(); c.breakRisk() == risk.Dropped {
 			d.hangUp.Raise(c.job.attempt, risk.Dropped)
 		}
+	}
+}
+
+// leavesPages reports whether a connection that seems intact is about to be closed with pages unreported.
+func (d *Device) leavesPages(c *connection) bool {
+	if !d.hasUncounted(c) || c.readError() != nil {
+		return false
+	}
+	c.monitor.receiveAll()
+	return !c.job.allReported()
+}
+
+// checkClosed is noteHangUp after that. A power cut shows only when something is sent: the printer resets it, or drops it.
+func (d *Device) checkClosed(c *connection) {
+	_, tcp := c.conn.(*net.TCPConn)
+	if c.job.canceled || tcp && !c.halfClosed || isReset(c.readError()) || c.lostEnd {
+		d.hangUp.Raise(c.job.attempt, risk.Dropped)
 	}
 }

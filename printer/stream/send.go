@@ -286,12 +286,15 @@ func (s *sending) finish(err error) (device.Sent, error) {
 	if s.job.canceled && s.begun > s.w.From {
 		s.monitor.carryOver()
 	}
+	if err != nil && s.d.hasUncounted(s.connection) && s.losesPackets() { // a printer without power resets nothing
+		s.noteBreak(risk.Dropped)
+	}
 	var document documentError
 	stopped, unread := errors.Is(err, errStopped), errors.As(err, &document)
 	lost := errors.As(err, new(device.Lost))
 	settled := s.begun <= s.sent.Out && len(s.ahead) == 0 && !lost // nothing is in doubt
 	if s.begun > s.w.From || s.w.Job.Follows {
-		s.unconfirmed = !settled || !s.monitor.confirms()
+		s.unconfirmed, s.job.done = !settled || !s.monitor.confirms(), s.sent.Out == s.w.Job.Total()
 	}
 	switch {
 	case errors.Is(context.Cause(s.ctx), device.ErrCalledOff):
