@@ -66,15 +66,11 @@ func (p *pjlJob) allReported() bool {
 	return p.done || p.ended() || p.allPages() >= max(1, p.earlier.pages-p.earlier.blanks)
 }
 
-// breakRisk returns the risk to earlier units when the connection has ended between two of them. A printer that has answered every question and
-// then closes in good order has only found the connection idle, unless its page reports have stopped short.
-func (c *connection) breakRisk() risk.Level {
-	p, answers := c.monitor.(*pjlPrinter)
-	if !answers {
-		return risk.Disconnected
-	}
-	job, v := &c.job, c.job.earlier
-	idle := p.echo == "" && errors.Is(c.readError(), io.EOF) && (!p.tellsPages() || job.allPages() >= p.pagesDue(v))
+// breakRisk takes a break for a loss, unless all pages are reported. It makes an exception for a printer that reports no pages,
+// has answered every question and closes in good order: that one has only found the connection idle.
+func (p *pjlPrinter) breakRisk() risk.Level {
+	c, job := p.c, &p.c.job
+	idle := p.echo == "" && errors.Is(c.readError(), io.EOF) && (!p.tellsPages() || job.allPages() >= p.pagesDue(job.earlier))
 	if (c.unconfirmed && job.allReported() || idle) && !job.canceled {
 		return risk.Disconnected
 	}
@@ -84,7 +80,7 @@ func (c *connection) breakRisk() risk.Level {
 // noteHangUp checks whether such a printer has ended the connection since the last window, and lost pages. The next Open or Send reports that.
 func (d *Device) noteHangUp() {
 	if c := d.conn; d.hasUncounted(c) && c.readError() != nil {
-		if c.monitor.receiveAll(); c.breakRisk() == risk.Dropped {
+		if c.monitor.receiveAll(); c.monitor.breakRisk() == risk.Dropped {
 			d.hangUp.Raise(c.job.attempt, risk.Dropped)
 		}
 	}
