@@ -348,10 +348,12 @@ func TestContractUncountedInterrupted(t *testing.T) {
 		pages     int
 		interrupt func(*route)
 	}{
-		"hold":     {30, func(x *route) { x.hold(false) }},
-		"move":     {30, func(x *route) { x.moveToSpare(false) }},
-		"handover": {3, func(x *route) { x.handOver(); x.lead() }},
-		"failover": {3, func(x *route) { x.lose(); x.restart() }},
+		"hold":              {30, func(x *route) { x.hold(false) }},
+		"move":              {30, func(x *route) { x.moveToSpare(false) }},
+		"hold and failover": {30, func(x *route) { x.hold(false); time.Sleep(5 * time.Second); x.lose(); x.lead() }},
+		"move and failover": {30, func(x *route) { x.moveToSpare(false); time.Sleep(5 * time.Second); x.lose(); x.lead() }},
+		"handover":          {3, func(x *route) { x.handOver(); x.lead() }},
+		"failover":          {3, func(x *route) { x.lose(); x.restart() }},
 	} {
 		for _, way := range []string{direct, behindHead, atShop} {
 			t.Run(name+"/"+way, func(t *testing.T) {
@@ -389,6 +391,22 @@ func TestContractUncountedStopWhileEmpty(t *testing.T) {
 		time.Sleep(time.Minute)
 		x.release()
 		x.want(30, "completed")
+	})
+	onUncounted(t, "failover and power cut", "pages state", func(x *route) {
+		x.submitSheets(1, 30, 0)
+		x.awaitSheets(3)
+		x.faultBefore("INFO STATUS", x.zebra.PaperOut)
+		x.lose()
+		x.lead()
+		time.Sleep(time.Minute)
+		x.onDial.Store(new(func() { x.onDial.Store(nil); x.zebra.Hang(true); x.silent.Store(true) })) // it still accepts this connection
+		time.Sleep(15 * time.Second)
+		x.zebra.Hang(false)
+		x.silent.Store(false)
+		x.zebra.PaperIn()
+		if _, job := x.end(); !strings.HasPrefix(job, "held, doubt") {
+			x.t.Errorf("the job is %s", job)
+		}
 	})
 	onUncounted(t, "move", "pages state", func(x *route) {
 		x.submitSheets(1, 30, 0)

@@ -55,6 +55,9 @@ func (c *Core) seemsOff(err error) bool {
 // noteFault takes the error of an operation that has sent nothing.
 func (c *Core) noteFault(now time.Time, op *Operation, err error) {
 	w := c.drive.Work
+	if w != nil && c.watchedLaser() && c.unitsOut() > w.Start { // so that no restart fits between two tries
+		c.retry.count = min(c.retry.count, watchRetries-1)
+	}
 	switch {
 	case w != nil && op.Kind == OpenDevice && (c.seemsOff(err) || w.Moving && needsAttention(err)):
 		c.foundOff = w.Attempt // only its answer tells a new leader what kind of printer it is
@@ -86,7 +89,7 @@ func (c *Core) inheritRisk() {
 	case !c.watchedLaser() || out <= w.Start || marked && out >= lastUnit(w):
 	case off == w.Attempt:
 		c.risk.Raise(w.Attempt, risk.Dropped)
-	case s.Reports, marked && s.Mark.Unclear:
+	case s.Reports, marked && (s.Mark.Unclear || w.Holding || w.Moving):
 		c.risk.Raise(w.Attempt, risk.Unwatched)
 	}
 }
@@ -125,14 +128,17 @@ func (p *planner) awaitsPages(w *queue.Work, units int) bool {
 	return true
 }
 
-// askPages lets an Opening wait for the pages that leaveLastUnit or awaitsPages has left in the printer.
+// askPages lets an Opening wait for the pages that leaveLastUnit or awaitsPages has left in the printer, also under an earlier leader.
 func (c *Core) askPages(o *device.Opening) {
-	switch w, i := c.drive.Work, c.interruption; {
-	case w == nil:
-	case i != nil && i.stopped && i.attempt == w.Attempt:
-		o.InFlight = (w.Holding || w.Moving) && c.foundOff != w.Attempt
-		o.Ending = o.Ending && !o.InFlight
-	case c.drive.Class == queue.Blind && w.Printed == lastUnit(w):
+	w, i := c.drive.Work, c.interruption
+	if w == nil {
+		return
+	}
+	waits := (w.Holding || w.Moving) && c.foundOff != w.Attempt
+	switch {
+	case i != nil && i.stopped && i.attempt == w.Attempt, c.drive.Class == queue.Fenced && w.Printed > w.Start:
+		o.InFlight = waits
+	case c.drive.Class == queue.Blind && (w.Printed == lastUnit(w) || waits && w.Printed > w.Start):
 		o.InFlight = true
 	}
 }

@@ -27,9 +27,17 @@ func encodeAnswer(uri string, s device.State) string {
 	return string(text)
 }
 
+// hasUncountedLaser reports whether the printer's last answer was that of a PJL printer which confirms nothing.
+func (s *Server) hasUncountedLaser() bool {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	var a answer
+	return json.Unmarshal([]byte(s.store.record.Answer), &a) == nil && a.PJL && a.Class == queue.Blind && !a.Confirms
+}
+
 // recordSuffices reports whether a request needs nothing of the printer, whose last answer then stands in. The next unit opens it.
 func (s *Server) recordSuffices(o Open, uri string) bool {
-	if !o.Ending || o.Adopt || o.Printable {
+	if !o.Ending || o.InFlight || o.Adopt || o.Printable {
 		return false
 	}
 	if s.endPoll(); !s.printing.TryLock() {

@@ -28,6 +28,7 @@ func (s *Server) open(ctx context.Context, o Open, uri string) (*State, error) {
 	if o.Discard {
 		s.shelf.clear(math.MaxUint64)
 	}
+	o.InFlight = o.InFlight && s.hasUncountedLaser()
 	if !s.recordSuffices(o, uri) {
 		if err := s.settle(ctx, o, uri); err != nil {
 			return nil, err

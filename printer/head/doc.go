@@ -75,7 +75,7 @@ type Open struct {
 	Printable bool `json:"printable,omitempty"`
 	// Ending means that the attempt is about to be closed, so the head need not ask its printer. Older heads ignore it.
 	Ending bool `json:"ending,omitempty"`
-	// InFlight is as in device.Opening, for units that are in the mark. Older heads ignore it.
+	// InFlight is as in device.Opening, for units in the mark of a laser without a counter. It overrides Ending there. Older heads ignore it.
 	InFlight bool `json:"in_flight,omitempty"`
 	// Discard, Force and Hold are as in Close, for a unit of an older token.
 	Discard bool `json:"discard,omitempty"`

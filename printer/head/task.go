@@ -212,6 +212,9 @@ func (s *Server) run(ctx context.Context, t *task) {
 // recordWindow saves the results of send, and returns the error for the driver. The caller holds mu.
 func (s *Server) recordWindow(t *task, out int, err error) error {
 	s.reason, s.detail = "", ""
+	if errors.As(err, new(offError)) && !errors.Is(err, context.Canceled) && s.watchesPages(t) { // no request may be waiting to hear it
+		s.noteLabels(t.unit.Attempt, device.Sent{Risk: risk.Dropped})
+	}
 	r := s.store.record
 	if t.dropped != nil && r.Risk.Of(t.unit.Attempt) != risk.Dropped { // a loss of earlier units ends the attempt all the same
 		err = t.dropped
