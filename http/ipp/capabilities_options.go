@@ -22,6 +22,7 @@ var trayTemplate = func() []templateAttribute {
 		ticket.Sides: "one-sided,two-sided-long-edge,two-sided-short-edge", ticket.NumberUp: "1,2,4", ticket.JobSheets: "none,standard",
 		ticket.ColorMode: "color,auto,monochrome", ticket.Resolution: "300dpi,150dpi,180dpi,360dpi,600dpi,720dpi",
 	})
+	c.offer(ticket.Booklet, ticket.Find(ticket.Booklet).Values...) // the sheets of a PDF are stored in that order
 	return c.template
 }()
 

@@ -78,7 +78,7 @@ func TestTable(t *testing.T) {
 					if name == ticket.PageRanges || name == ticket.PageSet { // it cannot be a default
 						others = others[:2]
 					}
-					if turn++; !harness.Long() {
+					if turn++; !harness.Long() && (kind != "tray" || name != ticket.Booklet) { // IPP has a list of its own for trays
 						others = others[(turn+turn/len(samples))%len(others):][:1]
 					}
 					b.checkCell(t, kind+"/"+format+"/"+name, document, name, plain, others)
