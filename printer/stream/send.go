@@ -60,6 +60,7 @@ type sending struct {
 	stopped      time.Time   // when Stop was seen closed; zero: it was not
 
 	progress progress
+	pulse    pulse
 }
 
 // Send implements device.Stream.
@@ -72,7 +73,10 @@ func (d *Device) Send(ctx context.Context, w device.Window) (device.Sent, error)
 		s.sent.Risk, d.hangUp = d.hangUp.Of(w.Job.Attempt), risk.Note{}
 		return s.sent, err
 	}
-	s.connection = d.conn
+	s.connection, s.pulse.last = d.conn, time.Now()
+	beating, stop := context.WithCancel(ctx)
+	defer stop()
+	go s.pulse.run(beating)
 	if s.progress.begin(s); w.Job.Follows {
 		s.monitor.join(s)
 	}

@@ -59,6 +59,9 @@ func (s *sending) sendWhole(number int, piece device.Piece) error {
 	if err := s.awaitWindow(len(body) + maxFraming); err != nil {
 		return err
 	}
+	if err := s.awaitThaw(); err != nil {
+		return err
+	}
 	s.progress.blanks.add(s.w.Job, number, body)
 	header, used := s.header(number, body)
 	whole := slices.Concat(header, s.track(body[used:]), s.trailer(number))
@@ -76,6 +79,9 @@ func (s *sending) sendChunks(number int, piece device.Piece) error {
 	}
 	body := bufio.NewReaderSize(piece.Body, chunkSize)
 	head, _ := body.Peek(chunkSize) // Read returns the error again
+	if err := s.awaitThaw(); err != nil {
+		return err
+	}
 	header, used := s.header(number, head)
 	if err := s.follow(number, head[:used], piece.Size); err != nil {
 		return err
