@@ -424,3 +424,42 @@ func (x *route) setPolicy(inDoubt string) {
 		Name: "p", Settings: &queuepb.PrinterSettings{Devices: []string{x.uri}, InDoubt: inDoubt},
 	}}})
 }
+
+// A host that shuts down in good order may be on a battery, while its printer is not.
+func TestContractUncountedShutdown(t *testing.T) {
+	t.Parallel()
+	for away, want := range map[time.Duration]string{2 * time.Second: "completed", time.Minute: "held, doubt"} {
+		onUncounted(t, away.String(), "pages state", func(x *route) {
+			x.submitSheets(1, 30, 0)
+			x.awaitSheets(3)
+			x.handOver()
+			if x.lose(); x.way != direct {
+				x.server.Load().Finish(x.t.Context())
+				x.server.Load().Close()
+			}
+			if time.Sleep(away); x.way != direct {
+				x.startAgent()
+			}
+			x.lead()
+			if _, job := x.end(); !strings.HasPrefix(job, want) {
+				x.t.Errorf("the job is %s, want %s", job, want)
+			}
+		})
+	}
+}
+
+// Force does not wait for the pages inside, so the question includes them.
+func TestContractUncountedForce(t *testing.T) {
+	t.Parallel()
+	for name, before := range map[string]func(*route){"printing": func(*route) {}, "between pages": (*route).handOver} {
+		onUncounted(t, name, "pages", func(x *route) {
+			x.submitSheets(1, 30, 0)
+			x.awaitSheets(3)
+			before(x)
+			x.hold(true)
+			if g := queue.ProgressOf(x.firstJob()); g.AtLeast != 0 || g.AtMost < g.Out {
+				x.t.Errorf("%+v", g)
+			}
+		})
+	}
+}

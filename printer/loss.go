@@ -22,7 +22,7 @@ var riskWarnings = [...]ticket.Warning{
 		"may have dropped what it had received: check that no page is missing"},
 	risk.Jammed: {Code: queue.WarningJammed, Message: "paper was stuck in the middle of the job, and the printer " +
 		"may not have repeated those sheets: check that no page is missing"},
-	risk.Dropped: {Code: queue.WarningDropped, Message: "the printer broke off the job before it had reported " +
+	risk.Dropped: {Code: queue.WarningDropped, Message: "the printer stopped, or may have lost power, before it had reported " +
 		"all pages that it had received: check that no page is missing"},
 }
 
@@ -50,6 +50,14 @@ func (c *Core) seemsOff(err error) bool {
 		return offBehindAgent(err)
 	}
 	return errors.Is(err, device.ErrUnreachable) && !needsAttention(err)
+}
+
+// mayHaveBeenOff reports whether a new leader cannot rule out that a local printer has lost power during its job: the last leader got no
+// answer, or has been gone for long enough (rule R20).
+func mayHaveBeenOff(d queue.Drive) bool {
+	w := d.Work
+	return w != nil && d.Class == queue.Blind &&
+		(d.Reason == reasonTimedOut || d.Reason == reasonConnecting || w.Unwatched == 0 || w.Unwatched >= device.BootTime)
 }
 
 // noteFault takes the error of an operation that has sent nothing.

@@ -135,7 +135,7 @@ type Work struct {
 	Room int
 	// RemoteLast is the last unit of that job, if it holds only one of several copies; 0: it holds all that is left.
 	RemoteLast int
-	// Watcher is the term whose leader has kept its connection to a counted device with units in flight; 0: none. When a member
+	// Watcher is the term whose leader has kept its connection to a counted device or a laser with units inside; 0: none. When a member
 	// begins to lead, it sets Unwatched to the time since it last heard that leader; 0: unknown (rule R20).
 	Watcher   uint64
 	Unwatched time.Duration

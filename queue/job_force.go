@@ -24,6 +24,9 @@ func (t *transition) cutOff(j *job, what uint32) (doubt bool) {
 	case announced && d.Pages > 0 && t.version >= OutageVersion: // the next unit is partly out
 		t.recordDoubt(j, j.Printed+1, why)
 		doubt = true
+	case t.version >= PaperVersion && what != stopCancel && d.holdsUncounted():
+		t.recordDoubt(j, min(j.Printed+1, j.total()), why)
+		doubt = true
 	case !announced && (d.class() == Fenced || d.Remote != ""):
 		t.recordDoubt(j, d.lastAtDevice(), why)
 		doubt = true

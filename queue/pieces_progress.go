@@ -73,8 +73,9 @@ func ProgressOf(j *Job) Progress {
 // doubtsProgress reports whether a job's open question is also about the units that count as out since it last continued. That never
 // applies to quantities, whose bounds are in the log. Nor does it after a skip, since a lower answer would be refused.
 func doubtsProgress(j *Job) bool {
+	forced := strings.HasSuffix(j.InDoubt.GetWhy(), "-by-force") && j.Output == outputSent && j.Stock == "" && !isLabelFormat(j.Format)
 	return j.Reason == reasonInDoubt && j.Uncertain == 0 && piecesOf(j).runs == nil &&
-		hasWarning(j, WarningUnwatched, WarningConnectionLost, WarningJammed, WarningDropped)
+		(forced || hasWarning(j, WarningUnwatched, WarningConnectionLost, WarningJammed, WarningDropped))
 }
 
 // UnitWith returns the unit that makes a piece, as [Progress] counts them. Both are numbered from 1.

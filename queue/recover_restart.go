@@ -38,6 +38,13 @@ func (d *device) inFlight() bool {
 	return d.class() == Counted && (len(d.Ahead) > 0 || d.job != nil && d.Intended > d.job.Printed)
 }
 
+// holdsUncounted reports whether pages that count as out may still be inside a local laser that reports only its state.
+func (d *device) holdsUncounted() bool {
+	j := d.job
+	return d.class() == Blind && Feedback(d.Feedback) == ReportsState && j != nil && j.Printed > j.attempt().From &&
+		d.stock() == "" && !isLabelFormat(j.Format)
+}
+
 // noteInterruption is called before a claim. A second one in a term follows a broken connection, which is what a
 // restart looks like.
 func (t *transition) noteInterruption(d *device) {
@@ -49,7 +56,7 @@ func (t *transition) noteInterruption(d *device) {
 
 // watcher returns the term whose leader has kept its connection for the units in flight, or 0.
 func (d *device) watcher() uint64 {
-	if !d.inFlight() || d.Interrupted {
+	if !d.inFlight() && !d.holdsUncounted() || d.Interrupted {
 		return 0
 	}
 	return d.Announced.GetTerm()

@@ -8,6 +8,7 @@ import (
 
 	"printq/printer/device"
 	"printq/printer/document"
+	"printq/printer/internal/risk"
 	"printq/queue"
 )
 
@@ -15,6 +16,31 @@ import (
 func hostBoot() string {
 	id, _ := os.ReadFile("/proc/sys/kernel/random/boot_id")
 	return strings.TrimSpace(string(id))
+}
+
+// noteLeaving saves the time at which the head stops, if a laser without a counter may still have pages of its job.
+func (s *Server) noteLeaving() error {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	r := s.store.record
+	if s.failed != nil || !s.watchesLaser() || r.Mark.Closed || r.Mark.Page == 0 || !r.Left.IsZero() {
+		return nil
+	}
+	r.Left = time.Now()
+	return s.save(r)
+}
+
+// noteReturn puts those pages in doubt if the head was away for long enough to miss a power cut.
+func (s *store) noteReturn(now time.Time) error {
+	r := s.record
+	if r.Left.IsZero() {
+		return nil
+	}
+	if now.Sub(r.Left).Abs() >= device.BootTime {
+		r.Risk.Raise(r.Mark.Attempt, risk.Dropped)
+	}
+	r.Left = time.Time{}
+	return s.save(r)
 }
 
 // since returns device.Opening.Since for a unit that was begun. It is unknown if the printer's connection broke, which is what

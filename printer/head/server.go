@@ -86,6 +86,9 @@ func NewServer(identity string, o Options) (*Server, error) {
 	if err != nil {
 		return nil, err
 	}
+	if err := st.noteReturn(time.Now()); err != nil {
+		return nil, errors.Join(err, st.close())
+	}
 	EraseUnits(o.Dir)
 	s := &Server{options: o, printer: o.Printer, uri: o.URI, identity: identity, boot: hostBoot(), store: st, after: o.After}
 	s.stopwatch = stopwatch{rand.Text(), time.Now()}
@@ -136,7 +139,7 @@ func (s *Server) Close() error {
 	s.shelf.clear(math.MaxUint64)
 	s.printing.Lock()
 	defer s.printing.Unlock()
-	return errors.Join(s.printer.Release(), s.store.close())
+	return errors.Join(s.printer.Release(), s.noteLeaving(), s.store.close())
 }
 
 // Failed returns a channel that is closed when the server cannot go on. Err says why.

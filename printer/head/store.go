@@ -41,6 +41,8 @@ type record struct {
 	Unwatched uint64 `json:"unwatched,omitempty"`
 	// Risk is as in State.
 	Risk risk.Note `json:"risk,omitzero"`
+	// Left is when the head was stopped in the middle of a job at a laser without a counter; zero: it was not.
+	Left time.Time `json:"left,omitzero"`
 	// Recent is as in State.
 	Recent recent `json:"recent,omitzero"`
 	// Learned is device.State.Learned of the printer with this URI. A printer that has printed a question is not asked again.
