@@ -408,6 +408,37 @@ func TestContractUncountedStopWhileEmpty(t *testing.T) {
 			x.t.Errorf("the job is %s", job)
 		}
 	})
+	onUncounted(t, "no leader and power cut", "pages state", func(x *route) {
+		x.submitSheets(1, 30, 0)
+		x.awaitSheets(3)
+		x.faultBefore("INFO STATUS", x.zebra.PaperOut)
+		x.lose()
+		time.Sleep(5 * time.Minute)
+		x.cutPower()
+		x.zebra.PaperIn()
+		x.lead()
+		if _, job := x.end(); !strings.HasPrefix(job, "held, doubt") {
+			x.t.Errorf("the job is %s", job)
+		}
+	})
+	onUncounted(t, "hold and shutdown", "pages state", func(x *route) {
+		x.submitSheets(1, 30, 0)
+		x.awaitSheets(3)
+		x.faultBefore("INFO STATUS", x.zebra.PaperOut)
+		x.hold(false)
+		time.Sleep(time.Minute)
+		if x.lose(); x.way != direct {
+			x.server.Load().Close()
+		}
+		x.cutPower()
+		if x.zebra.PaperIn(); x.way != direct {
+			x.startAgent()
+		}
+		x.lead()
+		if _, job := x.end(); !strings.HasPrefix(job, "held, doubt") {
+			x.t.Errorf("the job is %s", job)
+		}
+	})
 	onUncounted(t, "move", "pages state", func(x *route) {
 		x.submitSheets(1, 30, 0)
 		x.awaitSheets(3)
@@ -457,6 +488,7 @@ func TestContractUncountedForce(t *testing.T) {
 			x.awaitSheets(3)
 			before(x)
 			x.hold(true)
+			time.Sleep(time.Minute)
 			if g := queue.ProgressOf(x.firstJob()); g.AtLeast != 0 || g.AtMost < g.Out {
 				x.t.Errorf("%+v", g)
 			}

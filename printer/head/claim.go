@@ -132,7 +132,7 @@ func (s *Server) settle(ctx context.Context, o Open, uri string) error {
 	opening := device.Opening{Printable: o.Printable}
 	s.mu.Lock()
 	b := s.store.record.Begun
-	o.Discard = o.Discard || s.forced
+	o.Discard, s.awaitsPages = o.Discard || s.forced, o.InFlight
 	opening.Midway = b != nil || s.store.record.Mark.Page > 0 && !s.store.record.Mark.Closed
 	s.mu.Unlock()
 	opening.InFlight = b != nil || o.InFlight // a receipt may still come out when the printer is refilled
@@ -161,7 +161,7 @@ func (s *Server) settle(ctx context.Context, o Open, uri string) error {
 	}
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	s.forced = false
+	s.forced, s.awaitsPages = false, false
 	r := s.store.record
 	if b != nil {
 		s.completeDrain(b)

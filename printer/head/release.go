@@ -4,6 +4,9 @@ import (
 	"context"
 	"math"
 	"time"
+
+	"printq/printer/device"
+	"printq/printer/internal/risk"
 )
 
 // This file lets go of the printer in the middle of an attempt. Many printers serve one connection at a time.
@@ -43,8 +46,20 @@ func (s *Server) release() {
 		defer close(own.done)
 		defer s.printing.Unlock()
 		s.ready, _ = readiness{}, s.printer.Release() // what it has taken is recorded
+		s.noteStranded()
 	} else if s.ctx.Err() == nil {
 		s.noteUse()
+	}
+}
+
+// noteStranded puts the pages in doubt that are left unwatched in a stopped laser without a counter. Whoever sees to it may switch it
+// off. The caller holds printing.
+func (s *Server) noteStranded() {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	p, tells := s.printer.(interface{ Stopped() bool })
+	if tells && p.Stopped() && s.midwayAtLaser() {
+		s.noteLabels(s.store.record.Mark.Attempt, device.Sent{Risk: risk.Dropped})
 	}
 }
 

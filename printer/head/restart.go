@@ -18,12 +18,18 @@ func hostBoot() string {
 	return strings.TrimSpace(string(id))
 }
 
+// midwayAtLaser reports whether a laser without a counter has had pages of a job that may continue. The caller holds mu.
+func (s *Server) midwayAtLaser() bool {
+	m := s.store.record.Mark
+	return s.watchesLaser() && m.Page > 0 && (!m.Closed || s.awaitsPages)
+}
+
 // noteLeaving saves the time at which the head stops, if a laser without a counter may still have pages of its job.
 func (s *Server) noteLeaving() error {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	r := s.store.record
-	if s.failed != nil || !s.watchesLaser() || r.Mark.Closed || r.Mark.Page == 0 || !r.Left.IsZero() {
+	if s.failed != nil || !s.midwayAtLaser() || !r.Left.IsZero() {
 		return nil
 	}
 	r.Left = time.Now()

@@ -66,6 +66,7 @@ type Server struct {
 	task           *task        // under way, or nil
 	last           *task        // the last unit that has ended, or nil
 	forced         bool         // it was cut off by force, and the printer has not been opened since
+	awaitsPages    bool         // a hold or move waits for the pages of a closed mark (Open.InFlight)
 	loan           *loan        // of the task if that is a check
 	reason, detail string       // what the printer waits for
 	labels         labelReport  // of the latest unit

@@ -293,6 +293,9 @@ func (d *Device) HungUp() bool {
 	return socket && d.conn.readError() != nil
 }
 
+// Stopped reports whether the printer's last PJL status was a stop, such as for paper.
+func (d *Device) Stopped() bool { return d.status.Stopped() }
+
 // finishJob ends the PJL job and closes the connection so that the printer keeps what it has received.
 func (d *Device) finishJob(ctx context.Context) {
 	c := d.conn
