@@ -49,7 +49,7 @@ func (c *Core) askRestart(o *device.Opening) {
 	}
 }
 
-// keepWatching shortens the next pause if the printer is on, and only not ready to tell what became of its pages.
+// keepWatching shortens the next pause if the printer is on, but cannot yet tell what became of its pages.
 func (c *Core) keepWatching(op *Operation, err error) {
 	uncounted := (op.Opening.InFlight || op.Opening.Midway) && c.drive.Class != queue.Counted && reasonOf(err) != queue.WaitsForSite
 	if (uncounted || !op.Opening.Since.IsZero()) && (errors.Is(err, device.ErrUsed) || errors.As(err, new(*device.Trouble))) {

@@ -16,7 +16,7 @@ import (
 
 // This file follows the pages that a PJL printer without a counter still has when their connection ends.
 
-// hasUncounted reports whether the connection has carried units to such a printer.
+// hasUncounted reports whether the connection has carried units to a PJL printer without a counter.
 func (d *Device) hasUncounted(c *connection) bool { return c.answers && !d.counts && c.unconfirmed }
 
 // earlierPagesTime is how long a printer may take for the pages of a connection that has ended. Some say "printing" long after them.
@@ -66,8 +66,8 @@ func (p *pjlJob) allReported() bool {
 	return p.done || p.ended() || p.allPages() >= max(1, p.earlier.pages-p.earlier.blanks)
 }
 
-// breakRisk takes a break for a loss, unless all pages are reported. It makes an exception for a printer that reports no pages,
-// has answered every question and closes in good order: that one has only found the connection idle.
+// breakRisk assumes that a broken connection has lost its unreported pages. The exception is an idle timeout: the printer has
+// answered every query, owes no page report, and closes cleanly.
 func (p *pjlPrinter) breakRisk() risk.Level {
 	c, job := p.c, &p.c.job
 	idle := p.echo == "" && errors.Is(c.readError(), io.EOF) && (!p.tellsPages() || job.allPages() >= p.pagesDue(job.earlier))
