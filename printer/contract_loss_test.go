@@ -2,10 +2,14 @@ package printer
 
 import (
 	"context"
+	"errors"
 	"fmt"
+	"os"
+	"path/filepath"
 	"slices"
 	"strings"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"printq/integration/emulator"
@@ -477,6 +481,62 @@ func TestContractUncountedShutdown(t *testing.T) {
 			}
 		})
 	}
+}
+
+// killAgent stops the agent, and takes back what it saves as it stops.
+func (x *route) killAgent() {
+	synctest.Wait()
+	file := filepath.Join(x.dir, "head.db")
+	saved, err := os.ReadFile(file)
+	x.server.Load().Close()
+	if err := errors.Join(err, os.WriteFile(file, saved, 0o600)); err != nil {
+		x.t.Fatal(err)
+	}
+}
+
+// A power cut takes the printer and the host that drives it, which has no time to save anything.
+func TestContractUncountedBlackout(t *testing.T) {
+	t.Parallel()
+	runEmpty := func(x *route) { x.faultBefore("INFO STATUS", x.zebra.PaperOut) }
+	for name, before := range map[string]func(*route){
+		"in a page":     func(x *route) { x.faultBefore("sheet20", x.zebra.PaperOut) },
+		"between pages": func(x *route) { x.handOver(); time.Sleep(2 * time.Second) },
+		"empty":         runEmpty,
+		"hold":          func(x *route) { runEmpty(x); x.hold(false); time.Sleep(30 * time.Second) },
+	} {
+		onUncounted(t, name, "pages state", func(x *route) {
+			x.setPolicy("reprint")
+			x.submitSheets(1, 30, 0)
+			x.awaitSheets(3)
+			before(x)
+			if x.lose(); x.way != direct {
+				x.killAgent()
+			}
+			x.cutPower()
+			if x.zebra.PaperIn(); x.way != direct {
+				x.startAgent()
+			}
+			x.restart() // a short stop does not make up for the long one
+			out, job := x.end()
+			if g := queue.ProgressOf(x.firstJob()); !strings.HasPrefix(job, "held, doubt") || int(g.AtLeast) > out || int(g.AtMost) < out {
+				x.t.Errorf("%d pages and %s: %+v", out, job, g)
+			}
+		})
+	}
+	onUncounted(t, "after a hold", "pages state", func(x *route) {
+		x.submitSheets(1, 30, 0)
+		x.awaitSheets(3)
+		x.hold(false)
+		time.Sleep(time.Minute)
+		if x.lose(); x.way != direct {
+			x.killAgent()
+			x.startAgent()
+		}
+		x.cutPower()
+		x.lead()
+		x.release()
+		x.want(30, "completed")
+	})
 }
 
 // Force does not wait for the pages inside, so the question includes them.

@@ -16,6 +16,7 @@ type answer struct {
 	Learned  string         `json:"learned"`
 	Class    queue.Class    `json:"class"`
 	Confirms bool           `json:"confirms"`
+	Reports  bool           `json:"reports"`
 	Formats  []string       `json:"formats"`
 	Drawing  device.Drawing `json:"drawing"`
 	PJL      bool           `json:"pjl"`
@@ -23,16 +24,30 @@ type answer struct {
 }
 
 func encodeAnswer(uri string, s device.State) string {
-	text, _ := json.Marshal(answer{uri, s.About, s.Learned, s.Class, s.Confirms, s.Formats, s.Drawing, s.Options.PJL, s.Address}) // as in State
+	text, _ := json.Marshal(answer{uri, s.About, s.Learned, s.Class, s.Confirms, s.Reports, s.Formats, s.Drawing, s.Options.PJL, s.Address}) // as in State
 	return string(text)
 }
 
-// hasUncountedLaser reports whether the printer's last answer was that of a PJL printer which confirms nothing.
+// answer returns the printer's last answer, and whether there is one.
+func (r *record) answer() (a answer, ok bool) {
+	err := json.Unmarshal([]byte(r.Answer), &a)
+	return a, err == nil
+}
+
+// uncountedLaser reports whether the answer is that of a PJL printer which confirms nothing.
+func (a answer) uncountedLaser() bool { return a.PJL && a.Class == queue.Blind && !a.Confirms }
+
+// watchesLaser reports whether the printer is an uncounted laser that reports its state.
+func (r *record) watchesLaser() bool {
+	a, ok := r.answer()
+	return ok && a.uncountedLaser() && a.Reports
+}
+
 func (s *Server) hasUncountedLaser() bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	var a answer
-	return json.Unmarshal([]byte(s.store.record.Answer), &a) == nil && a.PJL && a.Class == queue.Blind && !a.Confirms
+	a, ok := s.store.record.answer()
+	return ok && a.uncountedLaser()
 }
 
 // recordSuffices reports whether a request needs nothing of the printer, whose last answer then stands in. The next unit opens it.
@@ -46,8 +61,8 @@ func (s *Server) recordSuffices(o Open, uri string) bool {
 	defer s.printing.Unlock()
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	var a answer
-	if r := s.store.record; r.Begun != nil || s.forced || json.Unmarshal([]byte(r.Answer), &a) != nil || a.URI != uri || s.uri != uri {
+	a, ok := s.store.record.answer()
+	if !ok || s.store.record.Begun != nil || s.forced || a.URI != uri || s.uri != uri {
 		return false
 	}
 	s.opened, s.ready = false, readiness{}

@@ -58,7 +58,7 @@ func (s *Server) noteStranded() {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	p, tells := s.printer.(interface{ Stopped() bool })
-	if tells && p.Stopped() && s.midwayAtLaser() {
+	if tells && p.Stopped() && s.store.record.midwayAtLaser(s.awaitsPages) {
 		s.noteLabels(s.store.record.Mark.Attempt, device.Sent{Risk: risk.Dropped})
 	}
 }

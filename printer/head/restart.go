@@ -18,35 +18,54 @@ func hostBoot() string {
 	return strings.TrimSpace(string(id))
 }
 
-// midwayAtLaser reports whether a laser without a counter has had pages of a job that may continue. The caller holds mu.
-func (s *Server) midwayAtLaser() bool {
-	m := s.store.record.Mark
-	return s.watchesLaser() && m.Page > 0 && (!m.Closed || s.awaitsPages)
+// A departure is a head's orderly stop.
+type departure struct {
+	At   time.Time `json:"at"`
+	Boot string    `json:"boot"` // hostBoot
 }
 
-// noteLeaving saves the time at which the head stops, if a laser without a counter may still have pages of its job.
+// noteLeaving saves when the head stops, if its printer is a laser without a counter.
 func (s *Server) noteLeaving() error {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	r := s.store.record
-	if s.failed != nil || !s.midwayAtLaser() || !r.Left.IsZero() {
+	if s.failed != nil || !r.watchesLaser() || !r.Left.At.IsZero() {
 		return nil
 	}
-	r.Left = time.Now()
+	r.Left = departure{time.Now(), s.boot}
 	return s.save(r)
 }
 
-// noteReturn puts those pages in doubt if the head was away for long enough to miss a power cut.
-func (s *store) noteReturn(now time.Time) error {
+// noteReturn records whether the head may have been away for long enough to miss a power cut at that laser. If it was killed between
+// two pages, or its host has restarted, it cannot tell for how long.
+func (s *store) noteReturn(now time.Time, boot string) error {
 	r := s.record
-	if r.Left.IsZero() {
+	if !r.watchesLaser() {
 		return nil
 	}
-	if now.Sub(r.Left).Abs() >= device.BootTime {
-		r.Risk.Raise(r.Mark.Attempt, risk.Dropped)
+	var left time.Time
+	switch {
+	case !r.Left.At.IsZero() && r.Left.Boot == boot:
+		left = r.Left.At
+	case r.Begun != nil:
+		left = r.Begun.since(boot)
 	}
-	r.Left = time.Time{}
+	if now.Sub(left).Abs() >= device.BootTime {
+		r.Missed = r.Mark.Attempt
+	}
+	r.Left = departure{}
+	r.doubtMissed(false)
 	return s.save(r)
+}
+
+// doubtMissed puts the pages in doubt that may have been inside while the head was away. It reports whether the record has changed.
+func (r *record) doubtMissed(awaitsPages bool) bool {
+	return r.Missed == r.Mark.Attempt && r.midwayAtLaser(awaitsPages) && r.Risk.Raise(r.Missed, risk.Dropped)
+}
+
+// midwayAtLaser reports whether a laser without a counter has had pages of a job that may continue.
+func (r *record) midwayAtLaser(awaitsPages bool) bool {
+	return r.Mark.Page > 0 && (!r.Mark.Closed || awaitsPages) && r.watchesLaser()
 }
 
 // since returns device.Opening.Since for a unit that was begun. It is unknown if the printer's connection broke, which is what

@@ -87,7 +87,7 @@ func NewServer(identity string, o Options) (*Server, error) {
 	if err != nil {
 		return nil, err
 	}
-	if err := st.noteReturn(time.Now()); err != nil {
+	if err := st.noteReturn(time.Now(), hostBoot()); err != nil {
 		return nil, errors.Join(err, st.close())
 	}
 	EraseUnits(o.Dir)

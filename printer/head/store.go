@@ -41,8 +41,10 @@ type record struct {
 	Unwatched uint64 `json:"unwatched,omitempty"`
 	// Risk is as in State.
 	Risk risk.Note `json:"risk,omitzero"`
-	// Left is when the head was stopped in the middle of a job at a laser without a counter; zero: it was not.
-	Left time.Time `json:"left,omitzero"`
+	// Left and Missed are kept for a laser without a counter. Left is zero while the head runs, and after it was killed. Missed is the
+	// mark's attempt when the head was last away for long enough to miss a power cut.
+	Left   departure `json:"left,omitzero"`
+	Missed uint64    `json:"missed,omitempty"`
 	// Recent is as in State.
 	Recent recent `json:"recent,omitzero"`
 	// Learned is device.State.Learned of the printer with this URI. A printer that has printed a question is not asked again.

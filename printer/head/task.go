@@ -169,12 +169,8 @@ func (s *Server) await(ctx context.Context, t *task, u Unit) error {
 // watchesPages reports whether earlier units of the task's job may be inside a laser without a counter. Only the connection that
 // carried them hears what becomes of them, so it must outlast a stop, until the run's lease ends. The caller holds mu.
 func (s *Server) watchesPages(t *task) bool {
-	return t.unit.inRun() && s.watchesLaser() && s.store.record.Mark.Attempt == t.unit.Attempt
-}
-
-// watchesLaser reports whether the printer answers PJL, but has no counter. The caller holds mu.
-func (s *Server) watchesLaser() bool {
-	return s.about.Reports && s.about.Options.PJL && !confirms(s.about)
+	r := &s.store.record
+	return t.unit.inRun() && r.Mark.Attempt == t.unit.Attempt && r.watchesLaser()
 }
 
 // busyWith is waitsFor for a task, and also says whether the printer is at work. The caller holds mu.
