@@ -41,10 +41,14 @@ func TestDriverlessQueueHasTheDefaults(t *testing.T) {
 		defer server.Close()
 		queues++
 		queue := fmt.Sprint("q", queues)
-		if _, err := scheduler.Tool(ctx, "lpadmin", "-p", queue, "-v", strings.Replace(server.URL, "http", "ipp", 1)+"/ipp/print/office", "-m", "everywhere"); err != nil {
+		if err := scheduler.AddDriverless(ctx, queue, strings.Replace(server.URL, "http", "ipp", 1)+"/ipp/print/office"); err != nil {
 			t.Fatal(err)
 		}
-		ppd := awaitPPD(ctx, t, filepath.Join(scheduler.Dir, "root", "ppd", queue+".ppd"))
+		data, err := os.ReadFile(filepath.Join(scheduler.Dir, "root", "ppd", queue+".ppd"))
+		if err != nil {
+			t.Fatal(err)
+		}
+		ppd := string(data)
 		for _, m := range openUI.FindAllStringSubmatch(ppd, -1) {
 			if choices, usual := ppdChoices(ppd, m[1]); !slices.Contains(choices, usual) {
 				t.Errorf("%s: the default %s is %q, which is not among %q", name, m[1], usual, choices)
@@ -61,16 +65,3 @@ func TestDriverlessQueueHasTheDefaults(t *testing.T) {
 	}
 }
 
-// awaitPPD returns a file that cupsd writes after lpadmin has returned, under another name until it is complete.
-func awaitPPD(ctx context.Context, t *testing.T, file string) string {
-	for {
-		if ppd, err := os.ReadFile(file); err == nil && len(ppd) > 0 {
-			return string(ppd)
-		}
-		select {
-		case <-ctx.Done():
-			t.Fatalf("cupsd has not written %s", file)
-		case <-time.After(10 * time.Millisecond):
-		}
-	}
-}

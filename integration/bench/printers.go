@@ -34,7 +34,7 @@ var (
 	colorXL    = office("speaks=pclxl&color=on", "-P", filterPPDs+"pxlcolor.ppd", "-o", "Resolution=600x600dpi")
 	postScript = office("speaks=ps", "-m", "drv:///sample.drv/generic.ppd")
 	readsPDF   = office("speaks=pdf", "-P", filterPPDs+"Generic-PDF_Printer-PDF.ppd")
-	readsPWG   = &model{startRasterPrinter, "", []string{"-m", "everywhere"}}
+	readsPWG   = &model{startRasterPrinter, "", nil} // driverless
 )
 
 const filterPPDs = "/usr/share/ppd/cupsfilters/"

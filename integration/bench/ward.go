@@ -79,8 +79,11 @@ func openWards(ctx context.Context, o options, dir string, progress io.Writer) (
 	}
 	w := &ward{name: cupsName, addr: scheduler.Addr, home: dir, pids: []int{scheduler.PID()}, queues: map[*model][]printQueue{}, stop: scheduler.End}
 	w.add = func(name, device string, m *model) error {
-		// The emulator has no SNMP, for which CUPS would wait.
-		_, err := scheduler.Tool(ctx, "lpadmin", append([]string{"-p", name, "-E", "-v", uri.With(device, "snmp", "false")}, m.driver...)...)
+		device = uri.With(device, "snmp", "false") // the emulator has no SNMP, for which CUPS would wait
+		if m == readsPWG {
+			return scheduler.AddDriverless(ctx, name, device)
+		}
+		_, err := scheduler.Tool(ctx, "lpadmin", append([]string{"-p", name, "-E", "-v", device}, m.driver...)...)
 		return err
 	}
 	return append(wards, w), nil

@@ -169,12 +169,7 @@ func TestCUPSEverywhere(t *testing.T) {
 	c := harness.StartCluster(ctx, t)
 	s := startCUPS(ctx, t, c.Launcher)
 	c.Printer(ctx, "office", "")
-	s.do(ctx, "lpadmin", "-p", "office", "-E", "-v", "ipp://"+c.Members[0].Addr+"/ipp/print/office", "-m", "everywhere")
-	// lpadmin returns before cupsd has asked the printer. Until it has, cupsd aborts jobs with "Unable to convert file
-	// 0 to printable format".
-	harness.Until(ctx, t, "CUPS knows what the printer takes", func() bool {
-		return strings.Contains(s.do(ctx, "lpoptions", "-p", "office"), "IPP Everywhere")
-	})
+	s.addDriverless(ctx, "office", "ipp://"+c.Members[0].Addr+"/ipp/print/office")
 	for _, d := range []struct{ name, text, format string }{
 		{"a.pdf", officePDF, "application/pdf"},
 		{"b.txt", "one\n\ftwo\n", "application/pdf"}, // CUPS converts it

@@ -10,6 +10,7 @@ import (
 	"syscall"
 	"testing"
 
+	"printq/integration/cups"
 	"printq/integration/internal/harness"
 )
 
@@ -132,6 +133,13 @@ func (c *scheduler) do(ctx context.Context, name string, args ...string) string 
 		c.t.Fatal(err)
 	}
 	return out
+}
+
+func (c *scheduler) addDriverless(ctx context.Context, name, uri string) {
+	c.t.Helper()
+	if err := (&cups.Scheduler{Dir: c.dir, Addr: c.addr}).AddDriverless(ctx, name, uri); err != nil {
+		c.t.Fatal(err)
+	}
 }
 
 // idle reports whether the scheduler has no jobs left.

@@ -35,11 +35,8 @@ func TestOrderThroughCUPS(t *testing.T) {
 		t.Fatal(err)
 	}
 	uri := "ipp://" + c.Members[0].Addr + "/ipp/print/office"
-	s.do(ctx, "lpadmin", "-p", "driverless", "-E", "-v", uri+"?waitjob=false&waitprinter=false", "-m", "everywhere")
 	s.do(ctx, "lpadmin", "-p", "raw", "-E", "-v", uri+"?waitjob=false&waitprinter=false")
-	harness.Until(ctx, t, "CUPS knows what the printer takes", func() bool {
-		return strings.Contains(s.do(ctx, "lpoptions", "-p", "driverless"), "IPP Everywhere")
-	})
+	s.addDriverless(ctx, "driverless", uri+"?waitjob=false&waitprinter=false")
 	pdf, read := s.file("four.pdf", string(rendertest.Coded(1, 2, 3, 4))), 0
 	for way, to := range map[string]string{"driverless": "-d driverless", "raw": "-d raw", "direct": "-h " + c.Members[0].Addr + " -d office"} {
 		for options, want := range map[string]string{

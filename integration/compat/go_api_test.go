@@ -49,6 +49,7 @@ var decided = []string{
 	"./http/raw.Options.Tracker",
 	"./http/raw.Tracker",
 	"./http/tcpserver.Job.TTL",
+	"./integration/cups.(*Scheduler).AddDriverless",
 	"./integration/emulator.(*Engine).ClearJam",
 	"./integration/emulator.(*Engine).Jam",
 	"./integration/emulator.(*Engine).Starts",
