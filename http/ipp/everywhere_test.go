@@ -64,4 +64,3 @@ func TestDriverlessQueueHasTheDefaults(t *testing.T) {
 		}
 	}
 }
-
