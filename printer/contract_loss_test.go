@@ -539,6 +539,38 @@ func TestContractUncountedBlackout(t *testing.T) {
 	})
 }
 
+// An agent without a leader has nobody to tell of a power cut, and no reason to ask its printer.
+func TestContractUncountedAgentAlone(t *testing.T) {
+	t.Parallel()
+	restart := func(x *route) { x.server.Load().Close(); x.startAgent() }
+	for name, c := range map[string]struct {
+		reports bool
+		fault   func(*route)
+	}{
+		"cut":                    {true, (*route).cutPower},
+		"restart after the cut":  {true, func(x *route) { x.cutPower(); restart(x) }},
+		"restart before the cut": {true, func(x *route) { restart(x); x.cutPower() }},
+		"empty, and let go":      {false, func(x *route) { x.zebra.PaperOut(); time.Sleep(2 * time.Minute); x.cutPower(); x.zebra.PaperIn() }},
+	} {
+		for _, way := range []string{behindHead, atShop} {
+			t.Run(name+"/"+way, func(t *testing.T) {
+				model := emulator.Options{NoPageCount: true, NoStatus: !c.reports, PageTime: time.Second, Mechanics: emulator.Mechanics{PathTime: 40 * time.Second}}
+				onWay(t, way, model, withPJL, func(x *route) {
+					x.submitSheets(1, 100, 0)
+					x.awaitSheets(3)
+					x.lose()
+					time.Sleep(20 * time.Second)
+					c.fault(x)
+					x.lead()
+					if out, job := x.end(); !strings.HasPrefix(job, "held, doubt") || int(queue.ProgressOf(x.firstJob()).AtLeast) > out {
+						x.t.Errorf("%d pages and %s", out, job)
+					}
+				})
+			})
+		}
+	}
+}
+
 // Force does not wait for the pages inside, so the question includes them.
 func TestContractUncountedForce(t *testing.T) {
 	t.Parallel()

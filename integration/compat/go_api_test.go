@@ -278,7 +278,7 @@ var decided = []string{
 	"./printer/render/encode.Setup.Stored",
 	"./printer/render/text.(*Document).Glyphs",
 	"./printer/stream.(*Device).HungUp",
-	"./printer/stream.(*Device).Stopped",
+	"./printer/stream.(*Device).LeftBehind",
 	"./printer/stream.(*Device).Traits",
 	"./printer/stream.Listed",
 	"./printer/stream.Options.AutoWindow",

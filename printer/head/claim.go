@@ -133,9 +133,6 @@ func (s *Server) settle(ctx context.Context, o Open, uri string) error {
 	s.mu.Lock()
 	b := s.store.record.Begun
 	o.Discard, s.awaitsPages = o.Discard || s.forced, o.InFlight
-	if r := s.store.record; r.doubtMissed(o.InFlight) {
-		_ = s.save(r) // after an error the server stops
-	}
 	opening.Midway = b != nil || s.store.record.Mark.Page > 0 && !s.store.record.Mark.Closed
 	s.mu.Unlock()
 	opening.InFlight = b != nil || o.InFlight // a receipt may still come out when the printer is refilled

@@ -52,15 +52,23 @@ func (s *Server) release() {
 	}
 }
 
-// noteStranded puts the pages in doubt that are left unwatched in a stopped laser without a counter. Whoever sees to it may switch it
-// off. The caller holds printing.
-func (s *Server) noteStranded() {
+// noteStranded puts the pages in doubt that Release has left in danger at a laser without a counter. It returns since when pages are
+// unwatched there, if any are. The caller holds printing.
+func (s *Server) noteStranded() time.Time {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	p, tells := s.printer.(interface{ Stopped() bool })
-	if tells && p.Stopped() && s.store.record.midwayAtLaser(s.awaitsPages) {
-		s.noteLabels(s.store.record.Mark.Attempt, device.Sent{Risk: risk.Dropped})
+	r := &s.store.record
+	p, tells := s.printer.(interface {
+		LeftBehind(uint64) (time.Time, bool)
+	})
+	if !tells || !r.midwayAtLaser(s.awaitsPages) {
+		return time.Time{}
 	}
+	since, endangered := p.LeftBehind(r.Mark.Attempt)
+	if endangered {
+		s.noteLabels(r.Mark.Attempt, device.Sent{Risk: risk.Dropped})
+	}
+	return since
 }
 
 // Dismiss is for a head that may no longer serve its printer. It cuts off what is printing, which is then unclear in the mark, erases all

@@ -1,6 +1,7 @@
 package head
 
 import (
+	"cmp"
 	"io"
 	"os"
 	"strings"
@@ -18,21 +19,22 @@ func hostBoot() string {
 	return strings.TrimSpace(string(id))
 }
 
-// A departure is a head's orderly stop.
+// A departure is when a head stopped watching its printer.
 type departure struct {
 	At   time.Time `json:"at"`
 	Boot string    `json:"boot"` // hostBoot
 }
 
-// noteLeaving saves when the head stops, if its printer is a laser without a counter.
+// noteLeaving saves when the head stops, if its printer is a laser without a counter. The caller holds printing.
 func (s *Server) noteLeaving() error {
+	since := cmp.Or(s.noteStranded(), time.Now())
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	r := s.store.record
 	if s.failed != nil || !r.watchesLaser() || !r.Left.At.IsZero() {
 		return nil
 	}
-	r.Left = departure{time.Now(), s.boot}
+	r.Left = departure{since, s.boot}
 	return s.save(r)
 }
 
@@ -43,24 +45,36 @@ func (s *store) noteReturn(now time.Time, boot string) error {
 	if !r.watchesLaser() {
 		return nil
 	}
-	var left time.Time
-	switch {
-	case !r.Left.At.IsZero() && r.Left.Boot == boot:
-		left = r.Left.At
-	case r.Begun != nil:
-		left = r.Begun.since(boot)
+	if r.Left.At.IsZero() && r.Begun != nil {
+		r.Left = departure{r.Begun.since(boot), boot}
 	}
-	if now.Sub(left).Abs() >= device.BootTime {
+	if r.Left.At.IsZero() || r.Left.Boot != boot {
 		r.Missed = r.Mark.Attempt
 	}
-	r.Left = departure{}
-	r.doubtMissed(false)
+	r.doubtMissed(now, false)
 	return s.save(r)
 }
 
-// doubtMissed puts the pages in doubt that may have been inside while the head was away. It reports whether the record has changed.
-func (r *record) doubtMissed(awaitsPages bool) bool {
-	return r.Missed == r.Mark.Attempt && r.midwayAtLaser(awaitsPages) && r.Risk.Raise(r.Missed, risk.Dropped)
+// endAbsence is called before the printer is opened. Until then, a head that has returned does not watch it.
+func (s *Server) endAbsence() error {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	r := s.store.record
+	r.doubtMissed(time.Now(), s.awaitsPages)
+	if r.Left = (departure{}); r == s.store.record {
+		return nil
+	}
+	return s.save(r)
+}
+
+// doubtMissed puts the pages in doubt that may have been inside during a long absence.
+func (r *record) doubtMissed(now time.Time, awaitsPages bool) {
+	if !r.Left.At.IsZero() && now.Sub(r.Left.At).Abs() >= device.BootTime {
+		r.Missed = r.Mark.Attempt
+	}
+	if r.Missed == r.Mark.Attempt && r.midwayAtLaser(awaitsPages) {
+		r.Risk.Raise(r.Missed, risk.Dropped)
+	}
 }
 
 // midwayAtLaser reports whether a laser without a counter has had pages of a job that may continue.

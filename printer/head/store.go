@@ -41,7 +41,7 @@ type record struct {
 	Unwatched uint64 `json:"unwatched,omitempty"`
 	// Risk is as in State.
 	Risk risk.Note `json:"risk,omitzero"`
-	// Left and Missed are kept for a laser without a counter. Left is zero while the head runs, and after it was killed. Missed is the
+	// Left and Missed are kept for a laser without a counter. Left is zero once the head has opened the printer. Missed is the
 	// mark's attempt when the head was last away for long enough to miss a power cut.
 	Left   departure `json:"left,omitzero"`
 	Missed uint64    `json:"missed,omitempty"`

@@ -93,9 +93,10 @@ type Device struct {
 	awaitsEnd bool // it prints only when the data has ended, so no window slides
 
 	echoed    atomic.Bool   // it has answered an ECHO of this Device, however late
-	hangUp    risk.Note     // from noteHangUp and checkClosed
+	hangUp    risk.Note     // from noteHangUp, checkClosed and endAbsence
 	leftPages bool          // the last connection was closed after units that no counter shows
 	awaited   time.Duration // of earlierPagesTime, over all tries of Open
+	absence   absence
 	reprobe   reprobe
 	model     model
 	counting  counting
@@ -158,8 +159,12 @@ func (d *Device) Open(ctx context.Context, o device.Opening) (device.State, erro
 		d.counting.left = rest{}
 	}
 	if d.term != o.Token.Term {
-		d.term, d.cut, d.drain = o.Token.Term, false, drain{}
+		d.term, d.cut, d.drain, d.absence = o.Token.Term, false, drain{}, absence{}
 	}
+	if a := d.absence; !a.since.IsZero() && !o.InFlight { // Open neither waits for the pages nor keeps its connection
+		defer func() { d.absence = absence{a.attempt, time.Now()} }()
+	}
+	d.endAbsence()
 	d.hearing.since(o.Since)
 	c, err := d.connectAfterPages(ctx, o)
 	if err != nil {
@@ -236,6 +241,7 @@ func (d *Device) Ready(ctx context.Context, j device.Job) (device.Readiness, err
 	if err := d.checkFormat(j.Format); err != nil && !setting.Raw(j.Options) {
 		return device.Readiness{}, err
 	}
+	d.endAbsence()
 	again := d.o.PJL == Listed && !d.answers && d.reprobe.due()
 	c, err := d.connect(ctx, d.answers || again)
 	if err != nil {
@@ -293,18 +299,16 @@ func (d *Device) HungUp() bool {
 	return socket && d.conn.readError() != nil
 }
 
-// Stopped reports whether the printer's last PJL status was a stop, such as for paper.
-func (d *Device) Stopped() bool { return d.status.Stopped() }
-
 // finishJob ends the PJL job and closes the connection so that the printer keeps what it has received.
 func (d *Device) finishJob(ctx context.Context) {
 	c := d.conn
 	d.conn = nil
-	if d.leavesPages(c) {
-		defer d.checkClosed(c)
+	leaves := d.leavesPages(c)
+	_, err := c.writeAll(ctx, time.Second, append(d.endLabels(c), c.job.finish(c.answers)...)) // a printer that takes nothing now may still have pages to read
+	if d.close(c); leaves {
+		d.absence = absence{c.job.attempt, time.Now()}
+		d.checkClosed(c, err != nil && ctx.Err() == nil && !errors.Is(err, errNoAnswer))
 	}
-	_, _ = c.writeAll(ctx, time.Second, append(d.endLabels(c), c.job.finish(c.answers)...)) // a printer that takes nothing now may still have pages to read
-	d.close(c)
 }
 
 // abort resets the connection, if there is one: data that the printer has not received yet is dropped.

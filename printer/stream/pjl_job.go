@@ -37,6 +37,7 @@ type pjlJob struct {
 
 	earlierPages int    // that were reported before the open PJL job
 	earlier      volume // what earlier windows have sent to a printer without a counter
+	unsized      int    // their units with an unknown number of pages, which earlier leaves out
 	ownPJL       bool   // a document for such a printer has PJL commands
 
 	endsDue   int         // EOJ commands that the printer has not reported yet

@@ -61,16 +61,23 @@ func (s *sending) noteBreak(level risk.Level) {
 	}
 }
 
-// allReported reports whether the printer has said that the earlier windows are out.
+// allReported reports whether the printer has said that the earlier windows are out. If their number of pages is unknown,
+// only the ends of their PJL jobs say so.
 func (p *pjlJob) allReported() bool {
-	return p.done || p.ended() || p.allPages() >= max(1, p.earlier.pages-p.earlier.blanks)
+	return p.done || p.ended() || p.unsized == 0 && p.allPages() >= max(1, p.earlier.pages-p.earlier.blanks)
+}
+
+// owesReports reports whether the printer would have said more about the earlier windows if they were out.
+func (p *pjlPrinter) owesReports() bool {
+	job := &p.c.job
+	return job.reportsJobs && job.endsDue > 0 || p.tellsPages() && job.allPages() < p.pagesDue(job.earlier)+job.unsized
 }
 
 // breakRisk assumes that a broken connection has lost its unreported pages. The exception is an idle timeout: the printer has
-// answered every query, owes no page report, and closes cleanly.
+// answered every query, owes no report, and closes cleanly.
 func (p *pjlPrinter) breakRisk() risk.Level {
 	c, job := p.c, &p.c.job
-	idle := p.echo == "" && errors.Is(c.readError(), io.EOF) && (!p.tellsPages() || job.allPages() >= p.pagesDue(job.earlier))
+	idle := p.echo == "" && errors.Is(c.readError(), io.EOF) && !p.owesReports()
 	if (c.unconfirmed && job.allReported() || idle) && !job.canceled {
 		return risk.Disconnected
 	}
@@ -86,6 +93,29 @@ func (d *Device) noteHangUp() {
 	}
 }
 
+// An absence begins when a connection is closed with pages of an attempt unreported.
+type absence struct {
+	attempt uint64
+	since   time.Time // zero: there is none
+}
+
+// endAbsence is called before the next connection. The pages are in doubt if the printer has had time to restart.
+func (d *Device) endAbsence() {
+	if a := d.absence; !a.since.IsZero() && time.Since(a.since) >= device.BootTime {
+		d.hangUp.Raise(a.attempt, risk.Dropped)
+	}
+	d.absence = absence{}
+}
+
+// LeftBehind is called after Release in the middle of an attempt at such a printer. It returns since when unreported pages are unwatched,
+// if any are, and whether pages are in danger: the connection was broken, or the printer has stopped and somebody may switch it off.
+func (d *Device) LeftBehind(attempt uint64) (since time.Time, endangered bool) {
+	if d.absence.attempt == attempt {
+		since = d.absence.since
+	}
+	return since, d.status.Stopped() || d.hangUp.Of(attempt) == risk.Dropped
+}
+
 // leavesPages reports whether a connection that seems intact is about to be closed with pages unreported.
 func (d *Device) leavesPages(c *connection) bool {
 	if !d.hasUncounted(c) || c.readError() != nil {
@@ -96,9 +126,9 @@ func (d *Device) leavesPages(c *connection) bool {
 }
 
 // checkClosed is noteHangUp after that. A power cut shows only when something is sent: the printer resets it, or drops it.
-func (d *Device) checkClosed(c *connection) {
+func (d *Device) checkClosed(c *connection, writeFailed bool) {
 	_, tcp := c.conn.(*net.TCPConn)
-	if c.job.canceled || tcp && !c.halfClosed || isReset(c.readError()) || c.lostEnd {
+	if writeFailed || c.job.canceled || tcp && !c.halfClosed || isReset(c.readError()) || c.lostEnd {
 		d.hangUp.Raise(c.job.attempt, risk.Dropped)
 	}
 }

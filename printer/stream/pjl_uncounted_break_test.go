@@ -22,7 +22,8 @@ func TestHangUpBetweenPages(t *testing.T) {
 		"no reports":   {emulator.Options{NoStatus: true}, time.Minute, false},
 		"one inside":   {emulator.Options{Mechanics: emulator.Mechanics{PathTime: 5 * time.Second}}, time.Second, true},
 	} {
-		for _, reconnects := range []bool{false, true} {
+		for variant := range 4 {
+			reconnects, unsized := variant&1 != 0, variant&2 != 0
 			c.model.NoPageCount = true
 			withEmulator(t, c.model, "pjl=on", func(x *labelRig) {
 				dial := x.d.dial
@@ -31,6 +32,9 @@ func TestHangUpBetweenPages(t *testing.T) {
 					return acknowledging{conn}, err
 				}
 				ctx, job := x.t.Context(), textJob(4)
+				if unsized {
+					job.Pages = 0
+				}
 				if _, err := x.d.Open(ctx, device.Opening{}); err != nil {
 					x.t.Fatal(err)
 				}
@@ -46,7 +50,7 @@ func TestHangUpBetweenPages(t *testing.T) {
 				}
 				sent, err := x.d.Send(ctx, window(job, 2, 3, sheet))
 				if lost := sent.Risk == risk.Dropped; lost != c.lost || lost && (sent.Whole != 2 || sent.Unclear) {
-					x.t.Errorf("%s, reconnects %v: %+v, %v", name, reconnects, sent, err)
+					x.t.Errorf("%s, reconnects %v, unsized %v: %+v, %v", name, reconnects, unsized, sent, err)
 				}
 			})
 		}
