@@ -49,6 +49,7 @@ func (p *planner) complete(w *queue.Work) {
 
 // endEarly proposes to end an attempt of which only that many units are known to be out.
 func (p *planner) endEarly(w *queue.Work, units int) {
+	p.noteAbandoned(w, units)
 	if p.awaitsPages(w, units) || !p.toldRisk() {
 		return
 	}

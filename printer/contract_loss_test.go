@@ -443,6 +443,15 @@ func TestContractUncountedStopWhileEmpty(t *testing.T) {
 			x.t.Errorf("the job is %s", job)
 		}
 	})
+	onUncounted(t, "cancel", "pages state", func(x *route) {
+		x.submitSheets(1, 30, 0)
+		x.awaitSheets(3)
+		x.faultBefore("INFO STATUS", x.zebra.PaperOut)
+		x.cancelJob(false)
+		if _, job := x.end(); !strings.HasPrefix(job, "canceled") || x.warningCodes() != queue.WarningUnwatched {
+			x.t.Errorf("the job is %s with the warnings %q", job, x.warningCodes())
+		}
+	})
 	onUncounted(t, "move", "pages state", func(x *route) {
 		x.submitSheets(1, 30, 0)
 		x.awaitSheets(3)

@@ -116,6 +116,13 @@ func (p *planner) leaveLastUnit(w *queue.Work) bool {
 	return w.Watched && p.allOut()
 }
 
+// noteAbandoned warns if a job ends at an uncounted laser that has stopped. Not all of the units that count as out are on paper then.
+func (p *planner) noteAbandoned(w *queue.Work, units int) {
+	if p.watchedLaser() && units > w.Start && queue.Blocking(p.drive.Reason) {
+		p.risk.Raise(w.Attempt, risk.Unwatched)
+	}
+}
+
 // awaitsPages is called before a job stops after so many units. If it may continue from there, an uncounted laser first has to put them out.
 // Opening the device waits for that, so a new claim ends the attempt.
 func (p *planner) awaitsPages(w *queue.Work, units int) bool {
