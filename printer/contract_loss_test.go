@@ -448,8 +448,12 @@ func TestContractUncountedStopWhileEmpty(t *testing.T) {
 		x.awaitSheets(3)
 		x.faultBefore("INFO STATUS", x.zebra.PaperOut)
 		x.cancelJob(false)
-		if _, job := x.end(); !strings.HasPrefix(job, "canceled") || x.warningCodes() != queue.WarningUnwatched {
+		out, job := x.end()
+		if !strings.HasPrefix(job, "canceled") || x.warningCodes() != queue.WarningUnwatched {
 			x.t.Errorf("the job is %s with the warnings %q", job, x.warningCodes())
+		}
+		if g := queue.ProgressOf(x.firstJob()); int(g.AtLeast) > out || g.AtMost < g.Out {
+			x.t.Errorf("%d pages are out: %+v", out, g)
 		}
 	})
 	onUncounted(t, "move", "pages state", func(x *route) {
@@ -576,6 +580,47 @@ func TestContractUncountedAgentAlone(t *testing.T) {
 					}
 				})
 			})
+		}
+	}
+}
+
+// The line lasts long enough for a claim, but no page follows it.
+func TestContractUncountedBriefContact(t *testing.T) {
+	t.Parallel()
+	noUnit := func(x *route) { x.lostJob.Store(1) }
+	restart := func(x *route) { x.server.Load().Finish(x.t.Context()); x.restart() }
+	for name, contact := range map[string]func(*route){
+		"new leader":     func(x *route) { noUnit(x); x.lead() },
+		"restart":        func(x *route) { noUnit(x); restart(x) },
+		"empty":          func(x *route) { x.zebra.PaperOut(); x.lead() },
+		"restart, empty": func(x *route) { restart(x); x.zebra.PaperOut() },
+	} {
+		for _, way := range []string{behindHead, atShop} {
+			for cut, want := range map[bool]string{false: "completed", true: "held, doubt"} {
+				t.Run(name+"/"+way+"/"+want, func(t *testing.T) {
+					model := emulator.Options{NoPageCount: true, ClosesAtFIN: true, PageTime: time.Second, Mechanics: emulator.Mechanics{PathTime: 45 * time.Second}}
+					onWay(t, way, model, withPJL, func(x *route) {
+						x.submitSheets(1, 65, 0)
+						x.awaitSheets(3)
+						x.handOver()
+						x.lose()
+						time.Sleep(3 * time.Second)
+						contact(x)
+						if time.Sleep(5 * time.Second); cut {
+							x.lose()
+							time.Sleep(15 * time.Second)
+							x.cutPower()
+						}
+						x.zebra.PaperIn()
+						if x.lostJob.Store(0); cut {
+							x.lead()
+						}
+						if out, job := x.end(); !strings.HasPrefix(job, want) || int(queue.ProgressOf(x.firstJob()).AtLeast) > out {
+							x.t.Errorf("%d pages and %s", out, job)
+						}
+					})
+				})
+			}
 		}
 	}
 }

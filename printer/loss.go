@@ -116,10 +116,15 @@ func (p *planner) leaveLastUnit(w *queue.Work) bool {
 	return w.Watched && p.allOut()
 }
 
-// noteAbandoned warns if a job ends at an uncounted laser that has stopped. Not all of the units that count as out are on paper then.
+// noteAbandoned warns if a job ends at an uncounted laser that has stopped. Not all of the units that count as out are on paper then,
+// so a cancel leaves them in doubt.
 func (p *planner) noteAbandoned(w *queue.Work, units int) {
-	if p.watchedLaser() && units > w.Start && queue.Blocking(p.drive.Reason) {
-		p.risk.Raise(w.Attempt, risk.Unwatched)
+	if !p.watchedLaser() || units <= w.Start || !queue.Blocking(p.drive.Reason) {
+		return
+	}
+	p.risk.Raise(w.Attempt, risk.Unwatched)
+	if w.Watched && w.Stopping && !w.Withdrawn && !w.Holding && !w.Moving {
+		p.session.unclear = w.Attempt
 	}
 }
 

@@ -70,11 +70,11 @@ func ProgressOf(j *Job) Progress {
 	return g
 }
 
-// doubtsProgress reports whether a job's open question is also about the units that count as out since it last continued. That never
-// applies to quantities, whose bounds are in the log. Nor does it after a skip, since a lower answer would be refused.
+// doubtsProgress reports whether the doubt of a held or canceled job includes the units that count as out since it last continued.
+// That never applies to quantities, whose bounds are in the log. Nor does it after a skip, since a lower answer would be refused.
 func doubtsProgress(j *Job) bool {
 	forced := strings.HasSuffix(j.InDoubt.GetWhy(), "-by-force") && j.Output == outputSent && j.Stock == "" && !isLabelFormat(j.Format)
-	return j.Reason == reasonInDoubt && j.Uncertain == 0 && piecesOf(j).runs == nil &&
+	return (j.Reason == reasonInDoubt || JobState(j.State) == Canceled) && j.Uncertain == 0 && piecesOf(j).runs == nil &&
 		(forced || hasWarning(j, WarningUnwatched, WarningConnectionLost, WarningJammed, WarningDropped))
 }
 

@@ -167,6 +167,7 @@ var decided = []string{
 	"./printer/device.Job.TornBytes",
 	"./printer/device.JobMark",
 	"./printer/device.Mark.Further",
+	"./printer/device.Opening.Delivered",
 	"./printer/device.Opening.Discard",
 	"./printer/device.Opening.Ending",
 	"./printer/device.Opening.Force",

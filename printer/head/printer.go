@@ -45,6 +45,9 @@ func (s *Server) openPrinter(ctx context.Context, o device.Opening) error {
 	if r := s.store.record; r.URI == s.uri && !o.Adopt {
 		o.Learned, o.Traits = r.Learned, r.Traits
 	}
+	if r := &s.store.record; r.midwayAtLaser(s.awaitsPages) {
+		o.Delivered = r.Mark.Attempt
+	}
 	s.mu.Unlock()
 	o.Token, o.Adopt = queue.Token{Term: 1, Index: 1}, false
 	about, err := s.printer.Open(ctx, o)

@@ -93,7 +93,7 @@ type Device struct {
 	awaitsEnd bool // it prints only when the data has ended, so no window slides
 
 	echoed    atomic.Bool   // it has answered an ECHO of this Device, however late
-	hangUp    risk.Note     // from noteHangUp, checkClosed and endAbsence
+	hangUp    risk.Note     // from noteHangUp, checkClosed and checkAbsence
 	leftPages bool          // the last connection was closed after units that no counter shows
 	awaited   time.Duration // of earlierPagesTime, over all tries of Open
 	absence   absence
@@ -159,12 +159,11 @@ func (d *Device) Open(ctx context.Context, o device.Opening) (device.State, erro
 		d.counting.left = rest{}
 	}
 	if d.term != o.Token.Term {
-		d.term, d.cut, d.drain, d.absence = o.Token.Term, false, drain{}, absence{}
+		d.term, d.cut, d.drain = o.Token.Term, false, drain{}
+		d.absence = absence{attempt: o.Delivered, since: time.Now(), inherited: true}
 	}
-	if a := d.absence; !a.since.IsZero() && !o.InFlight { // Open neither waits for the pages nor keeps its connection
-		defer func() { d.absence = absence{a.attempt, time.Now()} }()
-	}
-	d.endAbsence()
+	d.checkAbsence()
+	defer d.absence.renew() // Open does not keep its connection
 	d.hearing.since(o.Since)
 	c, err := d.connectAfterPages(ctx, o)
 	if err != nil {
@@ -186,6 +185,9 @@ func (d *Device) Open(ctx context.Context, o device.Opening) (device.State, erro
 	if d.close(c); d.answersLate(ctx, c) {
 		o.Learned = answersPJL
 		return d.Open(ctx, o)
+	}
+	if !c.answers || d.counts { // the inherited absence does not apply to this kind of printer
+		d.absence, d.hangUp = absence{}, risk.Note{}
 	}
 	state.Address, state.Risk = d.resolved, d.hangUp
 	state.Unwatched = o.InFlight && state.Counts && (d.hearing.gapEnd.After(o.Since) || d.traits.MayCountOthers())
@@ -241,7 +243,8 @@ func (d *Device) Ready(ctx context.Context, j device.Job) (device.Readiness, err
 	if err := d.checkFormat(j.Format); err != nil && !setting.Raw(j.Options) {
 		return device.Readiness{}, err
 	}
-	d.endAbsence()
+	d.checkAbsence()
+	defer d.absence.renew()
 	again := d.o.PJL == Listed && !d.answers && d.reprobe.due()
 	c, err := d.connect(ctx, d.answers || again)
 	if err != nil {
@@ -266,6 +269,7 @@ func (d *Device) Ready(ctx context.Context, j device.Job) (device.Readiness, err
 		}
 		switch stop, stopped := errors.AsType[*device.Trouble](err); {
 		case err == nil:
+			d.absence = absence{}
 			c.tracker, d.presented = d.newTracker(j.Format), time.Time{} // last: a restart changes the traits
 			return ready, nil
 		case stopped && d.isRealTime(j):
@@ -306,7 +310,7 @@ func (d *Device) finishJob(ctx context.Context) {
 	leaves := d.leavesPages(c)
 	_, err := c.writeAll(ctx, time.Second, append(d.endLabels(c), c.job.finish(c.answers)...)) // a printer that takes nothing now may still have pages to read
 	if d.close(c); leaves {
-		d.absence = absence{c.job.attempt, time.Now()}
+		d.absence = absence{attempt: c.job.attempt, since: time.Now()}
 		d.checkClosed(c, err != nil && ctx.Err() == nil && !errors.Is(err, errNoAnswer))
 	}
 }

@@ -38,6 +38,8 @@ func (p *pjlPrinter) open(ctx context.Context, o device.Opening, state *device.S
 		err = d.unreachable(errors.New("it accepted no connection for some seconds, and may have restarted"))
 	} else if o.InFlight {
 		err = p.awaitEarlierPages(ctx)
+	} else {
+		err = p.checkInherited(ctx)
 	}
 	return err
 }

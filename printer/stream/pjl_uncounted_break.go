@@ -44,7 +44,7 @@ func (p *pjlPrinter) awaitEarlierPages(ctx context.Context) error {
 			return err
 		}
 		if !d.status.Busy() || d.awaited >= earlierPagesTime {
-			d.awaited = 0
+			d.awaited, d.absence = 0, absence{}
 			return nil
 		}
 		motion.Note(ctx)
@@ -93,18 +93,35 @@ func (d *Device) noteHangUp() {
 	}
 }
 
-// An absence begins when a connection is closed with pages of an attempt unreported.
+// An absence begins when a connection is closed with pages of an attempt unreported. It ends when they are out, or the printer is
+// ready for more.
 type absence struct {
-	attempt uint64
-	since   time.Time // zero: there is none
+	attempt   uint64    // 0: there is no absence
+	since     time.Time // the end of the last connection
+	inherited bool      // an earlier leader or agent has sent the pages
 }
 
-// endAbsence is called before the next connection. The pages are in doubt if the printer has had time to restart.
-func (d *Device) endAbsence() {
-	if a := d.absence; !a.since.IsZero() && time.Since(a.since) >= device.BootTime {
+// renew is called after a connection that was not kept.
+func (a *absence) renew() { a.since = time.Now() }
+
+// checkInherited ends an inherited absence if the printer is idle.
+func (p *pjlPrinter) checkInherited(ctx context.Context) error {
+	d := p.d
+	if d.absence.attempt == 0 || !d.absence.inherited {
+		return nil
+	}
+	_, err := d.readCounter(ctx, p.c)
+	if err == nil && !d.status.Busy() && !d.status.Stopped() {
+		d.absence = absence{}
+	}
+	return err
+}
+
+// checkAbsence is called before the next connection. The pages are in doubt if the printer has had time to restart.
+func (d *Device) checkAbsence() {
+	if a := d.absence; a.attempt != 0 && time.Since(a.since) >= device.BootTime {
 		d.hangUp.Raise(a.attempt, risk.Dropped)
 	}
-	d.absence = absence{}
 }
 
 // LeftBehind is called after Release in the middle of an attempt at such a printer. It returns since when unreported pages are unwatched,
