@@ -49,7 +49,7 @@ func (d *Document) Misfits(ctx context.Context, s Sheet) (misfits []Misfit, err 
 // inspect writes the result of Misfits.
 func (e *engine) inspect(s Sheet, w io.Writer) error {
 	pages := s.Pages
-	if _, is := e.pages.(*rasterDocument); is { // a page has to be decoded to find the next one
+	if _, is := e.pages.(*rasterDocument); is { // size decodes the whole page
 		pages = pages[:min(1, len(pages))]
 	}
 	var misfits []Misfit

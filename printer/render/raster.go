@@ -10,13 +10,14 @@ import (
 	"printq/printer/render/raster"
 )
 
-// A rasterDocument is an open PWG or Apple raster. Its pages can only be read one after another.
+// A rasterDocument is an open PWG or Apple raster.
 type rasterDocument struct {
-	source *source
-	pages  int
-	reader *raster.Reader
-	last   int // page that was read
-	page   raster.Page
+	source   *source
+	pages    int
+	splitter *document.Splitter
+	spans    []document.Span // of the pages that it has found
+	current  int             // the number of page; 0: none is decoded
+	page     raster.Page
 }
 
 // maxRasterPage is how large a page may be in memory, in bytes.
@@ -27,34 +28,37 @@ func openRaster(s *source, format string) (*rasterDocument, error) {
 	if _, err := io.Copy(counter, s); err != nil || counter.Pages() == 0 {
 		return nil, failure.Damaged
 	}
-	return &rasterDocument{source: s, pages: counter.Pages()}, nil
+	return &rasterDocument{source: s, pages: counter.Pages(), splitter: document.Split(format, counter.Pages(), s, s.size)}, nil
 }
 
-// read reads up to a page.
-func (d *rasterDocument) read(page int) (err error) {
-	if d.reader == nil || page < d.last {
-		_, _ = d.source.Seek(0, io.SeekStart)
-		d.last = 0
-		if d.reader, err = raster.NewReader(d.source, maxRasterPage); err != nil {
-			return failure.Damaged
-		}
+// read decodes a page, unless it is the current one.
+func (d *rasterDocument) read(page int) error {
+	if page < 1 {
+		return failure.NoPage
 	}
-	for d.last < page {
-		d.page = raster.Page{}
-		runtime.GC() // the next page takes the memory of this one
-		next, err := d.reader.Next()
+	if page == d.current {
+		return nil
+	}
+	for len(d.spans) < page {
+		span, err := d.splitter.Next()
 		if err != nil {
-			d.reader = nil
-		}
-		switch {
-		case errors.Is(err, raster.ErrTooLarge):
-			return failure.TooLarge
-		case err != nil:
 			return failure.Damaged
 		}
-		d.page = next
-		d.last++
+		d.spans = append(d.spans, span)
 	}
+	d.current, d.page = 0, raster.Page{}
+	runtime.GC() // the next page takes the memory of this one
+	reader, err := raster.NewReader(d.spans[page-1].Reader(d.source), maxRasterPage)
+	if err == nil {
+		d.page, err = reader.Next()
+	}
+	switch {
+	case errors.Is(err, raster.ErrTooLarge):
+		return failure.TooLarge
+	case err != nil:
+		return failure.Damaged
+	}
+	d.current = page
 	return nil
 }
 
