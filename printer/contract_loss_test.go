@@ -449,11 +449,18 @@ func TestContractUncountedStopWhileEmpty(t *testing.T) {
 		x.faultBefore("INFO STATUS", x.zebra.PaperOut)
 		x.cancelJob(false)
 		out, job := x.end()
-		if !strings.HasPrefix(job, "canceled") || x.warningCodes() != queue.WarningUnwatched {
+		if !strings.HasPrefix(job, "canceled") || x.warningCodes() != queue.WarningDropped {
 			x.t.Errorf("the job is %s with the warnings %q", job, x.warningCodes())
 		}
 		if g := queue.ProgressOf(x.firstJob()); int(g.AtLeast) > out || g.AtMost < g.Out {
 			x.t.Errorf("%d pages are out: %+v", out, g)
+		}
+		x.lose()
+		x.fact(&queuepb.Command{Body: &queuepb.Command_Reprint{Reprint: &queuepb.Reprint{Job: 1, From: 4}}})
+		x.mu.Lock()
+		defer x.mu.Unlock()
+		if reprint, _ := x.state.Job(2, x.records); len(reprint.Warnings) > 0 {
+			x.t.Errorf("the reprint has the warnings %v", reprint.Warnings)
 		}
 	})
 	onUncounted(t, "move", "pages state", func(x *route) {
@@ -576,6 +583,37 @@ func TestContractUncountedAgentAlone(t *testing.T) {
 					c.fault(x)
 					x.lead()
 					if out, job := x.end(); !strings.HasPrefix(job, "held, doubt") || int(queue.ProgressOf(x.firstJob()).AtLeast) > out {
+						x.t.Errorf("%d pages and %s", out, job)
+					}
+				})
+			})
+		}
+	}
+}
+
+// An agent that gives up a page because its line is down stays connected to the printer.
+func TestContractUncountedLineDown(t *testing.T) {
+	t.Parallel()
+	for name, c := range map[string]struct {
+		meanwhile func(*route)
+		want      string
+	}{
+		"refill":    {func(x *route) { x.zebra.PaperIn(); time.Sleep(20 * time.Second) }, "completed"},
+		"power dip": {func(x *route) { x.zebra.PowerOff(); _ = x.zebra.PowerOn(); x.zebra.PaperIn() }, "held, doubt"},
+		"cancel":    {func(x *route) { x.cancelJob(false) }, "canceled, doubt"},
+	} {
+		for _, way := range []string{behindHead, atShop} {
+			t.Run(name+"/"+way, func(t *testing.T) {
+				model := emulator.Options{NoPageCount: true, ClosesAtFIN: true, PageTime: time.Second, Mechanics: emulator.Mechanics{PathTime: 45 * time.Second}}
+				onWay(t, way, model, withPJL, func(x *route) {
+					x.submitSheets(1, 65, 0)
+					x.awaitSheets(3)
+					x.faultBefore("INFO STATUS", x.zebra.PaperOut)
+					x.lose()
+					time.Sleep(3 * time.Second)
+					c.meanwhile(x)
+					x.lead()
+					if out, job := x.end(); !strings.HasPrefix(job, c.want) || int(queue.ProgressOf(x.firstJob()).AtLeast) > out {
 						x.t.Errorf("%d pages and %s", out, job)
 					}
 				})

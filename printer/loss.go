@@ -16,7 +16,7 @@ import (
 // The device reports what happens on its connection (device.Sent.Risk). This file adds what happens between two connections.
 
 var riskWarnings = [...]ticket.Warning{
-	risk.Unwatched: {Code: queue.WarningUnwatched, Message: "printq was out of touch with the printer while pages were inside: " +
+	risk.Unwatched: {Code: queue.WarningUnwatched, Message: "printq did not watch the printer the whole time that pages were inside: " +
 		"if it jammed or lost power meanwhile, check that no page is missing"},
 	risk.Disconnected: {Code: queue.WarningConnectionLost, Message: "the connection broke in the middle of the job, and the printer " +
 		"may have dropped what it had received: check that no page is missing"},
@@ -124,7 +124,7 @@ func (p *planner) noteAbandoned(w *queue.Work, units int) {
 	}
 	p.risk.Raise(w.Attempt, risk.Unwatched)
 	if w.Watched && w.Stopping && !w.Withdrawn && !w.Holding && !w.Moving {
-		p.session.unclear = w.Attempt
+		p.risk.Raise(w.Attempt, risk.Dropped)
 	}
 }
 

@@ -69,8 +69,13 @@ const (
 	WarningDropped = "pages-dropped"
 )
 
-func hasWarning(j *Job, codes ...string) bool {
-	return slices.ContainsFunc(j.Warnings, func(w *queuepb.Warning) bool { return slices.Contains(codes, w.Code) })
+// warnsOfLoss reports whether a warning is about paper that may be missing, rather than about the document or its options.
+func warnsOfLoss(w *queuepb.Warning) bool {
+	return slices.Contains([]string{WarningUnwatched, WarningConnectionLost, WarningJammed, WarningDropped}, w.Code)
+}
+
+func hasWarning(j *Job, code string) bool {
+	return slices.ContainsFunc(j.Warnings, func(w *queuepb.Warning) bool { return w.Code == code })
 }
 
 // noteUnwatched records that only a counter shows some of a job's paper, and may include other or spoiled sheets.

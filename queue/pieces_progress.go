@@ -75,7 +75,7 @@ func ProgressOf(j *Job) Progress {
 func doubtsProgress(j *Job) bool {
 	forced := strings.HasSuffix(j.InDoubt.GetWhy(), "-by-force") && j.Output == outputSent && j.Stock == "" && !isLabelFormat(j.Format)
 	return (j.Reason == reasonInDoubt || JobState(j.State) == Canceled) && j.Uncertain == 0 && piecesOf(j).runs == nil &&
-		(forced || hasWarning(j, WarningUnwatched, WarningConnectionLost, WarningJammed, WarningDropped))
+		(forced || slices.ContainsFunc(j.Warnings, warnsOfLoss))
 }
 
 // UnitWith returns the unit that makes a piece, as [Progress] counts them. Both are numbered from 1.

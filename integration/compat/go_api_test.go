@@ -210,6 +210,7 @@ var decided = []string{
 	"./printer/device.Window.Extended",
 	"./printer/device.Window.Holding",
 	"./printer/device.Window.Pass",
+	"./printer/device.Window.Watch",
 	"./printer/document.Found.OnlyStores",
 	"./printer/document.Found.Runs",
 	"./printer/document.LabelMemory",

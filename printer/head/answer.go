@@ -65,6 +65,10 @@ func (s *Server) recordSuffices(o Open, uri string) bool {
 	if !ok || s.store.record.Begun != nil || s.forced || a.URI != uri || s.uri != uri {
 		return false
 	}
+	if r := s.store.record; r.midwayAtLaser(false) { // the attempt ends without waiting for its pages
+		_ = s.printer.Release() // what it has taken is recorded
+		s.noteStrandedLocked(r)
+	}
 	s.opened, s.ready = false, readiness{}
 	s.about = device.State{
 		About: a.About, Learned: a.Learned, Class: a.Class, Confirms: a.Confirms, Formats: a.Formats, Drawing: a.Drawing, Options: device.Choices{PJL: a.PJL},

@@ -205,6 +205,7 @@ func (s *Server) close(ctx context.Context, c Close) (*State, error) {
 		return nil, err
 	}
 	s.shelf.clear(c.Attempt)
+	before := r
 	if f.Mark.Closed {
 		r.setFence(f)
 		r.Begun = nil // the mark is unclear instead
@@ -215,6 +216,9 @@ func (s *Server) close(ctx context.Context, c Close) (*State, error) {
 	if f.Mark.Closed && s.printing.TryLock() { // else somebody uses the printer anew
 		defer s.printing.Unlock()
 		s.ready, _ = readiness{}, s.printer.Release() // what it has taken is recorded
+		if c.Discard && !c.Hold {
+			s.noteStrandedLocked(before)
+		}
 	}
 	return s.state(), nil
 }

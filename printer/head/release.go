@@ -57,7 +57,11 @@ func (s *Server) release() {
 func (s *Server) noteStranded() time.Time {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	r := &s.store.record
+	return s.noteStrandedLocked(s.store.record)
+}
+
+// noteStrandedLocked is noteStranded for a caller that also holds mu. r is the record from before the attempt was closed.
+func (s *Server) noteStrandedLocked(r record) time.Time {
 	p, tells := s.printer.(interface {
 		LeftBehind(uint64) (time.Time, bool)
 	})
