@@ -495,8 +495,9 @@ func TestContractUncountedShutdown(t *testing.T) {
 			if time.Sleep(away); x.way != direct {
 				x.startAgent()
 			}
-			x.lead()
-			if _, job := x.end(); !strings.HasPrefix(job, want) {
+			if x.lead(); x.way != direct { // the agent has waited for the pages
+				x.want(30, "completed")
+			} else if _, job := x.end(); !strings.HasPrefix(job, want) {
 				x.t.Errorf("the job is %s, want %s", job, want)
 			}
 		})
@@ -570,6 +571,7 @@ func TestContractUncountedAgentAlone(t *testing.T) {
 		"cut":                    {true, (*route).cutPower},
 		"restart after the cut":  {true, func(x *route) { x.cutPower(); restart(x) }},
 		"restart before the cut": {true, func(x *route) { restart(x); x.cutPower() }},
+		"brief cut in a restart": {true, func(x *route) { x.server.Load().Close(); x.zebra.PowerOff(); _ = x.zebra.PowerOn(); x.startAgent() }},
 		"empty, and let go":      {false, func(x *route) { x.zebra.PaperOut(); time.Sleep(2 * time.Minute); x.cutPower(); x.zebra.PaperIn() }},
 	} {
 		for _, way := range []string{behindHead, atShop} {
@@ -625,13 +627,9 @@ func TestContractUncountedLineDown(t *testing.T) {
 // The line lasts long enough for a claim, but no page follows it.
 func TestContractUncountedBriefContact(t *testing.T) {
 	t.Parallel()
-	noUnit := func(x *route) { x.lostJob.Store(1) }
-	restart := func(x *route) { x.server.Load().Finish(x.t.Context()); x.restart() }
 	for name, contact := range map[string]func(*route){
-		"new leader":     func(x *route) { noUnit(x); x.lead() },
-		"restart":        func(x *route) { noUnit(x); restart(x) },
-		"empty":          func(x *route) { x.zebra.PaperOut(); x.lead() },
-		"restart, empty": func(x *route) { restart(x); x.zebra.PaperOut() },
+		"unit lost": func(x *route) { x.lostJob.Store(1); x.lead() },
+		"empty":     func(x *route) { x.zebra.PaperOut(); x.lead() },
 	} {
 		for _, way := range []string{behindHead, atShop} {
 			for cut, want := range map[bool]string{false: "completed", true: "held, doubt"} {

@@ -119,7 +119,7 @@ func (p *planner) leaveLastUnit(w *queue.Work) bool {
 // noteAbandoned warns if a job ends at an uncounted laser that has stopped. Not all of the units that count as out are on paper then,
 // so a cancel leaves them in doubt.
 func (p *planner) noteAbandoned(w *queue.Work, units int) {
-	if !p.watchedLaser() || units <= w.Start || !queue.Blocking(p.drive.Reason) {
+	if !p.watchedLaser() || units <= w.Start || units >= lastUnit(w) || !queue.Blocking(p.drive.Reason) {
 		return
 	}
 	p.risk.Raise(w.Attempt, risk.Unwatched)

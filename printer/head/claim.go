@@ -133,6 +133,9 @@ func (s *Server) settle(ctx context.Context, o Open, uri string) error {
 	s.mu.Lock()
 	b := s.store.record.Begun
 	o.Discard, s.awaitsPages = o.Discard || s.forced, o.InFlight
+	if r := s.store.record; r.doubtMissed(o.InFlight) {
+		_ = s.save(r) // after an error the server stops
+	}
 	opening.Midway = b != nil || s.store.record.Mark.Page > 0 && !s.store.record.Mark.Closed
 	s.mu.Unlock()
 	opening.InFlight = b != nil || o.InFlight // a receipt may still come out when the printer is refilled
@@ -217,7 +220,7 @@ func (s *Server) close(ctx context.Context, c Close) (*State, error) {
 		defer s.printing.Unlock()
 		s.ready, _ = readiness{}, s.printer.Release() // what it has taken is recorded
 		if c.Discard && !c.Hold {
-			s.noteStrandedLocked(before)
+			s.noteStranded(before)
 		}
 	}
 	return s.state(), nil

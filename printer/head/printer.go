@@ -38,9 +38,6 @@ func (s *Server) use(uri string) error {
 // openPrinter asks the printer what it is, and saves what must not be asked again. With Adopt, that is forgotten first. The caller holds
 // printing.
 func (s *Server) openPrinter(ctx context.Context, o device.Opening) error {
-	if err := s.endAbsence(); err != nil {
-		return err
-	}
 	s.mu.Lock()
 	if r := s.store.record; r.URI == s.uri && !o.Adopt {
 		o.Learned, o.Traits = r.Learned, r.Traits

@@ -46,33 +46,21 @@ func (s *Server) release() {
 		defer close(own.done)
 		defer s.printing.Unlock()
 		s.ready, _ = readiness{}, s.printer.Release() // what it has taken is recorded
-		s.noteStranded()
+		s.mu.Lock()
+		defer s.mu.Unlock()
+		s.noteStranded(s.store.record)
 	} else if s.ctx.Err() == nil {
 		s.noteUse()
 	}
 }
 
-// noteStranded puts the pages in doubt that Release has left in danger at a laser without a counter. It returns since when pages are
-// unwatched there, if any are. The caller holds printing.
-func (s *Server) noteStranded() time.Time {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	return s.noteStrandedLocked(s.store.record)
-}
-
-// noteStrandedLocked is noteStranded for a caller that also holds mu. r is the record from before the attempt was closed.
-func (s *Server) noteStrandedLocked(r record) time.Time {
-	p, tells := s.printer.(interface {
-		LeftBehind(uint64) (time.Time, bool)
-	})
-	if !tells || !r.midwayAtLaser(s.awaitsPages) {
-		return time.Time{}
-	}
-	since, endangered := p.LeftBehind(r.Mark.Attempt)
-	if endangered {
+// noteStranded puts the pages in doubt that Release has left in danger at a laser without a counter. r is the record from before the
+// attempt was closed. The caller holds printing and mu.
+func (s *Server) noteStranded(r record) {
+	p, tells := s.printer.(interface{ Endangers(uint64) bool })
+	if tells && r.midwayAtLaser(s.awaitsPages) && p.Endangers(r.Mark.Attempt) {
 		s.noteLabels(r.Mark.Attempt, device.Sent{Risk: risk.Dropped})
 	}
-	return since
 }
 
 // Dismiss is for a head that may no longer serve its printer. It cuts off what is printing, which is then unclear in the mark, erases all
@@ -80,5 +68,8 @@ func (s *Server) noteStrandedLocked(r record) time.Time {
 func (s *Server) Dismiss(ctx context.Context) {
 	_ = s.idle(ctx, Close{Token: Token{math.MaxUint64, math.MaxUint64}, Attempt: anyAttempt, Discard: true, Force: true}) // release tries again
 	s.shelf.clear(math.MaxUint64)
-	s.release()
+	if s.release(); s.printing.TryLock() {
+		defer s.printing.Unlock()
+		s.opened = false // so that Finish leaves the printer alone
+	}
 }

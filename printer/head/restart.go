@@ -1,7 +1,7 @@
 package head
 
 import (
-	"cmp"
+	"context"
 	"io"
 	"os"
 	"strings"
@@ -19,62 +19,40 @@ func hostBoot() string {
 	return strings.TrimSpace(string(id))
 }
 
-// A departure is when a head stopped watching its printer.
-type departure struct {
-	At   time.Time `json:"at"`
-	Boot string    `json:"boot"` // hostBoot
-}
-
-// noteLeaving saves when the head stops, if its printer is a laser without a counter. The caller holds printing.
-func (s *Server) noteLeaving() error {
-	since := cmp.Or(s.noteStranded(), time.Now())
+// awaitPages waits until a laser without a counter has put out what it has of an unfinished job.
+func (s *Server) awaitPages(ctx context.Context) {
+	s.endPoll()
+	s.mu.Lock()
+	waits := s.task == nil && s.store.record.midwayAtLaser(s.awaitsPages) && s.printing.TryLock()
+	s.mu.Unlock()
+	if !waits {
+		return
+	}
+	defer s.printing.Unlock()
+	if s.ready = (readiness{}); !s.opened || s.openPrinter(ctx, device.Opening{InFlight: true, Midway: true}) != nil {
+		return // noteReturn puts the pages in doubt
+	}
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	r := s.store.record
-	if s.failed != nil || !r.watchesLaser() || !r.Left.At.IsZero() {
-		return nil
-	}
-	r.Left = departure{since, s.boot}
-	return s.save(r)
+	r.Rested = r.Mark
+	_ = s.save(r) // likewise
 }
 
-// noteReturn records whether the head may have been away for long enough to miss a power cut at that laser. If it was killed between
-// two pages, or its host has restarted, it cannot tell for how long.
-func (s *store) noteReturn(now time.Time, boot string) error {
+// noteReturn records that the head has been away from that laser, unless no page was inside. It may have missed a power cut.
+func (s *store) noteReturn() error {
 	r := s.record
-	if !r.watchesLaser() {
+	if !r.watchesLaser() || r.Begun == nil && r.Mark == r.Rested {
 		return nil
 	}
-	if r.Left.At.IsZero() && r.Begun != nil {
-		r.Left = departure{r.Begun.since(boot), boot}
-	}
-	if r.Left.At.IsZero() || r.Left.Boot != boot {
-		r.Missed = r.Mark.Attempt
-	}
-	r.doubtMissed(now, false)
+	r.Missed = r.Mark.Attempt
+	r.doubtMissed(false)
 	return s.save(r)
 }
 
-// endAbsence is called before the printer is opened. Until then, a head that has returned does not watch it.
-func (s *Server) endAbsence() error {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	r := s.store.record
-	r.doubtMissed(time.Now(), s.awaitsPages)
-	if r.Left = (departure{}); r == s.store.record {
-		return nil
-	}
-	return s.save(r)
-}
-
-// doubtMissed puts the pages in doubt that may have been inside during a long absence.
-func (r *record) doubtMissed(now time.Time, awaitsPages bool) {
-	if !r.Left.At.IsZero() && now.Sub(r.Left.At).Abs() >= device.BootTime {
-		r.Missed = r.Mark.Attempt
-	}
-	if r.Missed == r.Mark.Attempt && r.midwayAtLaser(awaitsPages) {
-		r.Risk.Raise(r.Missed, risk.Dropped)
-	}
+// doubtMissed puts the pages in doubt that may have been inside while the head was away. It reports whether the record has changed.
+func (r *record) doubtMissed(awaitsPages bool) bool {
+	return r.Missed == r.Mark.Attempt && r.midwayAtLaser(awaitsPages) && r.Risk.Raise(r.Missed, risk.Dropped)
 }
 
 // midwayAtLaser reports whether a laser without a counter has had pages of a job that may continue.

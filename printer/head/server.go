@@ -87,7 +87,7 @@ func NewServer(identity string, o Options) (*Server, error) {
 	if err != nil {
 		return nil, err
 	}
-	if err := st.noteReturn(time.Now(), hostBoot()); err != nil {
+	if err := st.noteReturn(); err != nil {
 		return nil, errors.Join(err, st.close())
 	}
 	EraseUnits(o.Dir)
@@ -115,6 +115,7 @@ func EraseUnits(dir string) {
 
 // Finish waits until the units that the printer has are out, or ctx has ended. It does not wait long for a printer that has stopped.
 func (s *Server) Finish(ctx context.Context) {
+	defer s.awaitPages(ctx)
 	s.mu.Lock()
 	t := s.task
 	if t != nil && t.unit.inRun() {
@@ -140,7 +141,7 @@ func (s *Server) Close() error {
 	s.shelf.clear(math.MaxUint64)
 	s.printing.Lock()
 	defer s.printing.Unlock()
-	return errors.Join(s.printer.Release(), s.noteLeaving(), s.store.close())
+	return errors.Join(s.printer.Release(), s.store.close())
 }
 
 // Failed returns a channel that is closed when the server cannot go on. Err says why.

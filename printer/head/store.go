@@ -41,10 +41,10 @@ type record struct {
 	Unwatched uint64 `json:"unwatched,omitempty"`
 	// Risk is as in State.
 	Risk risk.Note `json:"risk,omitzero"`
-	// Left and Missed are kept for a laser without a counter. Left is zero once the head has opened the printer. Missed is the
-	// mark's attempt when the head was last away for long enough to miss a power cut.
-	Left   departure `json:"left,omitzero"`
-	Missed uint64    `json:"missed,omitempty"`
+	// Rested and Missed are kept for a laser without a counter. Rested is the last mark whose pages were all out when the head
+	// stopped. Missed is the mark's attempt when it last stopped without knowing that.
+	Rested Mark   `json:"rested,omitzero"`
+	Missed uint64 `json:"missed,omitempty"`
 	// Recent is as in State.
 	Recent recent `json:"recent,omitzero"`
 	// Learned is device.State.Learned of the printer with this URI. A printer that has printed a question is not asked again.

@@ -124,13 +124,10 @@ func (d *Device) checkAbsence() {
 	}
 }
 
-// LeftBehind is called after Release in the middle of an attempt at such a printer. It returns since when unreported pages are unwatched,
-// if any are, and whether pages are in danger: the connection was broken, or the printer has stopped and somebody may switch it off.
-func (d *Device) LeftBehind(attempt uint64) (since time.Time, endangered bool) {
-	if d.absence.attempt == attempt {
-		since = d.absence.since
-	}
-	return since, d.status.Stopped() || d.hangUp.Of(attempt) == risk.Dropped
+// Endangers is called after Release in the middle of an attempt at such a printer. It reports whether pages are in danger: the
+// connection was broken, or the printer has stopped and somebody may switch it off.
+func (d *Device) Endangers(attempt uint64) bool {
+	return d.status.Stopped() || d.hangUp.Of(attempt) == risk.Dropped
 }
 
 // leavesPages reports whether a connection that seems intact is about to be closed with pages unreported.

@@ -8,6 +8,7 @@ import (
 	"printq/integration/emulator"
 	"printq/printer/device"
 	"printq/printer/internal/risk"
+	"printq/queue"
 )
 
 // A printer may close a connection that is idle between two pages. Only missing page reports make that a loss.
@@ -60,3 +61,36 @@ func TestHangUpBetweenPages(t *testing.T) {
 type acknowledging struct{ Conn }
 
 func (acknowledging) Unacknowledged() (int, error) { return 0, nil }
+
+// A new leader opens the printer in the middle of a job, and then stays away from it.
+func TestInheritedAbsence(t *testing.T) {
+	for name, c := range map[string]struct {
+		counts, empty bool
+		away          time.Duration
+		want          risk.Level
+	}{
+		"long":    {false, true, device.BootTime, risk.Dropped},
+		"short":   {false, true, device.BootTime / 2, risk.None},
+		"idle":    {false, false, device.BootTime, risk.None},
+		"counted": {true, false, device.BootTime, risk.None},
+	} {
+		t.Run(name, func(t *testing.T) {
+			withEmulator(t, emulator.Options{NoPageCount: !c.counts}, "pjl=on", func(x *labelRig) {
+				if c.empty {
+					x.PaperOut()
+				}
+				var state device.State
+				for range 3 {
+					var err error
+					if state, err = x.d.Open(x.t.Context(), device.Opening{Token: queue.Token{Term: 7}, Midway: true, Delivered: 5}); err != nil {
+						x.t.Fatal(err)
+					}
+					time.Sleep(c.away)
+				}
+				if got := state.Risk.Of(5); got != c.want {
+					x.t.Errorf("the risk is %d, want %d", got, c.want)
+				}
+			})
+		})
+	}
+}

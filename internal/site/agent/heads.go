@@ -58,8 +58,12 @@ func (h *heads) close() error {
 	h.requests.Wait()
 	ctx, cancel := context.WithTimeout(context.Background(), head.FinishTime)
 	defer cancel()
+	var finishing sync.WaitGroup
 	for _, s := range servers {
-		s.Finish(ctx)
+		finishing.Go(func() { s.Finish(ctx) })
+	}
+	finishing.Wait()
+	for _, s := range servers {
 		err = errors.Join(err, s.Close())
 	}
 	h.watching.Wait()
