@@ -79,6 +79,9 @@ func (h *committedLog) observeWhole(l line, j *jobHistory) {
 	case "hold", "release", "parts-set":
 		whole.held, whole.device, whole.disturbed = l.Type == "hold" || l.Hold && l.HoldUntil.IsZero(), 0, true // a timed hold ends by itself
 		whole.holdAsked, whole.released = whole.held || l.Hold, whole.released || l.Type == "release"
+		if l.Type == "hold" && h.reconfigured && h.job(l.Job).GetReason() == queue.HeldForRelease {
+			break // a new route takes back only released documents, not one that came before the printer held jobs
+		}
 		for _, id := range whole.documents {
 			h.jobs[id].held = whole.held
 		}

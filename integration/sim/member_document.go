@@ -65,7 +65,9 @@ func (m *member) readDocument(w *queue.Work) ([]byte, error) {
 
 // readOwnDocument reads and verifies the member's own copy.
 func (m *member) readOwnDocument(w *queue.Work) (doc []byte, err error) {
+	behind := false // it may have an entry of an old leader there
 	for _, x := range w.Document {
+		behind = behind || m.applied < x.Index
 		part := make([]byte, x.Length)
 		if _, err := m.log.ReadAt(x.Index, part, int64(x.Offset)); err != nil {
 			if errors.Is(err, log.ErrNotFound) && m.applied >= x.Index && m.w.committed.needsDocument(w) {
@@ -76,7 +78,7 @@ func (m *member) readOwnDocument(w *queue.Work) (doc []byte, err error) {
 		doc = append(doc, part...)
 	}
 	if sha256.Sum256(doc) != w.SHA256 && !m.w.mutant.NoHash {
-		if !m.corrupted {
+		if !m.corrupted && !behind {
 			m.w.violated(12, "member %d has a damaged document of job %d", m.id, w.Job)
 		}
 		return nil, errors.New("its SHA-256 differs from the one that was committed")
