@@ -404,7 +404,10 @@ func TestContractUncountedStopWhileEmpty(t *testing.T) {
 		x.lead()
 		time.Sleep(time.Minute)
 		x.onDial.Store(new(func() { x.onDial.Store(nil); x.zebra.Hang(true); x.silent.Store(true) })) // it still accepts this connection
-		time.Sleep(15 * time.Second)
+		if time.Sleep(15 * time.Second); x.way != direct {                                            // an agent has kept its connection
+			x.onDial.Store(nil)
+			x.cutPower()
+		}
 		x.zebra.Hang(false)
 		x.silent.Store(false)
 		x.zebra.PaperIn()

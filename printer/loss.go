@@ -52,12 +52,15 @@ func (c *Core) seemsOff(err error) bool {
 	return errors.Is(err, device.ErrUnreachable) && !needsAttention(err)
 }
 
-// mayHaveBeenOff reports whether a new leader cannot rule out that a local printer has lost power during its job: the last leader got no
-// answer, or has been gone for long enough (rule R20).
-func mayHaveBeenOff(d queue.Drive) bool {
+// mayHaveLostPages reports whether a new leader has to suspect that of a local printer: the last leader got no answer, has been gone for
+// long enough to miss a power cut (rule R20), or saw a jam and could not add up the reports.
+func mayHaveLostPages(d queue.Drive) bool {
 	w := d.Work
-	return w != nil && d.Class == queue.Blind &&
-		(d.Reason == reasonTimedOut || d.Reason == reasonConnecting || w.Unwatched == 0 || w.Unwatched >= device.BootTime)
+	if w == nil || d.Class != queue.Blind {
+		return false
+	}
+	jammed := slices.ContainsFunc(w.Warnings, func(x ticket.Warning) bool { return x.Code == queue.WarningJammed })
+	return jammed || d.Reason == reasonTimedOut || d.Reason == reasonConnecting || w.Unwatched == 0 || w.Unwatched >= device.BootTime
 }
 
 // noteFault takes the error of an operation that has sent nothing.

@@ -98,9 +98,6 @@ type Window struct {
 	// Holding reports whether the job stops for a hold; nil: never. A printer that is empty or open is then waited for, since it is
 	// too early to count what it still has.
 	Holding func() bool
-	// Watch keeps the connection to a laser without a counter if the window stops before its first unit. Only that connection
-	// hears what becomes of the earlier pages. The caller ends it with Release.
-	Watch bool
 	// Dir is a folder for temporary files. It may not exist yet. Empty means the system's.
 	Dir string
 }

@@ -67,7 +67,7 @@ func (s *Server) recordSuffices(o Open, uri string) bool {
 	}
 	if r := s.store.record; r.midwayAtLaser(false) { // the attempt ends without waiting for its pages
 		_ = s.printer.Release() // what it has taken is recorded
-		s.noteStranded(r)
+		s.noteStranded(r, false)
 	}
 	s.opened, s.ready = false, readiness{}
 	s.about = device.State{

@@ -11,6 +11,7 @@ import (
 
 	"printq/printer/device"
 	"printq/printer/internal/motion"
+	"printq/printer/internal/risk"
 	"printq/queue"
 )
 
@@ -116,6 +117,9 @@ func (s *Server) settle(ctx context.Context, o Open, uri string) error {
 		return &device.Trouble{Reason: "connecting-to-device", Detail: "the printer is busy with another request"}
 	}
 	defer s.printing.Unlock()
+	if s.keepsWatching(o, uri) {
+		return nil
+	}
 	var motions atomic.Int64
 	ctx, cancel := context.WithTimeout(motion.Count(ctx, &motions), 30*time.Second)
 	defer cancel()
@@ -137,8 +141,9 @@ func (s *Server) settle(ctx context.Context, o Open, uri string) error {
 		_ = s.save(r) // after an error the server stops
 	}
 	opening.Midway = b != nil || s.store.record.Mark.Page > 0 && !s.store.record.Mark.Closed
+	asks := opening.Midway && s.store.record.Risk.Of(s.store.record.Mark.Attempt) == risk.Dropped // a person is going to count
 	s.mu.Unlock()
-	opening.InFlight = b != nil || o.InFlight // a receipt may still come out when the printer is refilled
+	opening.InFlight = b != nil || o.InFlight || asks // a receipt may still come out when the printer is refilled
 	opening.MayResend = b != nil && b.Flight.Whole < b.Unit.number()
 	if b != nil && b.Counts {
 		opening.Since = b.since(s.boot)
@@ -185,6 +190,20 @@ func (s *Server) settle(ctx context.Context, o Open, uri string) error {
 	return s.save(r)
 }
 
+// keepsWatching reports whether a new claim just continues a job at a laser without a counter. Opening the printer would end the
+// connection, and with it the reports. The caller holds printing.
+func (s *Server) keepsWatching(o Open, uri string) bool {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if !s.isWatching() || s.unused == nil {
+		return false
+	}
+	s.unused.Reset(unusedTime)
+	r := &s.store.record
+	sound := s.opened && !s.forced && r.Begun == nil && !r.Mark.Closed && r.Risk.Of(r.Mark.Attempt) != risk.Dropped
+	return sound && uri == s.uri && !o.InFlight && !o.Discard && !o.Adopt && !o.Printable
+}
+
 // close closes an attempt after its unit under way has ended.
 func (s *Server) close(ctx context.Context, c Close) (*State, error) {
 	c.Discard = c.Discard && c.Epoch == s.status().Epoch
@@ -218,9 +237,13 @@ func (s *Server) close(ctx context.Context, c Close) (*State, error) {
 	}
 	if f.Mark.Closed && s.printing.TryLock() { // else somebody uses the printer anew
 		defer s.printing.Unlock()
-		s.ready, _ = readiness{}, s.printer.Release() // what it has taken is recorded
+		if s.ready = (readiness{}); s.isWatching() && !c.Force && s.unused != nil {
+			s.unused.Reset(closedTime)
+		} else {
+			_ = s.printer.Release() // what it has taken is recorded
+		}
 		if c.Discard && !c.Hold {
-			s.noteStranded(before)
+			s.noteStranded(before, false)
 		}
 	}
 	return s.state(), nil

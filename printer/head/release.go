@@ -14,6 +14,9 @@ import (
 // unusedTime is how long the connection is kept while no unit arrives or prints.
 const unusedTime = time.Minute
 
+// closedTime replaces it once an attempt at a laser without a counter is closed. A hold or move then asks for the pages inside.
+const closedTime = 5 * time.Second
+
 // noteUse lets unusedTime begin anew.
 func (s *Server) noteUse() {
 	s.mu.Lock()
@@ -48,17 +51,32 @@ func (s *Server) release() {
 		s.ready, _ = readiness{}, s.printer.Release() // what it has taken is recorded
 		s.mu.Lock()
 		defer s.mu.Unlock()
-		s.noteStranded(s.store.record)
+		s.noteStranded(s.store.record, true)
 	} else if s.ctx.Err() == nil {
 		s.noteUse()
 	}
 }
 
-// noteStranded puts the pages in doubt that Release has left in danger at a laser without a counter. r is the record from before the
-// attempt was closed. The caller holds printing and mu.
-func (s *Server) noteStranded(r record) {
-	p, tells := s.printer.(interface{ Endangers(uint64) bool })
-	if tells && r.midwayAtLaser(s.awaitsPages) && p.Endangers(r.Mark.Attempt) {
+// A watcher follows the pages inside a laser without a counter, as stream.Device does.
+type watcher interface {
+	Watches(attempt uint64) bool
+	LeftBehind(attempt uint64) (unreported, endangered bool)
+}
+
+// isWatching reports whether the connection that has carried the mark's pages to such a laser is open. The caller holds printing and mu.
+func (s *Server) isWatching() bool {
+	w, ok := s.printer.(watcher)
+	return ok && w.Watches(s.store.record.Mark.Attempt)
+}
+
+// noteStranded puts the pages in doubt that are left in danger there. If they are still wanted, it is enough that they are unreported.
+// r is the record from before the attempt was closed. The caller holds printing and mu.
+func (s *Server) noteStranded(r record, wanted bool) {
+	w, ok := s.printer.(watcher)
+	if !ok || !r.midwayAtLaser(s.awaitsPages) {
+		return
+	}
+	if unreported, endangered := w.LeftBehind(r.Mark.Attempt); endangered || unreported && wanted {
 		s.noteLabels(r.Mark.Attempt, device.Sent{Risk: risk.Dropped})
 	}
 }

@@ -81,7 +81,7 @@ func (s *Server) send(ctx context.Context, t *task, first heldUnit) (out int, er
 	motionsBefore := t.motions.Load()
 	call := device.Window{
 		Token: u.Token.queue(), Job: job, From: w.from, To: to, Extended: w.extended, Next: w.next,
-		Progress: w.progress, Waits: s.waits, Stop: t.stop, Discard: t.unwanted, Holding: t.holding.Load, Pass: w.pass, Watch: true,
+		Progress: w.progress, Waits: s.waits, Stop: t.stop, Discard: t.unwanted, Holding: t.holding.Load, Pass: w.pass,
 	}
 	sent, err := s.printer.Send(ctx, call)
 	for w.madeWay(sent, err) {
@@ -115,6 +115,7 @@ func (w *window) end(ctx context.Context, first heldUnit, sent device.Sent, move
 		discard(w.file)
 	}
 	switch s.ready.used = time.Now(); {
+	case s.isWatching():
 	case err != nil, !connected:
 		s.ready = readiness{}
 	case s.ready.Labels:

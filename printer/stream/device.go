@@ -147,7 +147,11 @@ const (
 
 // Open implements device.Device.
 func (d *Device) Open(ctx context.Context, o device.Opening) (device.State, error) {
-	d.keepTurn(o)
+	if d.keepTurn(o); o.InFlight {
+		if err := d.awaitReports(ctx); err != nil {
+			return device.State{}, err
+		}
+	}
 	_ = d.Release()      // it never fails
 	if o.Learned == "" { // it may be another printer
 		d.echoed.Store(false)

@@ -37,7 +37,7 @@ type pjlJob struct {
 
 	earlierPages int    // that were reported before the open PJL job
 	earlier      volume // what earlier windows have sent to a printer without a counter
-	unsized      int    // their units with an unknown number of pages, which earlier leaves out
+	unsized      int    // their units with an unknown number of pages
 	ownPJL       bool   // a document for such a printer has PJL commands
 
 	endsDue   int         // EOJ commands that the printer has not reported yet
@@ -49,6 +49,7 @@ type pjlJob struct {
 	early      bool // this is the first window, and the printer said "printing" before it
 	namesPages bool // the end of a PJL job had a number of pages
 	named      int  // their sum
+	emptyEnds  int  // how many of them were 0
 }
 
 // beginWindow is called before the first byte of a window.
@@ -200,6 +201,9 @@ func (p *pjlJob) jobStatus(m pjl.Message, w *device.Window) {
 		p.endsDue, p.succeeded = max(p.endsDue-1, 0), m.JobSucceeded()
 		pages, known := m.JobPages()
 		p.named, p.namesPages = p.named+pages, p.namesPages || known
+		if known && pages == 0 {
+			p.emptyEnds++
+		}
 		if n := unitNumber(name, title); known && n > w.From && n <= w.To && p.unitPages != nil {
 			p.unitPages[n] = pages
 		} else if p.ended() {

@@ -5,6 +5,7 @@ import (
 	"fmt"
 
 	"printq/printer/device"
+	"printq/printer/document"
 	"printq/printer/internal/risk"
 	"printq/queue"
 )
@@ -32,9 +33,14 @@ func (p *pjlPrinter) neverRests() bool {
 // A volume is an amount of paper.
 type volume struct{ sheets, pages, blanks int }
 
-// carried returns the paper of all windows on this connection, including the current one.
+// makesPages reports whether each unit is at least a page. Another document may hold only fonts or settings.
+func makesPages(j device.Job) bool {
+	return j.PagesPerUnit() > 0 || j.Frame != nil || j.Units > 1 && document.Canonical(j.Format) == document.Text
+}
+
+// carried returns the least paper of all windows on this connection, including the current one.
 func (p *pjlPrinter) carried() volume {
-	if p.s.w.Job.PagesPerUnit() == 0 { // the document may hold only fonts or settings
+	if !makesPages(p.s.w.Job) {
 		return volume{}
 	}
 	v := p.s.job.earlier
@@ -51,7 +57,9 @@ func (p *pjlPrinter) pagesDue(v volume) int {
 
 // lacksPages reports whether the printer has reported fewer, although it is known to report them or had a jam.
 func (p *pjlPrinter) lacksPages() bool {
-	return (p.tellsPages() || p.jammed) && p.s.job.allPages() < p.pagesDue(p.carried())
+	job, v := &p.s.job, p.carried()
+	lostUnit := v.pages > 0 && jobPerUnit(p.s.w.Job) && job.named > 0 && job.emptyEnds > v.blanks // wrapped text can make up for it in the sum
+	return lostUnit || (p.tellsPages() || p.jammed) && job.allPages() < p.pagesDue(v)
 }
 
 // tellsPages reports whether the printer is known to report its pages, one by one or at the end of a job.
@@ -85,6 +93,9 @@ func (s *sending) noteOwnPJL(data []byte) {
 func (p *pjlPrinter) uncountedShortfall() error {
 	if p.s.acknowledged < p.s.w.Job.Total() || !p.finished() || !p.lacksPages() {
 		return nil
+	}
+	if p.s.job.allPages() >= p.pagesDue(p.carried()) {
+		return device.Lost("the printer has finished, and has reported no page for a part of the document")
 	}
 	return device.Lost(fmt.Sprintf("the printer has finished, and has reported %d of the last %d pages", p.s.job.allPages(), p.pagesDue(p.carried())))
 }

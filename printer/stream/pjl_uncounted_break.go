@@ -70,7 +70,7 @@ func (p *pjlJob) allReported() bool {
 // owesReports reports whether the printer would have said more about the earlier windows if they were out.
 func (p *pjlPrinter) owesReports() bool {
 	job := &p.c.job
-	return job.reportsJobs && job.endsDue > 0 || p.tellsPages() && job.allPages() < p.pagesDue(job.earlier)+job.unsized
+	return job.reportsJobs && job.endsDue > 0 || p.tellsPages() && job.allPages() < max(p.pagesDue(job.earlier), job.unsized)
 }
 
 // breakRisk assumes that a broken connection has lost its unreported pages. The exception is an idle timeout: the printer has
@@ -124,10 +124,10 @@ func (d *Device) checkAbsence() {
 	}
 }
 
-// Endangers is called after Release in the middle of an attempt at such a printer. It reports whether pages are in danger: the
-// connection was broken, or the printer has stopped and somebody may switch it off.
-func (d *Device) Endangers(attempt uint64) bool {
-	return d.status.Stopped() || d.hangUp.Of(attempt) == risk.Dropped
+// LeftBehind is about an unfinished attempt at such a printer. It reports whether Release has left pages unreported, and whether pages
+// are in danger: the connection was broken, or the printer has stopped and somebody may switch it off.
+func (d *Device) LeftBehind(attempt uint64) (unreported, endangered bool) {
+	return d.absence.attempt == attempt, d.status.Stopped() || d.hangUp.Of(attempt) == risk.Dropped
 }
 
 // leavesPages reports whether a connection that seems intact is about to be closed with pages unreported.

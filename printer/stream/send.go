@@ -304,7 +304,7 @@ func (s *sending) finish(err error) (device.Sent, error) {
 	case errors.Is(context.Cause(s.ctx), device.ErrCalledOff):
 		s.d.abort() // or the system would deliver what it still has, whenever the printer takes it
 	case s.passed:
-	case s.w.Watch && s.begun == s.w.From && (err == nil || unread || stopped) && s.d.hasUncounted(s.connection):
+	case settled && s.begun < s.w.Job.Total() && (err == nil || stopped || unread && s.stopping()) && s.d.hasUncounted(s.connection): // see Watches
 	case err == nil && !s.w.Job.Follows && s.begun < s.w.Job.Total() && !s.stopping() && !s.job.single(s.w.Job): // the next window uses the connection
 	case err == nil, settled && (unread || stopped), lost && !s.partial, s.discarded && !s.unsent(), errors.Is(err, device.ErrFormat):
 		s.d.finishJob(s.ctx)

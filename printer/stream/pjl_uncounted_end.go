@@ -1,0 +1,82 @@
+package stream
+
+import (
+	"context"
+	"time"
+
+	"printq/internal/wait"
+	"printq/printer/device"
+	"printq/printer/internal/motion"
+	"printq/printer/internal/risk"
+)
+
+// A PJL printer without a counter reports pages only on the connection that has carried them. So that connection outlasts a window that
+// stops, and the reports are added up before the job is held or moved.
+
+// Watches reports whether the connection that has carried units of an attempt to such a printer is still open. Send can continue on it.
+func (d *Device) Watches(attempt uint64) bool {
+	c := d.conn
+	return c != nil && c.job.attempt == attempt && d.hasUncounted(c) && c.readError() == nil
+}
+
+// awaitReports ends the PJL job on that connection, if there is one, and waits until the printer has finished. After an error it
+// can be called again. A connection that has failed is left to Release.
+func (d *Device) awaitReports(ctx context.Context) error {
+	c := d.conn
+	if c == nil || !d.Watches(c.job.attempt) {
+		return nil
+	}
+	p, ok := c.monitor.(*pjlPrinter)
+	if !ok {
+		return nil
+	}
+	err := p.endEarly(ctx)
+	for ; err == nil && !p.finished() && !p.neverRests(); err = p.hearNext(ctx) {
+		if p.inactive() >= earlierPagesTime && !d.status.Stopped() || c.losesPackets() {
+			d.hangUp.Raise(c.job.attempt, risk.Dropped)
+			return nil
+		}
+	}
+	if _, stopped := err.(*device.Trouble); stopped {
+		return err
+	} else if ctx.Err() != nil {
+		return d.unreachable(ctx.Err())
+	}
+	if c.job.done = err == nil; c.job.canceled || err == nil && p.lacksPages() {
+		d.hangUp.Raise(c.job.attempt, risk.Dropped)
+	} else if p.jammed {
+		d.hangUp.Raise(c.job.attempt, risk.Jammed)
+	}
+	return nil
+}
+
+// endEarly begins an empty window that ends the PJL job, unless it has done so before.
+func (p *pjlPrinter) endEarly(ctx context.Context) error {
+	if last := p.s; last.w.To > last.w.From {
+		n := last.begun
+		s := &sending{connection: p.c, d: p.d, w: &device.Window{Job: last.w.Job, From: n, To: n}, sent: last.sent, begun: n, acknowledged: n}
+		s.progress.begin(s)
+		*p, p.progress = pjlPrinter{silence: p.silence}, &s.progress
+		p.start()
+	}
+	if p.s.ctx = ctx; !p.c.job.open {
+		return nil
+	}
+	return p.s.writeCommands(p.c.job.eject(true))
+}
+
+// hearNext gives the printer a moment to report. It returns a Trouble if the printer has stopped.
+func (p *pjlPrinter) hearNext(ctx context.Context) error {
+	if err := p.poll(p.s); err != nil {
+		return err
+	}
+	_ = wait.Sleep(ctx, 250*time.Millisecond) // check returns the error
+	if err := p.s.check(); err != nil || p.finished() {
+		return err
+	}
+	if err := p.trouble(); err != nil {
+		return err
+	}
+	motion.Note(ctx)
+	return nil
+}
