@@ -171,7 +171,7 @@ func TestContractUncountedPages(t *testing.T) {
 		x.zebra.Jam()
 		time.Sleep(30 * time.Second)
 		x.zebra.ClearJam()
-		if _, job := x.end(); job != "completed" || x.warningCodes() != "paper-jammed" {
+		if _, job := x.end(); !strings.HasPrefix(job, "held, doubt") || x.warningCodes() != "paper-jammed" {
 			x.t.Errorf("the job is %s with the warnings %q", job, x.warningCodes())
 		}
 	})

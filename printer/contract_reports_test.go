@@ -16,6 +16,14 @@ func (x *route) swallow(page string) {
 	x.onWrite.Store(new(strings.NewReplacer(page+"\n\f", "", "\x1b&k2G", "").Replace)) // the emulator would make a page of that command
 }
 
+// submitUnsized submits text whose number of pages is unknown, as if its lines might wrap.
+func (x *route) submitUnsized(text string) {
+	x.submitDocument(&queuepb.Submit{
+		Printer: "p", Format: document.Text, Units: uint32(strings.Count(text, "\f")), Copies: 1,
+		Intake: &queuepb.Intake{Edition: queue.Edition(queue.Version)},
+	}, text)
+}
+
 func (x *route) wantDoubtFromStart() {
 	x.t.Helper()
 	if out, job := x.end(); !strings.Contains(job, "doubt") || queue.ProgressOf(x.firstJob()).AtLeast != 0 {
@@ -61,10 +69,60 @@ func TestContractUncountedReportsAddUp(t *testing.T) {
 			x.swallow("two")
 			swallow := *x.onWrite.Load()
 			x.onWrite.Store(new(func(data string) string { return strings.Replace(swallow(data), "one", wrapped, 1) }))
-			x.submitDocument(&queuepb.Submit{
-				Printer: "p", Format: document.Text, Units: 3, Copies: 1, Intake: &queuepb.Intake{Edition: queue.Edition(queue.Version)},
-			}, "one\n\ftwo\n\fthree\n\f")
+			x.submitUnsized("one\n\ftwo\n\fthree\n\f")
 			x.wantDoubtFromStart()
+		})
+	}
+	onUncounted(t, "such text, and no leader", "pages jobs", func(x *route) {
+		x.swallow("two")
+		x.submitUnsized("one\n\ftwo\n\f" + strings.Repeat("more\n\f", 30))
+		x.awaitSheets(3)
+		x.lose()
+		time.Sleep(2 * time.Minute)
+		x.lead()
+		x.wantDoubtFromStart()
+	})
+}
+
+// After a jam, only reports that show every page spare the question.
+func TestContractUncountedJam(t *testing.T) {
+	t.Parallel()
+	jamAt := func(x *route, text string) { x.faultBefore(text, x.zebra.Jam); x.zebra.ClearJam() }
+	onUncounted(t, "all reported", "pages jobs", func(x *route) {
+		x.submitSheets(1, 30, 0)
+		jamAt(x, "sheet9")
+		x.want(30, "completed")
+	})
+	onUncounted(t, "no reports", "state", func(x *route) {
+		x.submitSheets(1, 30, 0)
+		x.awaitSheets(3)
+		jamAt(x, "INFO STATUS")
+		x.wantDoubtFromStart()
+	})
+	onUncounted(t, "unknown length", "pages jobs", func(x *route) {
+		x.submitUnsized("one\n\f")
+		time.Sleep(3 * time.Second)
+		x.zebra.Jam()
+		time.Sleep(10 * time.Second)
+		x.zebra.ClearJam()
+		x.wantDoubtFromStart()
+	})
+	model := emulator.Options{NoPageCount: true, ClosesAtFIN: true, PageTime: time.Second, Mechanics: emulator.Mechanics{PathTime: 45 * time.Second}}
+	for name, after := range map[string]time.Duration{"in a handover": 0, "after a handover": 5 * time.Second} {
+		t.Run(name, func(t *testing.T) {
+			onWay(t, direct, model, withPJL, func(x *route) {
+				x.submitSheets(1, 65, 0)
+				x.awaitSheets(3)
+				if x.handOver(); after == 0 {
+					x.zebra.Jam()
+				}
+				x.lead()
+				time.Sleep(after)
+				x.zebra.Jam()
+				time.Sleep(10 * time.Second)
+				x.zebra.ClearJam()
+				x.wantDoubtFromStart()
+			})
 		})
 	}
 }

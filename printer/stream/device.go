@@ -93,7 +93,7 @@ type Device struct {
 	awaitsEnd bool // it prints only when the data has ended, so no window slides
 
 	echoed    atomic.Bool   // it has answered an ECHO of this Device, however late
-	hangUp    risk.Note     // from noteHangUp, checkClosed and checkAbsence
+	hangUp    risk.Note     // what has happened between two windows; the next Open or Send reports it
 	leftPages bool          // the last connection was closed after units that no counter shows
 	awaited   time.Duration // of earlierPagesTime, over all tries of Open
 	absence   absence
@@ -147,8 +147,9 @@ const (
 
 // Open implements device.Device.
 func (d *Device) Open(ctx context.Context, o device.Opening) (device.State, error) {
-	if d.keepTurn(o); o.InFlight {
-		if err := d.awaitReports(ctx); err != nil {
+	d.keepTurn(o)
+	if c := d.conn; o.InFlight && c != nil && d.Watches(c.job.attempt) {
+		if err := c.monitor.awaitReports(ctx); err != nil {
 			return device.State{}, err
 		}
 	}
@@ -291,7 +292,9 @@ func (d *Device) Release() error {
 	if d.conn == nil {
 		return nil
 	}
-	d.noteHangUp()
+	if d.noteHangUp(); d.hasUncounted(d.conn) {
+		d.conn.monitor.checkReports()
+	}
 	ctx, cancel := context.WithTimeout(context.Background(), 2*time.Second)
 	defer cancel()
 	d.finishJob(ctx)

@@ -79,6 +79,10 @@ type monitor interface {
 	shortfall() error
 	// breakRisk returns the risk to earlier units when the connection has ended between two of them.
 	breakRisk() risk.Level
+	// awaitReports ends an unfinished job, waits until the printer has finished its pages, and records their risk. After an error it can
+	// be called again. A connection that has failed is left to Release. checkReports does not wait. Both need Device.hasUncounted.
+	awaitReports(context.Context) error
+	checkReports()
 	// carryOver is called when a window is out or canceled.
 	carryOver()
 
@@ -118,6 +122,8 @@ func (basics) slides(*sending) bool                     { return false }
 func (basics) poll(*sending) error                      { return nil }
 func (basics) shortfall() error                         { return nil }
 func (basics) breakRisk() risk.Level                    { return risk.Disconnected }
+func (basics) awaitReports(context.Context) error       { return nil }
+func (basics) checkReports()                            {}
 func (basics) carryOver()                               {}
 func (basics) confirms() bool                           { return false }
 func (basics) counter() uint64                          { return 0 }

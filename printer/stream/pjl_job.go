@@ -39,6 +39,8 @@ type pjlJob struct {
 	earlier      volume // what earlier windows have sent to a printer without a counter
 	unsized      int    // their units with an unknown number of pages
 	ownPJL       bool   // a document for such a printer has PJL commands
+	jammed       bool   // paper was stuck while such a printer may have had pages of the attempt
+	crowded      bool   // it was printing when the connection began, so its page statuses may be for other pages
 
 	endsDue   int         // EOJ commands that the printer has not reported yet
 	succeeded bool        // the last one was reported with RESULT=OK

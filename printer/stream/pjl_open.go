@@ -62,6 +62,7 @@ func (p *pjlPrinter) ready(ctx context.Context, ready *device.Readiness) (err er
 		p.c.job.early = d.status.Busy()
 		ready.Counts = !p.c.job.early // the next leader could not tell whose pages were counted
 	}
+	p.c.job.crowded = d.status.Busy()
 	if c := &d.counting; ready.Counter < c.due && time.Now().Before(c.dueBy) { // nor that the last job's were counted late
 		ready.Counts = false
 	}

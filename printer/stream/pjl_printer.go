@@ -6,6 +6,7 @@ import (
 
 	"printq/internal/wait"
 	"printq/printer/internal/motion"
+	"printq/printer/internal/risk"
 	"printq/printer/pjl"
 	"printq/queue"
 )
@@ -122,6 +123,9 @@ func (p *pjlPrinter) receiveInWindow(m pjl.Message) {
 	p.rested, p.warm = false, p.warm || processing(p.d.status) || p.s.job.pages > p.s.job.pagesBefore
 	if status, ok := m.Status(); ok && !p.jammed && status.Reason() == queue.Jammed {
 		p.jammed, p.pagesBeforeJam = true, p.pagesOut()
+	}
+	if p.d.status.Reason() == queue.Jammed && p.s.begun > p.s.w.Job.Start {
+		p.s.job.jammed = true
 	}
 	// Not all printers report the job as canceled. In a run, the end of each job shows which one it was.
 	if status, ok := m.Status(); ok && status.Code == cancelingJob && !p.s.job.ended() && !p.run.joined {
@@ -250,7 +254,9 @@ func describe(status pjl.Status) string { return fmt.Sprintf("the printer report
 // updateStatus records a status. A warning stays until the printer reports that it is idle without one: while it is
 // busy or stopped, the code tells only that.
 func (d *Device) updateStatus(s pjl.Status) {
-	d.status = s
+	if d.status = s; s.Reason() == queue.Jammed && d.absence.attempt != 0 { // no report can show those pages any more
+		d.hangUp.Raise(d.absence.attempt, risk.Dropped)
+	}
 	switch {
 	case s.Stopped():
 	case s.Reason() != "":

@@ -35,7 +35,7 @@ type volume struct{ sheets, pages, blanks int }
 
 // makesPages reports whether each unit is at least a page. Another document may hold only fonts or settings.
 func makesPages(j device.Job) bool {
-	return j.PagesPerUnit() > 0 || j.Frame != nil || j.Units > 1 && document.Canonical(j.Format) == document.Text
+	return j.PagesPerUnit() > 0 || j.Frame != nil || document.Canonical(j.Format) == document.Text
 }
 
 // carried returns the least paper of all windows on this connection, including the current one.
@@ -55,11 +55,22 @@ func (p *pjlPrinter) pagesDue(v volume) int {
 	return v.sheets - v.blanks
 }
 
-// lacksPages reports whether the printer has reported fewer, although it is known to report them or had a jam.
-func (p *pjlPrinter) lacksPages() bool {
-	job, v := &p.s.job, p.carried()
-	lostUnit := v.pages > 0 && jobPerUnit(p.s.w.Job) && job.named > 0 && job.emptyEnds > v.blanks // wrapped text can make up for it in the sum
-	return lostUnit || (p.tellsPages() || p.jammed) && job.allPages() < p.pagesDue(v)
+// lacksPages reports whether pages of this connection are missing, if the printer has finished.
+func (p *pjlPrinter) lacksPages() bool { return p.lacks(p.carried()) }
+
+// lacks reports whether the printer's reports fall short of so much paper. After a jam, they have to prove all of it.
+func (p *pjlPrinter) lacks(v volume) bool {
+	job, due := &p.s.job, p.pagesDue(v)
+	switch {
+	case job.jammed && (job.crowded || p.s.w.Job.PagesPerUnit() == 0):
+		return true
+	case job.named == 0:
+	case job.crowded && job.ended() && job.named < due && !job.ownPJL:
+		return true
+	case v.pages > 0 && jobPerUnit(p.s.w.Job) && job.emptyEnds > v.blanks: // wrapped text can make up for a lost unit in the sum
+		return true
+	}
+	return (p.tellsPages() || job.jammed) && job.allPages() < due
 }
 
 // tellsPages reports whether the printer is known to report its pages, one by one or at the end of a job.
@@ -95,7 +106,7 @@ func (p *pjlPrinter) uncountedShortfall() error {
 		return nil
 	}
 	if p.s.job.allPages() >= p.pagesDue(p.carried()) {
-		return device.Lost("the printer has finished, and has reported no page for a part of the document")
+		return device.Lost("the printer has finished, but its reports do not show that every page is out")
 	}
 	return device.Lost(fmt.Sprintf("the printer has finished, and has reported %d of the last %d pages", p.s.job.allPages(), p.pagesDue(p.carried())))
 }

@@ -19,17 +19,15 @@ func (d *Device) Watches(attempt uint64) bool {
 	return c != nil && c.job.attempt == attempt && d.hasUncounted(c) && c.readError() == nil
 }
 
-// awaitReports ends the PJL job on that connection, if there is one, and waits until the printer has finished. After an error it
-// can be called again. A connection that has failed is left to Release.
-func (d *Device) awaitReports(ctx context.Context) error {
-	c := d.conn
-	if c == nil || !d.Watches(c.job.attempt) {
-		return nil
+func (p *pjlPrinter) checkReports() {
+	p.receiveAll()
+	if job := &p.c.job; !job.done && (job.canceled || (job.ended() || job.jammed) && p.lacks(job.earlier)) {
+		p.d.hangUp.Raise(job.attempt, risk.Dropped)
 	}
-	p, ok := c.monitor.(*pjlPrinter)
-	if !ok {
-		return nil
-	}
+}
+
+func (p *pjlPrinter) awaitReports(ctx context.Context) error {
+	d, c := p.d, p.c
 	err := p.endEarly(ctx)
 	for ; err == nil && !p.finished() && !p.neverRests(); err = p.hearNext(ctx) {
 		if p.inactive() >= earlierPagesTime && !d.status.Stopped() || c.losesPackets() {
@@ -44,7 +42,7 @@ func (d *Device) awaitReports(ctx context.Context) error {
 	}
 	if c.job.done = err == nil; c.job.canceled || err == nil && p.lacksPages() {
 		d.hangUp.Raise(c.job.attempt, risk.Dropped)
-	} else if p.jammed {
+	} else if c.job.jammed {
 		d.hangUp.Raise(c.job.attempt, risk.Jammed)
 	}
 	return nil
