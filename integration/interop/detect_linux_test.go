@@ -7,6 +7,7 @@ import (
 	"net/url"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 
@@ -203,6 +204,10 @@ func TestDetectInCluster(t *testing.T) {
 	if d := ask(empty); d.Found || !strings.Contains(d.Summary, "is on, but accepts no connection") {
 		t.Errorf("a host without a printer: %+v", d)
 	}
+	harness.Until(ctx, t, "the leader knows the follower's address", func() bool {
+		s := leader.Status(ctx)
+		return s != nil && slices.ContainsFunc(s.Members, func(m api.Member) bool { return m.HTTP == follower.Addr })
+	})
 	err := follower.Call(ctx, "POST", "/v1/printers:detect", api.Detect{Address: follower.Addr}, nil)
 	if err == nil || !strings.Contains(err.Error(), "a port of printq itself") {
 		t.Errorf("a member's port: %v", err)
