@@ -39,6 +39,9 @@ func (c *Core) keepsUp() bool {
 	if h := c.healthOf(c.leader); h.GetLeader() != c.leader && (h != nil || c.peer(c.leader).version >= queue.PaperVersion) {
 		return false
 	}
+	if c.applied.Term != c.term { // a leader that has committed nothing in its term may not know all that is committed
+		return false
+	}
 	return c.peer(c.leader).applied <= c.applied.Index
 }
 
