@@ -11,7 +11,7 @@ import (
 	"printq/queue/queuepb"
 )
 
-// swallow makes the printer lose a page without a word. Only its reports, which do not add up, show that.
+// swallow makes the printer lose a page silently, so that it reports one page too few.
 func (x *route) swallow(page string) {
 	x.onWrite.Store(new(strings.NewReplacer(page+"\n\f", "", "\x1b&k2G", "").Replace)) // the emulator would make a page of that command
 }
@@ -84,7 +84,7 @@ func TestContractUncountedReportsAddUp(t *testing.T) {
 	})
 }
 
-// After a jam, only reports that show every page spare the question.
+// After a jam, the job is in doubt unless the printer has reported every page.
 func TestContractUncountedJam(t *testing.T) {
 	t.Parallel()
 	jamAt := func(x *route, text string) { x.faultBefore(text, x.zebra.Jam); x.zebra.ClearJam() }

@@ -52,7 +52,7 @@ func (c *Core) seemsOff(err error) bool {
 	return errors.Is(err, device.ErrUnreachable) && !needsAttention(err)
 }
 
-// mayHaveLostPages reports whether a new leader has to suspect that of a local printer: the last leader got no answer, has been gone for
+// mayHaveLostPages reports whether a local printer may have lost pages before a takeover: the last leader got no answer, has been gone for
 // long enough to miss a power cut (rule R20), or saw a jam and could not add up the reports.
 func mayHaveLostPages(d queue.Drive) bool {
 	w := d.Work

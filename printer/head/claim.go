@@ -11,7 +11,6 @@ import (
 
 	"printq/printer/device"
 	"printq/printer/internal/motion"
-	"printq/printer/internal/risk"
 	"printq/queue"
 )
 
@@ -141,7 +140,7 @@ func (s *Server) settle(ctx context.Context, o Open, uri string) error {
 		_ = s.save(r) // after an error the server stops
 	}
 	opening.Midway = b != nil || s.store.record.Mark.Page > 0 && !s.store.record.Mark.Closed
-	asks := opening.Midway && s.store.record.Risk.Of(s.store.record.Mark.Attempt) == risk.Dropped // a person is going to count
+	asks := opening.Midway && s.store.record.markDropped() // a person is going to count
 	s.mu.Unlock()
 	opening.InFlight = b != nil || o.InFlight || asks // a receipt may still come out when the printer is refilled
 	opening.MayResend = b != nil && b.Flight.Whole < b.Unit.number()
@@ -200,7 +199,7 @@ func (s *Server) keepsWatching(o Open, uri string) bool {
 	}
 	s.unused.Reset(unusedTime)
 	r := &s.store.record
-	sound := s.opened && !s.forced && r.Begun == nil && !r.Mark.Closed && r.Risk.Of(r.Mark.Attempt) != risk.Dropped
+	sound := s.opened && !s.forced && r.Begun == nil && !r.Mark.Closed && !r.markDropped()
 	return sound && uri == s.uri && !o.InFlight && !o.Discard && !o.Adopt && !o.Printable
 }
 

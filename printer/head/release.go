@@ -14,7 +14,7 @@ import (
 // unusedTime is how long the connection is kept while no unit arrives or prints.
 const unusedTime = time.Minute
 
-// closedTime replaces it once an attempt at a laser without a counter is closed. A hold or move then asks for the pages inside.
+// closedTime replaces unusedTime once an attempt at a laser without a counter is closed. A hold or move then asks for the pages inside.
 const closedTime = 5 * time.Second
 
 // noteUse lets unusedTime begin anew.
@@ -63,13 +63,13 @@ type watcher interface {
 	LeftBehind(attempt uint64) (unreported, endangered bool)
 }
 
-// isWatching reports whether the connection that has carried the mark's pages to such a laser is open. The caller holds printing and mu.
+// isWatching reports whether the current attempt's connection to such a laser is still open. The caller holds printing and mu.
 func (s *Server) isWatching() bool {
 	w, ok := s.printer.(watcher)
 	return ok && w.Watches(s.store.record.Mark.Attempt)
 }
 
-// noteStranded puts the pages in doubt that are left in danger there. If they are still wanted, it is enough that they are unreported.
+// noteStranded raises a doubt if the laser may lose the pages inside. If the job is still wanted, any unreported page raises one.
 // r is the record from before the attempt was closed. The caller holds printing and mu.
 func (s *Server) noteStranded(r record, wanted bool) {
 	w, ok := s.printer.(watcher)

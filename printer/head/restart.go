@@ -55,6 +55,9 @@ func (r *record) doubtMissed(awaitsPages bool) bool {
 	return r.Missed == r.Mark.Attempt && r.midwayAtLaser(awaitsPages) && r.Risk.Raise(r.Missed, risk.Dropped)
 }
 
+// markDropped reports whether the printer has probably lost pages of the mark's attempt.
+func (r *record) markDropped() bool { return r.Risk.Of(r.Mark.Attempt) == risk.Dropped }
+
 // midwayAtLaser reports whether a laser without a counter has had pages of a job that may continue.
 func (r *record) midwayAtLaser(awaitsPages bool) bool {
 	return r.Mark.Page > 0 && (!r.Mark.Closed || awaitsPages) && r.watchesLaser()

@@ -42,7 +42,7 @@ type record struct {
 	// Risk is as in State.
 	Risk risk.Note `json:"risk,omitzero"`
 	// Rested and Missed are kept for a laser without a counter. Rested is the last mark whose pages were all out when the head
-	// stopped. Missed is the mark's attempt when it last stopped without knowing that.
+	// stopped. Missed is the last attempt that may have had pages in the printer while the head was not running.
 	Rested Mark   `json:"rested,omitzero"`
 	Missed uint64 `json:"missed,omitempty"`
 	// Recent is as in State.

@@ -80,8 +80,9 @@ type monitor interface {
 	// breakRisk returns the risk to earlier units when the connection has ended between two of them.
 	breakRisk() risk.Level
 	// awaitReports ends an unfinished job, waits until the printer has finished its pages, and records their risk. After an error it can
-	// be called again. A connection that has failed is left to Release. checkReports does not wait. Both need Device.hasUncounted.
+	// be called again. A connection that has failed is left to Release.
 	awaitReports(context.Context) error
+	// checkReports records a loss that the reports so far show. Like awaitReports, it requires Device.hasUncounted.
 	checkReports()
 	// carryOver is called when a window is out or canceled.
 	carryOver()

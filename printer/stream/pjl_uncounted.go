@@ -58,7 +58,7 @@ func (p *pjlPrinter) pagesDue(v volume) int {
 // lacksPages reports whether pages of this connection are missing, if the printer has finished.
 func (p *pjlPrinter) lacksPages() bool { return p.lacks(p.carried()) }
 
-// lacks reports whether the printer's reports fall short of so much paper. After a jam, they have to prove all of it.
+// lacks reports whether some pages of v seem to be missing. After a jam, a page counts as missing unless the printer has reported it.
 func (p *pjlPrinter) lacks(v volume) bool {
 	job, due := &p.s.job, p.pagesDue(v)
 	switch {
