@@ -139,12 +139,14 @@ type cluster struct {
 	stop map[uint64]func() error
 	list map[uint64]string
 	opts func(*Options)
+
+	driver Driver
 }
 
 func newCluster(t *testing.T) *cluster {
 	return &cluster{
 		t: t, h: &hub{nodes: map[uint64]*Node{}, cut: map[uint64]bool{}}, dir: t.TempDir(), stop: map[uint64]func() error{},
-		list: map[uint64]string{1: addr(1), 2: addr(2), 3: addr(3)},
+		list: map[uint64]string{1: addr(1), 2: addr(2), 3: addr(3)}, driver: quietDriver{},
 	}
 }
 
@@ -163,7 +165,7 @@ func (c *cluster) start(id uint64) *Node {
 	c.h.set(id, n)
 	ctx, cancel := context.WithCancel(context.Background())
 	ended := make(chan error, 1)
-	go func() { ended <- n.Run(ctx, hubTransport{c.h, id}, quietDriver{}) }()
+	go func() { ended <- n.Run(ctx, hubTransport{c.h, id}, c.driver) }()
 	c.stop[id] = func() error {
 		cancel()
 		err := <-ended

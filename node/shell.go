@@ -38,7 +38,7 @@ func (s shell) Access(a *queue.Access) {
 }
 
 func (s shell) HandOver(to uint64) {
-	s.n.work.Go(func() { s.n.handOver(s.n.background, to) })
+	s.n.work.Go(func() { s.n.handOver(s.n.background, to, true) })
 }
 
 func (s shell) Leader(leader, term uint64) {

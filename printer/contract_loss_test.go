@@ -100,7 +100,17 @@ func (x *route) cutPower() {
 
 // handOver ends the leader's work, as before a planned change of leader.
 func (x *route) handOver() {
-	ctx, cancel := context.WithTimeout(x.t.Context(), 5*time.Second)
+	ctx, cancel := context.WithTimeout(x.t.Context(), 15*time.Second)
+	defer cancel()
+	_ = x.driver.WindDown(ctx)
+	x.stepAside()
+}
+
+// stepAside is handOver for a leader that is unfit, and in a hurry.
+func (x *route) stepAside() { x.finishWithin(5 * time.Second) }
+
+func (x *route) finishWithin(limit time.Duration) {
+	ctx, cancel := context.WithTimeout(x.t.Context(), limit)
 	defer cancel()
 	_ = x.driver.Finish(ctx)
 }
@@ -145,8 +155,6 @@ func TestContractUncountedPages(t *testing.T) {
 			time.Sleep(10 * time.Second)
 			x.zebra.Show(emulator.Status{})
 		}, true, "pages-dropped"},
-		"held": {"pages state", 30, func(x *route) { x.hold(false); time.Sleep(time.Minute); x.release() }, false, "printer-unwatched"},
-
 		"canceled": {"pages jobs", 14, func(x *route) { x.zebra.CancelJob() }, true, "pages-dropped"},
 	} {
 		onUncounted(t, name, c.printers, func(x *route) {
@@ -164,6 +172,16 @@ func TestContractUncountedPages(t *testing.T) {
 			}
 		})
 	}
+	onUncounted(t, "held", "pages state", func(x *route) {
+		x.submitSheets(1, 30, 0)
+		x.awaitSheets(7)
+		x.hold(false)
+		time.Sleep(time.Minute)
+		x.release()
+		x.want(30, "completed")
+		x.wantNeverStopped()
+		expect(x.t, x.warningCodes(), warningAfterHold.on(x))
+	})
 	onUncounted(t, "jam in one unit", "pages jobs state", func(x *route) {
 		m := &queuepb.Submit{Printer: "p", Format: document.OctetStream, Units: 1, Copies: 1, Intake: &queuepb.Intake{Edition: queue.Edition(queue.Version)}}
 		x.submitDocument(m, strings.Repeat("x\f", 4))
@@ -226,7 +244,7 @@ func TestContractUncountedTraits(t *testing.T) {
 	}
 }
 
-// A planned handover needs no person, however long the last page takes.
+// A planned handover waits for the last page, and needs no person.
 func TestContractUncountedHandover(t *testing.T) {
 	t.Parallel()
 	onUncounted(t, "last page", "pages state", func(x *route) {
@@ -236,7 +254,7 @@ func TestContractUncountedHandover(t *testing.T) {
 		x.lead()
 		x.shows("sent")
 		x.wantSheets(1, 0)
-		expect(x.t, x.warningCodes(), warningAfterHandover.on(x))
+		expect(x.t, x.warningCodes(), "")
 	})
 }
 
@@ -307,7 +325,7 @@ func TestContractUncountedBetweenPages(t *testing.T) {
 	}
 	for name, fault := range map[string]func(*route){
 		"back at once": func(x *route) { x.faultBefore("INFO STATUS", func() { x.zebra.PowerOff(); _ = x.zebra.PowerOn() }) },
-		"handover":     func(x *route) { x.handOver(); takeOverWhileOff(x) },
+		"handover":     func(x *route) { x.finishWithin(2 * time.Second); takeOverWhileOff(x) },
 		"failover":     func(x *route) { x.lose(); takeOverWhileOff(x) },
 		"back while dialed": func(x *route) {
 			x.lose()
@@ -486,25 +504,20 @@ func (x *route) setPolicy(inDoubt string) {
 // A host that shuts down in good order may be on a battery, while its printer is not.
 func TestContractUncountedShutdown(t *testing.T) {
 	t.Parallel()
-	for away, want := range map[time.Duration]string{2 * time.Second: "completed", time.Minute: "held, doubt"} {
-		onUncounted(t, away.String(), "pages state", func(x *route) {
-			x.submitSheets(1, 30, 0)
-			x.awaitSheets(3)
-			x.handOver()
-			if x.lose(); x.way != direct {
-				x.server.Load().Finish(x.t.Context())
-				x.server.Load().Close()
-			}
-			if time.Sleep(away); x.way != direct {
-				x.startAgent()
-			}
-			if x.lead(); x.way != direct { // the agent has waited for the pages
-				x.want(30, "completed")
-			} else if _, job := x.end(); !strings.HasPrefix(job, want) {
-				x.t.Errorf("the job is %s, want %s", job, want)
-			}
-		})
-	}
+	onUncounted(t, "power cut", "pages state", func(x *route) {
+		x.submitSheets(1, 30, 0)
+		x.awaitSheets(3)
+		x.handOver()
+		if x.lose(); x.way != direct {
+			x.server.Load().Finish(x.t.Context())
+			x.server.Load().Close()
+		}
+		if x.cutPower(); x.way != direct {
+			x.startAgent()
+		}
+		x.lead()
+		x.want(30, "completed")
+	})
 }
 
 // killAgent stops the agent, and takes back what it saves as it stops.
@@ -524,7 +537,7 @@ func TestContractUncountedBlackout(t *testing.T) {
 	runEmpty := func(x *route) { x.faultBefore("INFO STATUS", x.zebra.PaperOut) }
 	for name, before := range map[string]func(*route){
 		"in a page":     func(x *route) { x.faultBefore("sheet20", x.zebra.PaperOut) },
-		"between pages": func(x *route) { x.handOver(); time.Sleep(2 * time.Second) },
+		"between pages": func(x *route) { x.finishWithin(2 * time.Second) },
 		"empty":         runEmpty,
 		"hold":          func(x *route) { runEmpty(x); x.hold(false); time.Sleep(30 * time.Second) },
 	} {

@@ -35,18 +35,10 @@ func (x *route) wantDoubtFromStart() {
 func TestContractUncountedReportsAddUp(t *testing.T) {
 	t.Parallel()
 	for name, interrupt := range map[string]func(*route){
-		"hold": func(x *route) { x.hold(false) },
-		"move": func(x *route) { x.moveToSpare(false) },
-		"new leader": func(x *route) {
-			if x.way == direct { // the reports end with the leader's connection, so only a jam is a sign
-				x.zebra.Jam()
-				time.Sleep(3 * time.Second)
-				x.zebra.ClearJam()
-				time.Sleep(3 * time.Second)
-			}
-			x.handOver()
-			x.lead()
-		},
+		"hold":            func(x *route) { x.hold(false) },
+		"move":            func(x *route) { x.moveToSpare(false) },
+		"handover":        func(x *route) { x.handOver(); x.lead() },
+		"urgent handover": func(x *route) { x.stepAside(); x.lead() },
 		"empty, no leader": func(x *route) {
 			x.faultBefore("INFO STATUS", x.zebra.PaperOut)
 			x.lose()

@@ -28,8 +28,8 @@ var (
 	afterFailover = difference{"held (doubt to 1: pages-unknown), ALARM in-doubt", "done"}
 	// For the same reason, only local printers can then have a run of jobs in doubt.
 	doubtsAfterFailover = difference{allMoving, ""}
-	// And only a leader has to stop watching a printer when it hands over.
-	warningAfterHandover = difference{queue.WarningUnwatched, ""}
+	// An agent does not tell the leader whether its laser answers, so a hold may not have waited for the pages inside.
+	warningAfterHold = difference{"", queue.WarningUnwatched}
 )
 
 func (d difference) on(x *route) string {

@@ -87,21 +87,23 @@ func (l *loop) changed(drives []queue.Drive) {
 	}
 }
 
-func (l *loop) finish(quiet chan struct{}) {
-	l.quiet, l.drain = append(l.quiet, quiet), true
+func (l *loop) finish(quiet chan struct{}, all bool) {
+	l.quiet, l.drain = append(l.quiet, quiet), l.drain || all
 	for _, w := range l.workers {
-		w.core.Drain()
-		l.step(w)
+		if all || w.core.holdsReports() {
+			w.core.Drain()
+			l.step(w)
+		}
 	}
 }
 
-// checkQuiet ends the calls of Finish once all devices are quiet.
+// checkQuiet ends the calls of Finish and WindDown once their devices are quiet.
 func (l *loop) checkQuiet() {
 	if len(l.quiet) == 0 {
 		return
 	}
 	for _, w := range l.workers {
-		if !w.core.Quiet() {
+		if (l.drain || w.core.drain) && !w.core.Quiet() {
 			return
 		}
 	}

@@ -22,7 +22,7 @@ var riskWarnings = [...]ticket.Warning{
 		"may have dropped what it had received: check that no page is missing"},
 	risk.Jammed: {Code: queue.WarningJammed, Message: "paper was stuck in the middle of the job, and the printer " +
 		"may not have repeated those sheets: check that no page is missing"},
-	risk.Dropped: {Code: queue.WarningDropped, Message: "the printer stopped, or may have lost power, before it had reported " +
+	risk.Dropped: {Code: queue.WarningDropped, Message: "the printer stopped, or printq lost touch with it, before it had reported " +
 		"all pages that it had received: check that no page is missing"},
 }
 
@@ -52,27 +52,19 @@ func (c *Core) seemsOff(err error) bool {
 	return errors.Is(err, device.ErrUnreachable) && !needsAttention(err)
 }
 
-// mayHaveLostPages reports whether a local printer may have lost pages before a takeover: the last leader got no answer, has been gone for
-// long enough to miss a power cut (rule R20), or saw a jam and could not add up the reports.
-func mayHaveLostPages(d queue.Drive) bool {
-	w := d.Work
-	if w == nil || d.Class != queue.Blind {
-		return false
-	}
-	jammed := slices.ContainsFunc(w.Warnings, func(x ticket.Warning) bool { return x.Code == queue.WarningJammed })
-	return jammed || d.Reason == reasonTimedOut || d.Reason == reasonConnecting || w.Unwatched == 0 || w.Unwatched >= device.BootTime
-}
+// lastRest returns how many units cannot be inside the printer any more.
+func lastRest(w *queue.Work) int { return max(w.Start, w.Rested) }
 
 // noteFault takes the error of an operation that has sent nothing.
 func (c *Core) noteFault(now time.Time, op *Operation, err error) {
 	w := c.drive.Work
-	if w != nil && c.watchedLaser() && c.unitsOut() > w.Start { // so that no restart fits between two tries
+	if w != nil && c.watchedLaser() && c.unitsOut() > lastRest(w) { // so that no restart fits between two tries
 		c.retry.count = min(c.retry.count, watchRetries-1)
 	}
 	switch {
 	case w != nil && op.Kind == OpenDevice && (c.seemsOff(err) || w.Moving && needsAttention(err)):
 		c.foundOff = w.Attempt // only its answer tells a new leader what kind of printer it is
-	case w == nil || op.Work == nil || op.Work.Attempt != w.Attempt || !c.confirmsNothing() || c.unitsOut() == w.Start:
+	case w == nil || op.Work == nil || op.Work.Attempt != w.Attempt || !c.confirmsNothing() || c.unitsOut() == lastRest(w):
 	case reasonOf(err) == queue.Jammed:
 		c.risk.Raise(w.Attempt, risk.Jammed)
 	case c.seemsOff(err) && c.watchedLaser() && w.Watched:
@@ -84,7 +76,7 @@ func (c *Core) noteFault(now time.Time, op *Operation, err error) {
 }
 
 // inheritRisk is called when the device was opened, perhaps in the middle of a job.
-func (c *Core) inheritRisk() {
+func (c *Core) inheritRisk(o device.Opening) {
 	w, s, off := c.drive.Work, &c.session.state, c.foundOff
 	if c.foundOff = 0; w == nil {
 		return
@@ -97,32 +89,49 @@ func (c *Core) inheritRisk() {
 		out = max(out, i.units)
 	}
 	switch {
-	case !c.watchedLaser() || out <= w.Start || marked && out >= lastUnit(w):
+	case !c.watchedLaser() || out <= lastRest(w) || marked && out >= lastUnit(w):
 	case off == w.Attempt:
 		c.risk.Raise(w.Attempt, risk.Dropped)
+	case s.Reports && w.Watched && o.AwaitsPages() && !c.dropped():
+		c.session.rested = true
 	case s.Reports, marked && (s.Mark.Unclear || w.Holding || w.Moving):
 		c.risk.Raise(w.Attempt, risk.Unwatched)
 	}
 }
 
-// leaveLastUnit stops waiting for an uncounted laser's last page before a handover, since the next leader could only ask a person. It
-// reports whether the job stays at the device for that leader to watch. In an older cluster the job ends at once.
-func (p *planner) leaveLastUnit(w *queue.Work) bool {
+// holdsReports reports whether the device is an uncounted laser that reports to this member alone. The next leader could not learn
+// what became of the pages inside.
+func (c *Core) holdsReports() bool { return c.leads && c.uncountedLaser() && c.session.state.Reports }
+
+// owesRest reports whether a handover has to wait until the log shows that such a laser has no pages inside.
+func (c *Core) owesRest() bool {
+	w := c.drive.Work
+	return c.drain && w != nil && w.Watched && !c.drive.Stopped && c.holdsReports() && c.unitsOut() > lastRest(w)
+}
+
+// awaitRest ends the session after so many units. Opening the device for the next one waits until they are out.
+func (p *planner) awaitRest(w *queue.Work, units int) {
+	p.interruption = &interruption{token: p.drive.Token, attempt: w.Attempt, units: units, sent: units, clear: true, stopped: true}
+	p.session.broken = true
+	p.wake(p.now)
+}
+
+// leaveLastUnit stops waiting for an uncounted laser's last page before a handover in an older cluster. The job then ends at once.
+func (p *planner) leaveLastUnit(w *queue.Work) {
 	sends := p.op != nil && p.op.Kind == SendWindow
-	if !p.drain || !sends || w == nil || !p.uncountedLaser() || p.session.accepted != (progress{w.Attempt, lastUnit(w)}) {
-		return false
+	if !p.drain || !sends || w == nil || w.Watched || !p.uncountedLaser() || p.session.accepted != (progress{w.Attempt, lastUnit(w)}) {
+		return
 	}
 	if !p.allOut() && !queue.Blocking(p.trouble.reason) {
 		p.risk.Raise(w.Attempt, risk.Unwatched)
 		p.session.printed.raise(w.Attempt, lastUnit(w))
 	}
-	return w.Watched && p.allOut()
 }
 
 // noteAbandoned warns if a job ends at an uncounted laser that has stopped. Not all of the units that count as out are on paper then,
 // so a cancel leaves them in doubt.
 func (p *planner) noteAbandoned(w *queue.Work, units int) {
-	if !p.watchedLaser() || units <= w.Start || units >= lastUnit(w) || !queue.Blocking(p.drive.Reason) {
+	if !p.watchedLaser() || units <= lastRest(w) || units >= lastUnit(w) || !queue.Blocking(p.drive.Reason) {
 		return
 	}
 	p.risk.Raise(w.Attempt, risk.Unwatched)
@@ -134,35 +143,38 @@ func (p *planner) noteAbandoned(w *queue.Work, units int) {
 // awaitsPages is called before a job stops after so many units. If it may continue from there, an uncounted laser first has to put them out.
 // Opening the device waits for that, so a new claim ends the attempt.
 func (p *planner) awaitsPages(w *queue.Work, units int) bool {
-	if !w.Holding && !w.Moving || !p.uncountedLaser() || units <= w.Start || units >= lastUnit(w) {
+	if !w.Holding && !w.Moving || !p.uncountedLaser() || units <= lastRest(w) || units >= lastUnit(w) {
 		return false
 	}
-	p.risk.Raise(w.Attempt, risk.Unwatched)
 	switch {
 	case !w.Watched, !p.watchedLaser(), p.dropped(), p.session.unclear == w.Attempt:
-		return false
-	case p.drain, w.Moving && queue.Blocking(p.drive.Reason): // there is no time to wait, so a person has to look
+	case p.drain && !p.owesRest(), w.Moving && queue.Blocking(p.drive.Reason): // there is no time to wait, so a person has to look
 		p.session.unclear = w.Attempt
-		return false
+	default:
+		p.awaitRest(w, units)
+		return true
 	}
-	p.interruption = &interruption{token: p.drive.Token, attempt: w.Attempt, units: units, sent: units, clear: true, stopped: true}
-	p.session.broken = true
-	p.wake(p.now)
-	return true
+	p.risk.Raise(w.Attempt, risk.Unwatched)
+	return false
 }
 
-// askPages lets an Opening wait for the pages that leaveLastUnit or awaitsPages has left in the printer, also under an earlier leader.
+// askPages lets an Opening wait for the pages inside an uncounted laser. A cancel does not wait, nor does a move once the printer has stopped.
 func (c *Core) askPages(o *device.Opening) {
 	w, i := c.drive.Work, c.interruption
 	if w == nil {
 		return
 	}
-	waits := (w.Holding || w.Moving) && c.foundOff != w.Attempt
+	out, interrupted := w.Printed, i != nil && i.attempt == w.Attempt
+	if interrupted {
+		out = max(out, i.units)
+	}
+	continues := (w.Holding || w.Moving) && c.foundOff != w.Attempt
 	switch {
-	case i != nil && i.stopped && i.attempt == w.Attempt, c.drive.Class == queue.Fenced && w.Printed > w.Start:
-		o.InFlight = waits
-	case c.drive.Class == queue.Blind && (w.Printed == lastUnit(w) || waits && w.Printed > w.Start):
-		o.InFlight = true
+	case c.drive.Class == queue.Fenced:
+		o.InFlight = continues && (interrupted && i.stopped || w.Printed > w.Start)
+	case c.drive.Class == queue.Blind && w.Watched && out > lastRest(w):
+		o.Delivered, o.Ending = w.Attempt, w.Stopping && !w.Holding && !continues
+		o.InFlight = o.InFlight && !(interrupted && i.stopped)
 	}
 }
 

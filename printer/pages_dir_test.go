@@ -74,7 +74,7 @@ func TestUnstoredPageLeavesNoDoubtAtAHandover(t *testing.T) {
 	l, d, _ := unwritablePages(t, func(l *fakeLog) {
 		if first {
 			first = false
-			l.driver.post(func(l *loop) { l.finish(quiet) })
+			l.driver.post(func(l *loop) { l.finish(quiet, true) })
 		}
 	})
 	<-quiet

@@ -39,9 +39,6 @@ func (t *takeover) date(now time.Time) {
 func (c *Core) askRestart(o *device.Opening) {
 	w := c.drive.Oldest()
 	o.Midway = w != nil && max(w.Printed, w.Intended) > w.Start
-	if o.Midway && w.Printed > w.Start {
-		o.Delivered = w.Attempt
-	}
 	switch {
 	case w == nil || w.Intended <= w.Printed:
 	case c.drive.Class == queue.Counted:

@@ -197,11 +197,11 @@ func untouched(err error) bool {
 // unmade reports whether this member could not store or render a unit of a sound document.
 func unmade(err error) bool { return errors.As(err, new(storeError)) || errors.Is(err, failure.Broken) }
 
-// owesResume reports whether the log has yet to learn that an announced unit was never made. Only this leader knows, so it
-// claims the device again even while draining.
+// owesResume reports whether the log has yet to learn that an announced unit was never made, or what became of the pages inside a
+// laser. Only this leader knows, so it claims the device again even while draining.
 func (c *Core) owesResume() bool {
 	i, d := c.interruption, &c.drive
-	return i != nil && i.unmade && !d.Stopped && d.Work != nil && d.Work.Attempt == i.attempt && (d.Token == i.token || !d.Resumed)
+	return c.owesRest() || i != nil && i.unmade && !d.Stopped && d.Work != nil && d.Work.Attempt == i.attempt && (d.Token == i.token || !d.Resumed)
 }
 
 // interrupt ends the session in the middle of a window. The log permitted this window for the connection that the
@@ -244,7 +244,7 @@ func (c *Core) succeeded(now time.Time, op *Operation, r Result) {
 		c.session = session{token: op.Token, state: r.State, adopt: op.Opening.Adopt, noPaper: cmp.Or(r.State.NoPaper, c.session.noPaper)}
 		c.forced, c.traits = false, op.Opening.Traits
 		c.awaitLabel(op.Opening)
-		c.inheritRisk()
+		c.inheritRisk(op.Opening)
 	case PrintUnit:
 		c.returns = returns{}
 		c.unitAnswered(op, r.Intake)

@@ -13,6 +13,7 @@ type session struct {
 	token  queue.Token
 	state  device.State // the answer to Open
 	adopt  bool         // the device was opened to be adopted
+	rested bool         // an uncounted laser has finished all that it had
 	broken bool         // the device refused a request, or a window was interrupted: only a new claim helps
 
 	printed progress // units known to be out
@@ -105,7 +106,7 @@ type interruption struct {
 	part    int  // labels known to be out beyond them
 	sent    int  // accepted completely by the device, and not lost since
 	clear   bool // no unit after units was begun
-	stopped bool // by awaitsPages
+	stopped bool // by awaitRest
 	unmade  bool // this member could not make the next unit
 }
 

@@ -22,6 +22,8 @@ func (p *planner) stream(w *queue.Work) {
 	switch {
 	case p.op != nil:
 		p.slide(w)
+	case p.owesRest() && !p.owesUnit():
+		p.awaitRest(w, p.unitsOut())
 	case p.session.ready.attempt == w.Attempt:
 		p.window(w)
 	case !p.yieldStuck(w):

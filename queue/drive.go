@@ -108,6 +108,8 @@ type Work struct {
 	Further bool
 	// Watched reports that the log keeps the job from going nowhere: it records a stall (R26), and limits the tries (R27).
 	Watched bool
+	// Rested is the value of Printed when a laser without a counter was last seen to finish all that it had; 0: never in this attempt.
+	Rested int
 	// Torn reports that an earlier attempt may have left a part of a receipt on the roll.
 	Torn bool
 	// TornBytes, with Torn, is the most that an image in that receipt may lack, unless printq has rendered it.
@@ -214,7 +216,7 @@ func (s *State) Drive(id uint64) Drive {
 		w.CanPlan, w.Foreign = j.canPlan(d), j.foreignTo(d)
 		drive.Others = (len(d.printer.devicesFor(j)) > 1 || !d.mayGet(j) || j.printer.host() != d.printer) && d.reserved == nil
 		w.Watched, w.Torn = s.version >= PaperVersion && !w.Check, d.Torn
-		w.TornBytes = int64(d.TornBytes)
+		w.TornBytes, w.Rested = int64(d.TornBytes), int(d.Rested)
 		w.Expires = s.beginBy(d)
 		drive.Work = w
 	}

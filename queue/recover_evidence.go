@@ -64,6 +64,9 @@ func (t *transition) recoverUnfenced(d *device, m *queuepb.Resume, replaced bool
 	if d.Remote == "" { // else the device still has the job
 		d.Intended, d.Sent = j.Printed, j.Printed
 	}
+	if m.Rested {
+		d.Rested = j.Printed
+	}
 	t.updateJobState(d)
 	return "continue"
 }

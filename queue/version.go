@@ -173,6 +173,7 @@ var since = map[protoreflect.FullName]uint32{
 	"printq.queue.v1.Printed.only_sent": PaperVersion,
 	"printq.queue.v1.Resume.only_sent":  PaperVersion,
 	"printq.queue.v1.Resume.dropped":    PaperVersion,
+	"printq.queue.v1.Resume.rested":     PaperVersion,
 	"printq.queue.v1.Resume.unwatched":  PaperVersion,
 	"printq.queue.v1.Resume.address":    PaperVersion,
 	"printq.queue.v1.Done.part":         PaperVersion,

@@ -55,7 +55,7 @@ func (c *Core) changeMembers() {
 			return
 		}
 	}
-	if c.pinned() || c.stepsAside() {
+	if c.pinned() || c.StepsAside() {
 		return
 	}
 	c.useSpare(members)
@@ -203,9 +203,9 @@ func (c *Core) stepAside(members []uint64) bool {
 	return to != 0
 }
 
-// stepsAside reports whether a handover has just begun, so that the heir must keep its vote. The last seconds before the next try
+// StepsAside reports whether a handover has just begun, so that the heir must keep its vote. The last seconds before the next try
 // do not count: handovers that keep failing must not hold up changes for good.
-func (c *Core) stepsAside() bool { return c.ticks+3*statusTicks < c.lead.asideUntil }
+func (c *Core) StepsAside() bool { return c.ticks+3*statusTicks < c.lead.asideUntil }
 
 // confIsStored reports whether a majority of the voters, and each one that is connected, would start with the current
 // configuration. Any one of them may then fail, and the others need nobody else's vote.

@@ -132,7 +132,7 @@ func (s *Server) settle(ctx context.Context, o Open, uri string) error {
 	if err := s.use(uri); err != nil {
 		return err
 	}
-	opening := device.Opening{Printable: o.Printable}
+	opening := device.Opening{Printable: o.Printable, Ending: o.Ending}
 	s.mu.Lock()
 	b := s.store.record.Begun
 	o.Discard, s.awaitsPages = o.Discard || s.forced, o.InFlight

@@ -42,7 +42,7 @@ func (s *Server) openPrinter(ctx context.Context, o device.Opening) error {
 	if r := s.store.record; r.URI == s.uri && !o.Adopt {
 		o.Learned, o.Traits = r.Learned, r.Traits
 	}
-	if r := &s.store.record; r.midwayAtLaser(s.awaitsPages) {
+	if r := &s.store.record; r.midwayAtLaser(s.awaitsPages) && r.Mark != r.Rested {
 		o.Delivered = r.Mark.Attempt
 	}
 	s.mu.Unlock()

@@ -33,7 +33,6 @@ func (d *Device) close(c *connection) {
 	half, ok := c.conn.(interface{ CloseWrite() error })
 	c.halfClosed = ok && half.CloseWrite() == nil
 	over := c.awaitEnd(linger) || c.unsent() && c.awaitEnd(lingerUnsent-linger)
-	c.lostEnd = d.leftPages && !over && c.losesPackets()
 	if over || !c.unconfirmed && !c.unanswered && !c.unsent() {
 		c.end()
 		return

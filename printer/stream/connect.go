@@ -19,10 +19,8 @@ func (d *Device) connect(ctx context.Context, ask bool) (*connection, error) {
 		return nil, fmt.Errorf("%w: %s has not yet taken the end of the last job: check that it has paper and is on line", device.ErrUsed, d.name)
 	}
 	limited, cancel := context.WithTimeout(ctx, d.o.Connect)
-	began, wasSlow := time.Now(), d.dialedSlowly
 	conn, endTurn, err := d.dialInTurn(limited)
 	cancel()
-	d.dialedSlowly = time.Since(began) > lossTime
 	if d.socket && (err == nil || isReset(err)) { // a port opens whether or not its printer is on
 		d.watch.Seen(time.Now())
 	}
@@ -32,7 +30,7 @@ func (d *Device) connect(ctx context.Context, ask bool) (*connection, error) {
 		return nil, d.unreachable(err)
 	}
 	c := d.newConnection(conn)
-	c.endTurn, c.wasAway = endTurn, d.dialedSlowly && !wasSlow
+	c.endTurn = endTurn
 	if c.asked && c.writeOnly {
 		c.abort()
 		return nil, d.unreachable(errors.New("it cannot be read from: remove status=" + d.o.dialect().Name))

@@ -23,12 +23,12 @@ var errNoAnswer = errors.New("no answer")
 
 // A connection is one connection to a printer. A goroutine reads from it until end, which waits for that goroutine.
 type connection struct {
-	conn      Conn
-	endTurn   func() // lets another name of the printer connect
-	asked     bool   // the printer has to answer, in any dialect
-	answers   bool   // it answers PJL
-	wasAway   bool   // unlike the last connection, it took long to make
-	writeOnly bool   // nothing can be read
+	conn       Conn
+	endTurn    func() // lets another name of the printer connect
+	stopAsking func() // ends keepAsking
+	asked      bool   // the printer has to answer, in any dialect
+	answers    bool   // it answers PJL
+	writeOnly  bool   // nothing can be read
 
 	monitor  monitor
 	listener *silence      // the reader of PJL; nil with the option status
@@ -43,7 +43,6 @@ type connection struct {
 
 	unconfirmed bool // a unit was sent that the printer has not reported as printed
 	unanswered  bool // the only probe of pjl=auto has timed out
-	lostEnd     bool // the printer has not acknowledged the end of the data, although it had room
 	halfClosed  bool // our side of a socket is closed
 
 	written     int64
@@ -61,7 +60,7 @@ type connection struct {
 func (d *Device) newConnection(conn Conn) *connection {
 	c := &connection{
 		conn: conn, closing: make(chan struct{}), news: make(chan struct{}, 1),
-		ended: make(chan struct{}), quit: make(chan struct{}), lastWrite: time.Now(), endTurn: func() {},
+		ended: make(chan struct{}), quit: make(chan struct{}), lastWrite: time.Now(), endTurn: func() {}, stopAsking: func() {},
 	}
 	c.monitor, c.asked = d.newMonitor(c), d.o.dialect() != nil
 	if w, ok := conn.(interface{ WriteOnly() bool }); ok && w.WriteOnly() {

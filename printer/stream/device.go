@@ -76,8 +76,6 @@ type Device struct {
 	o    Options
 	conn *connection // made by Ready, used by Send; nil: none
 
-	dialedSlowly bool // the last time
-
 	socket bool          // dial returns a *net.TCPConn
 	port   *port         // of a file: URI; else nil
 	policy *reach.Policy // of a socket; else nil
@@ -96,7 +94,9 @@ type Device struct {
 	hangUp    risk.Note     // what has happened between two windows; the next Open or Send reports it
 	leftPages bool          // the last connection was closed after units that no counter shows
 	awaited   time.Duration // of earlierPagesTime, over all tries of Open
-	absence   absence
+	followed  uint64        // the last attempt that Ready has begun in this term
+	stranded  uint64        // the attempt with pages inside that no connection will report; 0: none
+	endedBusy bool          // the last job has ended while the printer said "printing"
 	reprobe   reprobe
 	model     model
 	counting  counting
@@ -148,7 +148,7 @@ const (
 // Open implements device.Device.
 func (d *Device) Open(ctx context.Context, o device.Opening) (device.State, error) {
 	d.keepTurn(o)
-	if c := d.conn; o.InFlight && c != nil && d.Watches(c.job.attempt) {
+	if c := d.conn; o.AwaitsPages() && c != nil && d.Watches(c.job.attempt) {
 		if err := c.monitor.awaitReports(ctx); err != nil {
 			return device.State{}, err
 		}
@@ -164,11 +164,12 @@ func (d *Device) Open(ctx context.Context, o device.Opening) (device.State, erro
 		d.counting.left = rest{}
 	}
 	if d.term != o.Token.Term {
-		d.term, d.cut, d.drain = o.Token.Term, false, drain{}
-		d.absence = absence{attempt: o.Delivered, since: time.Now(), inherited: true}
+		d.term, d.cut, d.drain, d.followed, d.endedBusy = o.Token.Term, false, drain{}, 0, false
 	}
-	d.checkAbsence()
-	defer d.absence.renew() // Open does not keep its connection
+	if o.Delivered != 0 && o.Delivered != d.followed {
+		d.stranded = o.Delivered
+	}
+	d.doubtStranded()
 	d.hearing.since(o.Since)
 	c, err := d.connectAfterPages(ctx, o)
 	if err != nil {
@@ -191,8 +192,8 @@ func (d *Device) Open(ctx context.Context, o device.Opening) (device.State, erro
 		o.Learned = answersPJL
 		return d.Open(ctx, o)
 	}
-	if !c.answers || d.counts { // the inherited absence does not apply to this kind of printer
-		d.absence, d.hangUp = absence{}, risk.Note{}
+	if !c.answers || d.counts { // these apply only to a laser without a counter
+		d.stranded, d.hangUp = 0, risk.Note{}
 	}
 	state.Address, state.Risk = d.resolved, d.hangUp
 	state.Unwatched = o.InFlight && state.Counts && (d.hearing.gapEnd.After(o.Since) || d.traits.MayCountOthers())
@@ -244,12 +245,16 @@ func (d *Device) Ready(ctx context.Context, j device.Job) (device.Readiness, err
 	if j.Follows {
 		return d.readyToFollow(j), nil
 	}
+	if d.Watches(j.Attempt) {
+		if err := d.conn.monitor.awaitReports(ctx); err != nil {
+			return device.Readiness{}, err
+		}
+	}
 	_ = d.Release() // it never fails
 	if err := d.checkFormat(j.Format); err != nil && !setting.Raw(j.Options) {
 		return device.Readiness{}, err
 	}
-	d.checkAbsence()
-	defer d.absence.renew()
+	d.doubtStranded()
 	again := d.o.PJL == Listed && !d.answers && d.reprobe.due()
 	c, err := d.connect(ctx, d.answers || again)
 	if err != nil {
@@ -274,7 +279,7 @@ func (d *Device) Ready(ctx context.Context, j device.Job) (device.Readiness, err
 		}
 		switch stop, stopped := errors.AsType[*device.Trouble](err); {
 		case err == nil:
-			d.absence = absence{}
+			d.followed, d.stranded = j.Attempt, 0
 			c.tracker, d.presented = d.newTracker(j.Format), time.Time{} // last: a restart changes the traits
 			return ready, nil
 		case stopped && d.isRealTime(j):
@@ -292,6 +297,7 @@ func (d *Device) Release() error {
 	if d.conn == nil {
 		return nil
 	}
+	d.conn.stopAsking()
 	if d.noteHangUp(); d.hasUncounted(d.conn) {
 		d.conn.monitor.checkReports()
 	}
@@ -314,17 +320,15 @@ func (d *Device) HungUp() bool {
 func (d *Device) finishJob(ctx context.Context) {
 	c := d.conn
 	d.conn = nil
-	leaves := d.leavesPages(c)
-	_, err := c.writeAll(ctx, time.Second, append(d.endLabels(c), c.job.finish(c.answers)...)) // a printer that takes nothing now may still have pages to read
-	if d.close(c); leaves {
-		d.absence = absence{attempt: c.job.attempt, since: time.Now()}
-		d.checkClosed(c, err != nil && ctx.Err() == nil && !errors.Is(err, errNoAnswer))
-	}
+	d.noteStranded(c)
+	_, _ = c.writeAll(ctx, time.Second, append(d.endLabels(c), c.job.finish(c.answers)...)) // a printer that takes nothing now may still have pages to read
+	d.close(c)
 }
 
 // abort resets the connection, if there is one: data that the printer has not received yet is dropped.
 func (d *Device) abort() {
 	if d.conn != nil {
+		d.noteStranded(d.conn)
 		d.conn.abort()
 		d.conn = nil
 	}

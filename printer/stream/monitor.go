@@ -16,7 +16,7 @@ import (
 func (d *Device) newMonitor(c *connection) monitor {
 	switch d.o.dialect() {
 	case nil:
-		c.listener = &silence{basics: basics{d, c}, messages: make(chan pjl.Message, 16), notPJL: make(chan struct{})}
+		c.listener = &silence{basics: basics{d, c}, messages: make(chan pjl.Message, maxUnread), notPJL: make(chan struct{})}
 		return c.listener
 	case dialect.ZPL:
 		if d.o.CountLabels {

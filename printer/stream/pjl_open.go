@@ -34,12 +34,8 @@ func (p *pjlPrinter) open(ctx context.Context, o device.Opening, state *device.S
 		d.stopReported = d.stopReported && !o.Printable // a head must pass the reason on before it counts as silent
 		state.Counter, err = d.awaitIdle(ctx, p.c, timeToSettle(o))
 		state.Class, state.Counts, state.Skips = queue.Counted, !d.counting.withheld && !d.status.Busy(), d.o.Start
-	} else if (o.Midway || o.InFlight) && p.c.wasAway { // the next try succeeds, but the driver has to know
-		err = d.unreachable(errors.New("it accepted no connection for some seconds, and may have restarted"))
-	} else if o.InFlight {
+	} else if o.AwaitsPages() {
 		err = p.awaitEarlierPages(ctx)
-	} else {
-		err = p.checkInherited(ctx)
 	}
 	return err
 }
@@ -61,6 +57,8 @@ func (p *pjlPrinter) ready(ctx context.Context, ready *device.Readiness) (err er
 		ready.Counter, err = d.awaitIdle(ctx, p.c, settleIdle)
 		p.c.job.early = d.status.Busy()
 		ready.Counts = !p.c.job.early // the next leader could not tell whose pages were counted
+	} else if err == nil && d.status.Busy() {
+		err = p.awaitVacancy(ctx)
 	}
 	p.c.job.crowded = d.status.Busy()
 	if c := &d.counting; ready.Counter < c.due && time.Now().Before(c.dueBy) { // nor that the last job's were counted late

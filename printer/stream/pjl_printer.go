@@ -6,7 +6,6 @@ import (
 
 	"printq/internal/wait"
 	"printq/printer/internal/motion"
-	"printq/printer/internal/risk"
 	"printq/printer/pjl"
 	"printq/queue"
 )
@@ -254,9 +253,7 @@ func describe(status pjl.Status) string { return fmt.Sprintf("the printer report
 // updateStatus records a status. A warning stays until the printer reports that it is idle without one: while it is
 // busy or stopped, the code tells only that.
 func (d *Device) updateStatus(s pjl.Status) {
-	if d.status = s; s.Reason() == queue.Jammed && d.absence.attempt != 0 { // no report can show those pages any more
-		d.hangUp.Raise(d.absence.attempt, risk.Dropped)
-	}
+	d.status = s
 	switch {
 	case s.Stopped():
 	case s.Reason() != "":

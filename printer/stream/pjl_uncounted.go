@@ -64,6 +64,8 @@ func (p *pjlPrinter) lacks(v volume) bool {
 	switch {
 	case job.jammed && (job.crowded || p.s.w.Job.PagesPerUnit() == 0):
 		return true
+	case job.mingled && job.reportsPages && job.named == 0:
+		return true
 	case job.named == 0:
 	case job.crowded && job.ended() && job.named < due && !job.ownPJL:
 		return true
@@ -113,12 +115,8 @@ func (p *pjlPrinter) uncountedShortfall() error {
 
 // risk returns what may have happened to the units at such a printer, as long as the connection lasts.
 func (s *sending) risk() risk.Level {
-	switch {
-	case !s.answers || s.d.counts:
-	case s.progress.jammed:
+	if s.answers && !s.d.counts && s.progress.jammed {
 		return risk.Jammed
-	case s.w.From > s.w.Job.Start && !s.unconfirmed: // earlier units came over another connection
-		return risk.Unwatched
 	}
 	return risk.None
 }

@@ -4,14 +4,13 @@ import (
 	"cmp"
 	"context"
 	"errors"
-	"io"
-	"net"
 	"time"
 
 	"printq/internal/wait"
 	"printq/printer/device"
 	"printq/printer/internal/motion"
 	"printq/printer/internal/risk"
+	"printq/queue"
 )
 
 // This file follows the pages that a PJL printer without a counter still has when their connection ends.
@@ -26,7 +25,7 @@ const earlierPagesTime = 3 * time.Minute
 // trouble while that is this Device's own.
 func (d *Device) connectAfterPages(ctx context.Context, o device.Opening) (*connection, error) {
 	for {
-		began, ours := time.Now(), o.InFlight && d.leftPages && d.awaited < earlierPagesTime
+		began, ours := time.Now(), o.AwaitsPages() && d.leftPages && d.awaited < earlierPagesTime
 		c, err := d.connect(ctx, d.o.PJL == On || (d.o.PJL == Auto || d.o.PJL == Listed) && o.Learned != silent)
 		if !ours || !errors.Is(err, device.ErrUsed) || wait.Sleep(ctx, settleIdle) != nil {
 			return c, err
@@ -44,7 +43,7 @@ func (p *pjlPrinter) awaitEarlierPages(ctx context.Context) error {
 			return err
 		}
 		if !d.status.Busy() || d.awaited >= earlierPagesTime {
-			d.awaited, d.absence = 0, absence{}
+			d.awaited, d.stranded = 0, 0
 			return nil
 		}
 		motion.Note(ctx)
@@ -67,18 +66,9 @@ func (p *pjlJob) allReported() bool {
 	return p.done || p.ended() || p.unsized == 0 && p.allPages() >= max(1, p.earlier.pages-p.earlier.blanks)
 }
 
-// owesReports reports whether the printer would have said more about the earlier windows if they were out.
-func (p *pjlPrinter) owesReports() bool {
-	job := &p.c.job
-	return job.reportsJobs && job.endsDue > 0 || p.tellsPages() && job.allPages() < max(p.pagesDue(job.earlier), job.unsized)
-}
-
-// breakRisk assumes that a broken connection has lost its unreported pages. The exception is an idle timeout: the printer has
-// answered every query, owes no report, and closes cleanly.
+// breakRisk assumes that a broken connection has lost its unreported pages.
 func (p *pjlPrinter) breakRisk() risk.Level {
-	c, job := p.c, &p.c.job
-	idle := p.echo == "" && errors.Is(c.readError(), io.EOF) && !p.owesReports()
-	if (c.unconfirmed && job.allReported() || idle) && !job.canceled {
+	if job := &p.c.job; (!p.c.unconfirmed || job.allReported()) && !job.canceled {
 		return risk.Disconnected
 	}
 	return risk.Dropped
@@ -93,56 +83,36 @@ func (d *Device) noteHangUp() {
 	}
 }
 
-// An absence begins when a connection is closed with pages of an attempt unreported. It ends when they are out, or the printer is
-// ready for more.
-type absence struct {
-	attempt   uint64    // 0: there is no absence
-	since     time.Time // the end of the last connection
-	inherited bool      // an earlier leader or agent has sent the pages
+// doubtStranded is called before the next connection, which cannot tell what became of the pages that the last one has left unreported.
+func (d *Device) doubtStranded() {
+	if d.stranded != 0 {
+		d.hangUp.Raise(d.stranded, risk.Dropped)
+	}
 }
 
-// renew is called after a connection that was not kept.
-func (a *absence) renew() { a.since = time.Now() }
-
-// checkInherited ends an inherited absence if the printer is idle.
-func (p *pjlPrinter) checkInherited(ctx context.Context) error {
+// awaitVacancy lets other pages come out before a job begins. A page report names no job, so theirs could hide a page that this one loses.
+func (p *pjlPrinter) awaitVacancy(ctx context.Context) error {
 	d := p.d
-	if d.absence.attempt == 0 || !d.absence.inherited {
+	if d.stranded == 0 && (d.traits&queue.ReportsPages == 0 || d.endedBusy) {
 		return nil
 	}
-	_, err := d.readCounter(ctx, p.c)
-	if err == nil && !d.status.Busy() && !d.status.Stopped() {
-		d.absence = absence{}
-	}
+	err := p.awaitEarlierPages(ctx)
+	p.c.job.mingled = d.status.Busy()
 	return err
-}
-
-// checkAbsence is called before the next connection. The pages are in doubt if the printer has had time to restart.
-func (d *Device) checkAbsence() {
-	if a := d.absence; a.attempt != 0 && time.Since(a.since) >= device.BootTime {
-		d.hangUp.Raise(a.attempt, risk.Dropped)
-	}
 }
 
 // LeftBehind is about an unfinished attempt at such a printer. It reports whether Release has left pages unreported, and whether pages
 // are in danger: the connection was broken, or the printer has stopped and somebody may switch it off.
 func (d *Device) LeftBehind(attempt uint64) (unreported, endangered bool) {
-	return d.absence.attempt == attempt, d.status.Stopped() || d.hangUp.Of(attempt) == risk.Dropped
+	return d.stranded == attempt, d.status.Stopped() || d.hangUp.Of(attempt) == risk.Dropped
 }
 
-// leavesPages reports whether a connection that seems intact is about to be closed with pages unreported.
-func (d *Device) leavesPages(c *connection) bool {
-	if !d.hasUncounted(c) || c.readError() != nil {
-		return false
+// noteStranded is called before a connection is closed.
+func (d *Device) noteStranded(c *connection) {
+	if !d.hasUncounted(c) {
+		return
 	}
-	c.monitor.receiveAll()
-	return !c.job.allReported()
-}
-
-// checkClosed is noteHangUp after that. A power cut shows only when something is sent: the printer resets it, or drops it.
-func (d *Device) checkClosed(c *connection, writeFailed bool) {
-	_, tcp := c.conn.(*net.TCPConn)
-	if writeFailed || c.job.canceled || tcp && !c.halfClosed || isReset(c.readError()) || c.lostEnd {
-		d.hangUp.Raise(c.job.attempt, risk.Dropped)
+	if c.monitor.receiveAll(); !c.job.allReported() {
+		d.stranded = c.job.attempt
 	}
 }

@@ -11,7 +11,7 @@ import (
 	"printq/queue"
 )
 
-// A printer may close a connection that is idle between two pages. Only missing page reports make that a loss.
+// A printer may close a connection that is idle between two pages. That is harmless only if it has reported its pages.
 func TestHangUpBetweenPages(t *testing.T) {
 	sheet := func(int) (device.Piece, error) { return piece("a\f"), nil }
 	for name, c := range map[string]struct {
@@ -20,13 +20,14 @@ func TestHangUpBetweenPages(t *testing.T) {
 		lost  bool
 	}{
 		"all reported": {emulator.Options{}, time.Minute, false},
-		"no reports":   {emulator.Options{NoStatus: true}, time.Minute, false},
+		"no reports":   {emulator.Options{NoStatus: true}, time.Minute, true},
 		"one inside":   {emulator.Options{Mechanics: emulator.Mechanics{PathTime: 5 * time.Second}}, time.Second, true},
 	} {
 		for variant := range 4 {
 			reconnects, unsized := variant&1 != 0, variant&2 != 0
 			c.model.NoPageCount = true
 			withEmulator(t, c.model, "pjl=on", func(x *labelRig) {
+				defer x.d.Release()
 				dial := x.d.dial
 				x.d.dial = func(ctx context.Context) (Conn, error) {
 					conn, err := dial(ctx)
@@ -62,35 +63,16 @@ type acknowledging struct{ Conn }
 
 func (acknowledging) Unacknowledged() (int, error) { return 0, nil }
 
-// A new leader opens the printer in the middle of a job, and then stays away from it.
-func TestInheritedAbsence(t *testing.T) {
-	for name, c := range map[string]struct {
-		counts, empty bool
-		away          time.Duration
-		want          risk.Level
-	}{
-		"long":    {false, true, device.BootTime, risk.Dropped},
-		"short":   {false, true, device.BootTime / 2, risk.None},
-		"idle":    {false, false, device.BootTime, risk.None},
-		"counted": {true, false, device.BootTime, risk.None},
-	} {
-		t.Run(name, func(t *testing.T) {
-			withEmulator(t, emulator.Options{NoPageCount: !c.counts}, "pjl=on", func(x *labelRig) {
-				if c.empty {
-					x.PaperOut()
+// A new leader opens the printer in the middle of a job. Even an idle one cannot say what became of the earlier pages.
+func TestInheritedPages(t *testing.T) {
+	for counts, want := range map[bool]risk.Level{false: risk.Dropped, true: risk.None} {
+		withEmulator(t, emulator.Options{NoPageCount: !counts}, "pjl=on", func(x *labelRig) {
+			for range 3 {
+				state, err := x.d.Open(x.t.Context(), device.Opening{Token: queue.Token{Term: 7}, Midway: true, Delivered: 5})
+				if got := state.Risk.Of(5); err != nil || got != want {
+					x.t.Errorf("counter %v: the risk is %d, want %d: %v", counts, got, want, err)
 				}
-				var state device.State
-				for range 3 {
-					var err error
-					if state, err = x.d.Open(x.t.Context(), device.Opening{Token: queue.Token{Term: 7}, Midway: true, Delivered: 5}); err != nil {
-						x.t.Fatal(err)
-					}
-					time.Sleep(c.away)
-				}
-				if got := state.Risk.Of(5); got != c.want {
-					x.t.Errorf("the risk is %d, want %d", got, c.want)
-				}
-			})
+			}
 		})
 	}
 }

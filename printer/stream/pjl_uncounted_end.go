@@ -2,6 +2,7 @@ package stream
 
 import (
 	"context"
+	"sync"
 	"time"
 
 	"printq/internal/wait"
@@ -19,6 +20,29 @@ func (d *Device) Watches(attempt uint64) bool {
 	return c != nil && c.job.attempt == attempt && d.hasUncounted(c) && c.readError() == nil
 }
 
+// keepAsking asks such a printer for its state while its next page is late. Some tell of a jam only when asked, or close an idle connection.
+// The answers wait for the monitor. Nothing else may write to the connection before stopAsking.
+func (s *sending) keepAsking() {
+	c := s.connection
+	if !s.d.hasUncounted(c) || c.job.inLanguage {
+		return
+	}
+	question := s.d.question()
+	ctx, cancel := context.WithTimeout(context.Background(), earlierPagesTime)
+	var asking sync.WaitGroup
+	asking.Go(func() {
+		for wait.Sleep(ctx, pollSilent) == nil {
+			if n, _ := c.write(question); n < len(question) { // the next command begins with a UEL
+				return
+			}
+		}
+	})
+	c.stopAsking = func() {
+		cancel()
+		asking.Wait()
+	}
+}
+
 func (p *pjlPrinter) checkReports() {
 	p.receiveAll()
 	if job := &p.c.job; !job.done && (job.canceled || (job.ended() || job.jammed) && p.lacks(job.earlier)) {
@@ -28,6 +52,7 @@ func (p *pjlPrinter) checkReports() {
 
 func (p *pjlPrinter) awaitReports(ctx context.Context) error {
 	d, c := p.d, p.c
+	c.stopAsking()
 	err := p.endEarly(ctx)
 	for ; err == nil && !p.finished() && !p.neverRests(); err = p.hearNext(ctx) {
 		if p.inactive() >= earlierPagesTime && !d.status.Stopped() || c.losesPackets() {
@@ -36,8 +61,10 @@ func (p *pjlPrinter) awaitReports(ctx context.Context) error {
 		}
 	}
 	if _, stopped := err.(*device.Trouble); stopped {
+		p.s.keepAsking()
 		return err
 	} else if ctx.Err() != nil {
+		p.s.keepAsking()
 		return d.unreachable(ctx.Err())
 	}
 	if c.job.done = err == nil; c.job.canceled || err == nil && p.lacksPages() {

@@ -90,6 +90,7 @@ func (d *Device) Send(ctx context.Context, w device.Window) (device.Sent, error)
 // another one: whoever opened the printer since then has waited only for this one to end.
 func (d *Device) checkConnection(w *device.Window) error {
 	if c := d.conn; c != nil {
+		c.stopAsking()
 		ours := w.Job.Follows == (len(c.ahead) > 0) && (w.Job.Follows || c.job.attempt == w.Job.Attempt)
 		if d.noteHangUp(); !ours || c.asked && c.readError() != nil || d.hangUp.Of(w.Job.Attempt) != risk.None {
 			d.abort()
@@ -117,7 +118,9 @@ func (s *sending) run() error {
 		} else if !wanted {
 			break
 		}
+		s.keepAsking()
 		piece, err := s.w.Next(s.ctx)
+		s.stopAsking()
 		if errors.Is(err, device.ErrLate) {
 			break
 		} else if err != nil {
@@ -299,12 +302,14 @@ func (s *sending) finish(err error) (device.Sent, error) {
 	settled := s.begun <= s.sent.Out && len(s.ahead) == 0 && !lost // nothing is in doubt
 	if s.begun > s.w.From || s.w.Job.Follows {
 		s.unconfirmed, s.job.done = !settled || !s.monitor.confirms(), s.sent.Out == s.w.Job.Total()
+		s.d.endedBusy = s.job.done && s.d.status.Busy()
 	}
 	switch {
 	case errors.Is(context.Cause(s.ctx), device.ErrCalledOff):
 		s.d.abort() // or the system would deliver what it still has, whenever the printer takes it
 	case s.passed:
 	case settled && s.begun < s.w.Job.Total() && (err == nil || stopped || unread && s.stopping()) && s.d.hasUncounted(s.connection): // see Watches
+		s.keepAsking()
 	case err == nil && !s.w.Job.Follows && s.begun < s.w.Job.Total() && !s.stopping() && !s.job.single(s.w.Job): // the next window uses the connection
 	case err == nil, settled && (unread || stopped), lost && !s.partial, s.discarded && !s.unsent(), errors.Is(err, device.ErrFormat):
 		s.d.finishJob(s.ctx)
@@ -312,6 +317,7 @@ func (s *sending) finish(err error) (device.Sent, error) {
 		// Only whole units are on their way. Close gently, so that the printer receives them: to reset the connection
 		// would tear one. If they do not get through, only a reset frees the printer for the next leader.
 		s.delivery.orphaned = s.begun > s.acknowledged
+		s.d.noteStranded(s.connection)
 		s.d.close(s.connection)
 		s.d.conn = nil
 	default:

@@ -8,6 +8,9 @@ import (
 	"printq/printer/pjl"
 )
 
+// maxUnread is how many messages can wait for the monitor: enough for a minute of keepAsking, and the page reports of that time.
+const maxUnread = 128
+
 // A silence is the monitor of a printer that is not asked, or does not answer. A unit is out when it has arrived.
 // It still listens for PJL: a document may have asked for reports, and one of them may say that the job was canceled.
 type silence struct {

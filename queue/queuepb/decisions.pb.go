@@ -397,7 +397,9 @@ type Resume struct {
 	// The IP address and port, or the file, that the device's name has led to.
 	Address string `protobuf:"bytes,51,opt,name=address,proto3" json:"address,omitempty"`
 	// The printer confirms nothing, and has probably lost units of the current attempt that count as out.
-	Dropped       bool `protobuf:"varint,52,opt,name=dropped,proto3" json:"dropped,omitempty"`
+	Dropped bool `protobuf:"varint,52,opt,name=dropped,proto3" json:"dropped,omitempty"`
+	// The printer confirms nothing, but was watched until it had finished all those units.
+	Rested        bool `protobuf:"varint,53,opt,name=rested,proto3" json:"rested,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -624,6 +626,13 @@ func (x *Resume) GetAddress() string {
 func (x *Resume) GetDropped() bool {
 	if x != nil {
 		return x.Dropped
+	}
+	return false
+}
+
+func (x *Resume) GetRested() bool {
+	if x != nil {
+		return x.Rested
 	}
 	return false
 }
@@ -2177,7 +2186,7 @@ const file_decisions_proto_rawDesc = "" +
 	"\aJobMark\x12\x18\n" +
 	"\aattempt\x18\x01 \x01(\x04R\aattempt\x12\x10\n" +
 	"\x03out\x18\x02 \x01(\bR\x03out\x12\x1b\n" +
-	"\tonly_sent\x18\x03 \x01(\bR\bonlySent\"\xde\x06\n" +
+	"\tonly_sent\x18\x03 \x01(\bR\bonlySent\"\xf6\x06\n" +
 	"\x06Resume\x12\x16\n" +
 	"\x06device\x18\x01 \x01(\x04R\x06device\x12,\n" +
 	"\x05token\x18\x02 \x01(\v2\x16.printq.queue.v1.TokenR\x05token\x12)\n" +
@@ -2208,7 +2217,8 @@ const file_decisions_proto_rawDesc = "" +
 	"\tonly_sent\x18* \x01(\bR\bonlySent\x12\x1c\n" +
 	"\tunwatched\x182 \x01(\bR\tunwatched\x12\x18\n" +
 	"\aaddress\x183 \x01(\tR\aaddress\x12\x18\n" +
-	"\adropped\x184 \x01(\bR\adropped\"\x8f\x01\n" +
+	"\adropped\x184 \x01(\bR\adropped\x12\x16\n" +
+	"\x06rested\x185 \x01(\bR\x06rested\"\x8f\x01\n" +
 	"\x05Drain\x12\x14\n" +
 	"\x05first\x18\x01 \x01(\rR\x05first\x12\x12\n" +
 	"\x04last\x18\x02 \x01(\rR\x04last\x12\x12\n" +

@@ -2542,7 +2542,9 @@ type Device struct {
 	// The last unit of the current attempt that was in flight when the printer fell silent, or stopped in a way that spoils a label.
 	SpoiledUnit uint32 `protobuf:"varint,204,opt,name=spoiled_unit,json=spoiledUnit,proto3" json:"spoiled_unit,omitempty"`
 	// As in the last Resume.
-	Address       string `protobuf:"bytes,205,opt,name=address,proto3" json:"address,omitempty"`
+	Address string `protobuf:"bytes,205,opt,name=address,proto3" json:"address,omitempty"`
+	// The units that were out at the last Resume of the current attempt that had rested set.
+	Rested        uint32 `protobuf:"varint,206,opt,name=rested,proto3" json:"rested,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -3023,6 +3025,13 @@ func (x *Device) GetAddress() string {
 		return x.Address
 	}
 	return ""
+}
+
+func (x *Device) GetRested() uint32 {
+	if x != nil {
+		return x.Rested
+	}
+	return 0
 }
 
 // A JobAhead is an attempt of one sheet that is wholly in the printer. Its fields are those that its Device had.
@@ -4390,7 +4399,7 @@ const file_records_proto_rawDesc = "" +
 	"\x05roles\x18\x04 \x03(\tR\x05roles\x12\x18\n" +
 	"\aexpires\x18\x05 \x01(\x03R\aexpires\x12\x0e\n" +
 	"\x02by\x18\x06 \x01(\tR\x02by\x12\x12\n" +
-	"\x04made\x18\a \x01(\x03R\x04made\"\x85\x0f\n" +
+	"\x04made\x18\a \x01(\x03R\x04made\"\x9e\x0f\n" +
 	"\x06Device\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\x04R\x02id\x12\x10\n" +
 	"\x03uri\x18\x02 \x01(\tR\x03uri\x12\x18\n" +
@@ -4464,7 +4473,8 @@ const file_records_proto_rawDesc = "" +
 	"\x03due\x18\xca\x01 \x01(\x04R\x03due\x12\x1b\n" +
 	"\btogether\x18\xcb\x01 \x03(\x04R\btogether\x12\"\n" +
 	"\fspoiled_unit\x18\xcc\x01 \x01(\rR\vspoiledUnit\x12\x19\n" +
-	"\aaddress\x18\xcd\x01 \x01(\tR\aaddress\"\xf1\x01\n" +
+	"\aaddress\x18\xcd\x01 \x01(\tR\aaddress\x12\x17\n" +
+	"\x06rested\x18\xce\x01 \x01(\rR\x06rested\"\xf1\x01\n" +
 	"\bJobAhead\x12\x10\n" +
 	"\x03job\x18\x01 \x01(\x04R\x03job\x12\x18\n" +
 	"\aattempt\x18\x02 \x01(\x04R\aattempt\x124\n" +

@@ -1,0 +1,37 @@
+package node
+
+import (
+	"context"
+	"testing"
+	"testing/synctest"
+	"time"
+)
+
+// A busyLaser never gets its pages out.
+type busyLaser struct{ quietDriver }
+
+func (busyLaser) WindDown(ctx context.Context) error {
+	<-ctx.Done()
+	return ctx.Err()
+}
+
+// A planned handover waits for such a laser, once, and then takes place.
+func TestHandoverWindsDown(t *testing.T) {
+	for name, handOver := range map[string]func(c *cluster, leader *Node) error{
+		"at the leader": func(c *cluster, leader *Node) error { return leader.Transfer(c.t.Context(), 0) },
+		"at a follower": func(c *cluster, leader *Node) error { return c.h.nodes[leader.cfg.ID%3+1].Transfer(c.t.Context(), 0) },
+		"stop":          func(c *cluster, leader *Node) error { return c.stop[leader.cfg.ID]() },
+	} {
+		synctest.Test(t, func(t *testing.T) {
+			c := newCluster(t)
+			c.driver = busyLaser{}
+			c.all()
+			defer c.end()
+			leader, began := c.leader(), time.Now()
+			err := handOver(c, leader)
+			if took := time.Since(began); err != nil || took < windDownTimeout || took > windDownTimeout+finishTimeout {
+				t.Errorf("%s: it took %v: %v", name, took, err)
+			}
+		})
+	}
+}

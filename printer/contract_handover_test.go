@@ -1,0 +1,151 @@
+package printer
+
+import (
+	"fmt"
+	"strings"
+	"sync/atomic"
+	"testing"
+	"time"
+
+	"printq/integration/emulator"
+	"printq/printer/document"
+	"printq/queue"
+	"printq/queue/queuepb"
+)
+
+// deepLaser has no counter and holds many pages.
+func deepLaser(reports string, closesAtFIN bool) emulator.Options {
+	model := uncountedLasers[reports]
+	model.NoPageCount, model.ClosesAtFIN, model.PageTime, model.Mechanics.PathTime = true, closesAtFIN, time.Second, 45*time.Second
+	return model
+}
+
+// Whenever a fault strikes around a change of leader, every page is out or a person is asked about it.
+func TestContractUncountedFaultAroundHandover(t *testing.T) {
+	t.Parallel()
+	changes := map[string]func(*route){"planned": (*route).handOver, "urgent": (*route).stepAside, "crash": (*route).lose}
+	for how, change := range changes {
+		for variant := range 4 {
+			model := deepLaser("pages", variant&1 != 0)
+			if variant&2 != 0 {
+				model.Mechanics.PathTime = 8 * time.Second
+			}
+			for after := 250 * time.Millisecond; after < 28*time.Second; after += 3 * time.Second {
+				t.Run(fmt.Sprint(how, "/", variant, "/", after), func(t *testing.T) {
+					onWay(t, direct, model, withPJL, func(x *route) {
+						x.setPolicy("reprint")
+						x.submitSheets(1, 65, 0)
+						x.awaitSheets(3)
+						time.AfterFunc(after, func() { x.zebra.PowerOff(); _ = x.zebra.PowerOn() })
+						change(x)
+						x.lead()
+						out, job := x.end()
+						if out != 65 && !strings.HasPrefix(job, "held, doubt") || int(queue.ProgressOf(x.firstJob()).AtLeast) > out {
+							x.t.Errorf("%d pages and %s", out, job)
+						}
+					})
+				})
+			}
+		}
+	}
+}
+
+func TestContractUncountedHandoverMidway(t *testing.T) {
+	t.Parallel()
+	onUncounted(t, "three times", "pages jobs state", func(x *route) {
+		x.submitSheets(1, 60, 0)
+		for _, out := range []int{3, 20, 40} {
+			x.awaitSheets(out)
+			x.handOver()
+			x.lead()
+		}
+		x.want(60, "completed")
+		x.wantNeverStopped()
+		expect(x.t, x.warningCodes(), "")
+	})
+	onUncounted(t, "in a hold", "pages state", func(x *route) {
+		x.submitSheets(1, 30, 0)
+		x.awaitSheets(3)
+		x.hold(false)
+		time.Sleep(2 * time.Second)
+		x.handOver()
+		x.lead()
+		time.Sleep(time.Minute)
+		x.release()
+		x.want(30, "completed")
+	})
+	t.Run("too many pages inside", func(t *testing.T) {
+		onWay(t, direct, deepLaser("pages", true), withPJL, func(x *route) {
+			x.submitSheets(1, 65, 0)
+			x.awaitSheets(3)
+			x.handOver()
+			x.lead()
+			if time.Sleep(15 * time.Second); x.firstJob().InDoubt != nil {
+				x.t.Error("the question has come while the printer prints")
+			}
+			x.wantDoubtFromStart()
+		})
+	})
+}
+
+func TestWindDownSparesCountedPrinters(t *testing.T) {
+	t.Parallel()
+	onWay(t, direct, contractPrinters["laser"].model, withPJL, func(x *route) {
+		x.submitSheets(1, 30, 0)
+		x.awaitSheets(3)
+		began := time.Now()
+		if err := x.driver.WindDown(x.t.Context()); err != nil || time.Since(began) > 0 {
+			x.t.Errorf("it took %v: %v", time.Since(began), err)
+		}
+		x.want(30, "completed")
+	})
+}
+
+// A page report names no job, so those of a canceled job could make up for a page that the next one loses.
+func TestContractUncountedAfterCancel(t *testing.T) {
+	t.Parallel()
+	for name, meanwhile := range map[string]func(*route){"same leader": func(*route) {}, "restart": (*route).restart} {
+		for _, way := range []string{direct, behindHead, atShop} {
+			t.Run(name+"/"+way, func(t *testing.T) {
+				onWay(t, way, deepLaser("pages", true), withPJL, func(x *route) {
+					x.submitSheets(1, 65, 0)
+					x.awaitSheets(3)
+					x.cancelJob(false)
+					time.Sleep(3 * time.Second)
+					meanwhile(x)
+					var before atomic.Int64
+					x.onWrite.Store(new(func(data string) string {
+						if strings.Contains(data, "next") {
+							before.Store(int64(len(x.zebra.Pages())))
+						}
+						return data
+					}))
+					x.submitDocument(&queuepb.Submit{Printer: "p", Format: document.Text, Pages: 1, Units: 1, Copies: 1}, "next\n\f")
+					if out, _ := x.end(); before.Load() != int64(out-1) {
+						x.t.Errorf("the next job began after %d of %d pages", before.Load(), out-1)
+					}
+					expect(x.t, x.shown(), "canceled, sent")
+					x.wantNeverStopped()
+				})
+			})
+		}
+	}
+}
+
+// An agent without a leader keeps asking a printer that tells of a jam only when asked.
+func TestContractUncountedJamBetweenPages(t *testing.T) {
+	t.Parallel()
+	for _, way := range []string{behindHead, atShop} {
+		onWay(t, way, deepLaser("state", false), withPJL, func(x *route) {
+			x.submitSheets(1, 65, 0)
+			x.awaitSheets(3)
+			x.lose()
+			time.Sleep(30 * time.Second)
+			x.zebra.Jam()
+			time.Sleep(5 * time.Second)
+			x.zebra.ClearJam()
+			x.lead()
+			x.wantDoubtFromStart()
+		})
+	}
+}
