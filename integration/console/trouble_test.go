@@ -167,6 +167,18 @@ func TestConsoleCancelWithoutPrinter(t *testing.T) {
 	}
 }
 
+// Pages that are counted too early print twice.
+func TestConsoleWarnsOfPagesInside(t *testing.T) {
+	t.Parallel()
+	ctx, b, h := atConsole(t)
+	id := h.strandCheques(ctx)
+	harness.Until(ctx, t, "the printer does not answer", func() bool { return h.job(ctx, id).Reason == "recovering" })
+	h.must(ctx, http.MethodPost, fmt.Sprintf("/v1/jobs/%d/hold", id), map[string]bool{"force": true}, nil)
+	b.open(fmt.Sprint("#/doubt/", id))
+	b.reads("Before you count, let it finish or switch it off.")
+	b.usable("a question after a hold by force")
+}
+
 // Jobs that are redirected to a paused printer need a person. Those of the paused printer itself do not.
 func TestConsoleBlockedJobs(t *testing.T) {
 	t.Parallel()

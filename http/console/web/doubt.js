@@ -94,6 +94,9 @@ function adviceOn(job) {
   return !isCounted(job) && total(job) > 1 && (kind === "label" || job.copies > 1) ? t("doubt.check", { kind: "alike" }) : "";
 }
 
+/** A move or a forced stop does not wait for a printer that has stopped, so it may still hold pages. */
+const mayBeInside = (job) => Boolean(job.prints_at) || job.in_doubt.code?.endsWith("-by-force");
+
 function Ask({ job, answered, isOver }) {
   const { from, to } = doubtOf(job), several = from < to, kind = unitOf(job), counted = isCounted(job);
   const [row, setRow] = useState(several && !counted); // all sheets in a row, to press the last one that is there
@@ -122,6 +125,7 @@ function Ask({ job, answered, isOver }) {
       <h1><span>${accident(job)}</span>${t(counted ? "doubt.count" : row ? "doubt.pressLast" : "doubt.look", aboutUnit(job, from))}</h1>
       <p>${t("doubt.go", { kind: p?.location && "located", printer: nameBesidePlace(p) || job.printer, location: p?.location })} ${!counted && html`<${Lies} job=${job} unit=${from} several=${several}/>`}${" "}
         <b>${adviceOn(job)}${row && ` ${t("doubt.gap")}`}${tornAdvice(job)}</b> ${t(sender ? "doubt.jobFrom" : "doubt.job", { job: link, sender })}${job.reserved && ` ${t("doubt.blocks")}`}</p>
+      ${mayBeInside(job) && html`<p><b>${t("doubt.inside")}</b></p>`}
       ${job.in_doubt.gave_up_after && html`<p>${t("doubt.gaveUp", { tries: job.in_doubt.gave_up_after })}</p>`}
     </div>
     <div class=${row ? "evidence row" : "evidence"}>${row

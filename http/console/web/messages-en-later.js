@@ -213,6 +213,7 @@ export default {
     alike: "If they look alike, count them.",
   },
   "doubt.size": { label: "One copy of the job has {n} labels.", other: "One copy has {n} pages." },
+  "doubt.inside": "A printer that has stopped may still have more inside. Before you count, let it finish or switch it off.",
   "doubt.gap": "Check all of them: if one is missing in between, only those before it count.",
   "doubt.mayLack": "The last sheet can look whole and still lack parts: if you are not sure, print it again.",
   "doubt.go": { located: "Go to <b>{printer}</b>, {location}.", other: "Go to <b>{printer}</b>." },

@@ -331,6 +331,7 @@ export default {
     alike: "Si son iguales, cuéntelas.",
   },
   "doubt.size": { label: "Un ejemplar del trabajo tiene {n} etiquetas.", other: "Un ejemplar tiene {n} páginas." },
+  "doubt.inside": "Una impresora detenida aún puede tener más dentro. Antes de contar, deje que termine o apáguela.",
   "doubt.gap": "Revíselo todo: si falta algo en medio, solo cuenta lo anterior.",
   "doubt.mayLack": "La última hoja puede parecer completa sin estarlo: ante la duda, conviene repetirla.",
   "doubt.go": { located: "Vaya a la impresora <b>{printer}</b>, {location}.", other: "Vaya a la impresora <b>{printer}</b>." },

@@ -339,6 +339,7 @@ export default {
     alike: "Identiques ? Comptez-les.",
   },
   "doubt.size": { label: "Un exemplaire de la tâche compte {n} étiquettes.", other: "Un exemplaire compte {n} pages." },
+  "doubt.inside": "Une imprimante arrêtée peut encore contenir la suite. Avant de compter, laissez-la finir ou éteignez-la.",
   "doubt.gap": "Vérifiez tout. S’il manque quelque chose au milieu, seul ce qui précède compte.",
   "doubt.mayLack": "La dernière feuille peut sembler complète sans l’être. En cas de doute, réimprimez.",
   "doubt.go": { located: "Allez à l’imprimante <b>{printer}</b>, {location}.", other: "Allez à l’imprimante <b>{printer}</b>." },
