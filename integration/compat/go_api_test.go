@@ -227,6 +227,7 @@ var decided = []string{
 	"./printer/head.(*Device).Labels",
 	"./printer/head.(*Device).Recent",
 	"./printer/head.(*Server).Dismiss",
+	"./printer/head.(*Server).Drain",
 	"./printer/head.Close.Discard",
 	"./printer/head.Close.Force",
 	"./printer/head.Close.Hold",

@@ -13,6 +13,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"printq/internal/wait"
 	"printq/printer/device"
 	"printq/queue"
 )
@@ -71,6 +72,7 @@ type Server struct {
 	reason, detail string       // what the printer waits for
 	labels         labelReport  // of the latest unit
 	claimed        bool         // a token was opened since the head started
+	draining       bool         // Drain was called
 	failed         error        // the store's error: nothing prints any more
 }
 
@@ -110,6 +112,17 @@ func EraseUnits(dir string) {
 		if strings.HasPrefix(e.Name(), "unit-") {
 			_ = os.Remove(filepath.Join(dir, e.Name()))
 		}
+	}
+}
+
+// Drain is Finish, but lets no further unit begin. So requests can be served meanwhile, and a cancel gets through.
+func (s *Server) Drain(ctx context.Context) {
+	s.mu.Lock()
+	t := s.task
+	s.draining = true
+	s.mu.Unlock()
+	if s.Finish(ctx); t != nil {
+		_ = wait.Sleep(ctx, time.Second) // for the answer that says how the task has ended
 	}
 }
 

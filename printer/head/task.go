@@ -107,6 +107,9 @@ func (s *Server) begin(u Unit, deadline reading, spooled *os.File) (*task, error
 	if err != nil || verdict != device.Prints {
 		return nil, err
 	}
+	if s.draining {
+		return nil, s.waitsFor("the print agent is stopping")
+	}
 	ctx, abort := context.WithCancelCause(s.ctx)
 	t := &task{unit: u, deadline: deadline, abort: abort, done: make(chan struct{}), stop: make(chan struct{}), unwanted: make(chan struct{})}
 	if s.last == nil || s.last.err == nil || s.last.unit != u { // else a printer that is off would seem to work at each try

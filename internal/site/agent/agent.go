@@ -154,7 +154,12 @@ func (a *Agent) Run(ctx context.Context) error {
 	defer lock.Close()
 	ctx, stop := context.WithCancelCause(ctx)
 	a.heads.begin(stop)
-	a.keepLines(ctx)
+	lines, hangUp := context.WithCancel(context.WithoutCancel(ctx))
+	context.AfterFunc(ctx, func() {
+		a.heads.finish() // with the lines up, so that a cancel gets through
+		hangUp()
+	})
+	a.keepLines(lines)
 	return a.heads.close()
 }
 

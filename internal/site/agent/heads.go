@@ -29,9 +29,10 @@ type heads struct {
 	requests     sync.WaitGroup
 	watching     sync.WaitGroup
 
-	mu      sync.Mutex              // guards what follows, and the beginning of requests
-	servers map[string]*head.Server // by head.StoreName; nil: the agent does not run
-	failed  error                   // of the first store that has failed
+	mu        sync.Mutex              // guards what follows, and the beginning of requests
+	servers   map[string]*head.Server // by head.StoreName; nil: the agent does not run
+	finishing bool                    // no further head is made
+	failed    error                   // of the first store that has failed
 }
 
 func newHeads(dir, site string, policy *reach.Policy, version string) *heads {
@@ -46,23 +47,30 @@ func (h *heads) begin(fail context.CancelCauseFunc) {
 	}
 	h.mu.Lock()
 	defer h.mu.Unlock()
-	h.servers, h.fail = map[string]*head.Server{}, fail
+	h.servers, h.fail, h.finishing = map[string]*head.Server{}, fail, false
 }
 
-// close lets the units under way end, and closes the stores. The tunnels have ended.
+// finish lets the units under way end. No other begins.
+func (h *heads) finish() {
+	ctx, cancel := context.WithTimeout(context.Background(), head.FinishTime)
+	defer cancel()
+	var finishing sync.WaitGroup
+	defer finishing.Wait()
+	h.mu.Lock()
+	defer h.mu.Unlock()
+	h.finishing = true
+	for _, s := range h.servers {
+		finishing.Go(func() { s.Drain(ctx) })
+	}
+}
+
+// close closes the stores. The tunnels have ended.
 func (h *heads) close() error {
 	h.mu.Lock()
 	servers, err := h.servers, h.failed
 	h.servers = nil
 	h.mu.Unlock()
 	h.requests.Wait()
-	ctx, cancel := context.WithTimeout(context.Background(), head.FinishTime)
-	defer cancel()
-	var finishing sync.WaitGroup
-	for _, s := range servers {
-		finishing.Go(func() { s.Finish(ctx) })
-	}
-	finishing.Wait()
 	for _, s := range servers {
 		err = errors.Join(err, s.Close())
 	}
@@ -109,7 +117,7 @@ func (h *heads) enter(uri string) (*head.Server, error) {
 	}
 	h.mu.Lock()
 	defer h.mu.Unlock()
-	if h.servers == nil {
+	if h.servers == nil || h.finishing && h.servers[name] == nil {
 		return nil, fmt.Errorf("%w: the agent is stopping", device.ErrUnreachable)
 	}
 	s := h.servers[name]

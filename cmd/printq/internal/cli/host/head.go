@@ -116,9 +116,6 @@ func (f *headFlags) run(ctx context.Context, stderr io.Writer) error {
 		return err
 	}
 	err = f.serve(ctx, server, certificate, logger, identity)
-	finishing, cancel := context.WithTimeout(context.WithoutCancel(ctx), head.FinishTime)
-	defer cancel()
-	server.Finish(finishing)
 	return errors.Join(err, server.Close())
 }
 
@@ -138,6 +135,9 @@ func (f *headFlags) serve(ctx context.Context, server *head.Server, c tls.Certif
 	select {
 	case <-ctx.Done():
 		logger.Info("stopping: the current page has 5 s to finish", "extra_while_printing", head.FinishTime)
+		finishing, cancel := context.WithTimeout(context.WithoutCancel(ctx), head.FinishTime)
+		defer cancel()
+		server.Drain(finishing)
 	case <-server.Failed():
 		err = server.Err()
 	case err := <-done:
