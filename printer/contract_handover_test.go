@@ -149,3 +149,47 @@ func TestContractUncountedJamBetweenPages(t *testing.T) {
 		})
 	}
 }
+
+// A handover in a window of several pages sends none twice, even if it has to give the window up.
+func TestContractUncountedHandoverInWindow(t *testing.T) {
+	t.Parallel()
+	options, model := withPJL, deepLaser("state", true)
+	options.Window, model.Mechanics.PathTime = 4, 10*time.Second
+	for _, after := range []time.Duration{2500 * time.Millisecond, 4500 * time.Millisecond} {
+		for _, jams := range []bool{false, true} {
+			onWay(t, direct, model, options, func(x *route) {
+				x.submitSheets(1, 4, 0)
+				if time.Sleep(after); jams {
+					time.AfterFunc(3*time.Second, x.zebra.Jam)
+					time.AfterFunc(20*time.Second, x.zebra.ClearJam)
+				}
+				x.finishWithin(time.Minute)
+				x.lead()
+				if out, job := x.end(); out != 4 || (job != "completed") != jams || jams && queue.ProgressOf(x.firstJob()).AtMost != 4 {
+					x.t.Errorf("after %v, jam %v: %d pages and %s", after, jams, out, job)
+				}
+			})
+		}
+	}
+}
+
+// A leader or agent that waits for paper before it leaves still stops what is called off.
+func TestContractCancelWhileLeaving(t *testing.T) {
+	t.Parallel()
+	for _, who := range []string{"leader", "agent"} {
+		onAllWays(t, who, "zebra count", func(x *route) {
+			x.submitDocument(&queuepb.Submit{Printer: "p", Format: document.ZPL, Pages: 1, Units: 1, Copies: 1}, "^XA^FDx^FS^PQ200^XZ")
+			if x.awaitSheets(5); who == "agent" && x.way != direct {
+				go x.server.Load().Drain(x.t.Context())
+			} else {
+				go x.stepAside()
+			}
+			x.awaitSheets(10)
+			x.submitSheets(1, 9, 0)
+			x.cancelJob(false)
+			if out, job := x.end(); out > 13 || !strings.HasPrefix(job, "canceled") {
+				x.t.Errorf("%d labels and %s", out, job)
+			}
+		})
+	}
+}

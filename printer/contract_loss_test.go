@@ -509,7 +509,7 @@ func TestContractUncountedShutdown(t *testing.T) {
 		x.awaitSheets(3)
 		x.handOver()
 		if x.lose(); x.way != direct {
-			x.server.Load().Finish(x.t.Context())
+			x.server.Load().Drain(x.t.Context())
 			x.server.Load().Close()
 		}
 		if x.cutPower(); x.way != direct {

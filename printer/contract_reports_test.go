@@ -139,3 +139,37 @@ func TestContractUncountedAsksAtRest(t *testing.T) {
 		})
 	}
 }
+
+// A cold laser takes long for its first page. A person who was asked meanwhile would count none, and get them twice.
+func TestContractStopDuringWarmUp(t *testing.T) {
+	t.Parallel()
+	for name, stop := range map[string]func(*route){"hold": func(x *route) { x.hold(false) }, "move": func(x *route) { x.moveToSpare(false) }} {
+		for _, way := range []string{direct, behindHead, atShop} {
+			for kind, counts := range map[string]bool{"counted": true, "uncounted": false} {
+				t.Run(name+"/"+way+"/"+kind, func(t *testing.T) {
+					model := deepLaser("pages", false)
+					model.NoPageCount = !counts
+					onWay(t, way, model, withPJL, func(x *route) {
+						x.submitSheets(1, 3, 0)
+						time.Sleep(6 * time.Second)
+						stop(x)
+						x.want(3, "completed")
+					})
+				})
+			}
+		}
+	}
+}
+
+// A laser that reports nothing but "printing" may need minutes for what it has in its memory.
+func TestContractUncountedLongTail(t *testing.T) {
+	t.Parallel()
+	model := deepLaser("state", false)
+	model.Mechanics.PathTime = 100 * time.Second
+	onWay(t, direct, model, withPJL, func(x *route) {
+		x.submitSheets(1, 50, 0)
+		x.awaitSheets(40)
+		x.cutPower()
+		x.wantDoubtFromStart()
+	})
+}

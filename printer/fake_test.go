@@ -20,8 +20,6 @@ import (
 // A fakeLog is the log of a cluster with one member. It applies entries with the real state machine. Decisions
 // commit after a millisecond, in order.
 type fakeLog struct {
-	lostAt time.Time // when the last leadership ended
-
 	t      *testing.T
 	driver *Driver
 	warned bytes.Buffer // the driver's log output; read it after synctest.Wait
@@ -94,27 +92,19 @@ func (l *fakeLog) lead() {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	l.cancel()
-	if l.term++; l.leads {
-		l.lostAt = time.Now()
-	}
+	l.term++
 	l.leads = false
 	l.commit(nil)
 	var ctx context.Context
 	ctx, l.cancel = context.WithCancel(context.Background())
 	l.leads = true
-	drives := l.state.Drives()
-	for _, d := range drives {
-		if d.Class == queue.Blind && d.Work != nil && d.Work.Watcher != 0 {
-			d.Work.Unwatched = time.Since(l.lostAt) + time.Millisecond
-		}
-	}
-	l.driver.Lead(ctx, l.term, drives)
+	l.driver.Lead(ctx, l.term, l.state.Drives())
 }
 
 func (l *fakeLog) lose() {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	l.leads, l.lostAt = false, time.Now()
+	l.leads = false
 	l.cancel()
 }
 

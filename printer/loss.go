@@ -106,7 +106,8 @@ func (c *Core) holdsReports() bool { return c.leads && c.uncountedLaser() && c.s
 // owesRest reports whether a handover has to wait until the log shows that such a laser has no pages inside.
 func (c *Core) owesRest() bool {
 	w := c.drive.Work
-	return c.drain && w != nil && w.Watched && !c.drive.Stopped && c.holdsReports() && c.unitsOut() > lastRest(w)
+	return c.drain && w != nil && w.Watched && !c.drive.Stopped && c.holdsReports() && c.unitsOut() > lastRest(w) &&
+		c.session.unclear != w.Attempt
 }
 
 // awaitRest ends the session after so many units. Opening the device for the next one waits until they are out.
@@ -119,7 +120,7 @@ func (p *planner) awaitRest(w *queue.Work, units int) {
 // leaveLastUnit stops waiting for an uncounted laser's last page before a handover in an older cluster. The job then ends at once.
 func (p *planner) leaveLastUnit(w *queue.Work) {
 	sends := p.op != nil && p.op.Kind == SendWindow
-	if !p.drain || !sends || w == nil || w.Watched || !p.uncountedLaser() || p.session.accepted != (progress{w.Attempt, lastUnit(w)}) {
+	if !p.drain || !sends || w == nil || w.Watched || !p.awaitsLastPage(w) {
 		return
 	}
 	if !p.allOut() && !queue.Blocking(p.trouble.reason) {

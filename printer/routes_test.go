@@ -35,6 +35,8 @@ const (
 
 // A route leads to the printer p in one of these ways, in virtual time.
 type route struct {
+	claims atomic.Int32 // requests other than units that the agent is serving
+
 	*zebraRig
 	way     string
 	uri     string    // in the log
@@ -81,7 +83,16 @@ func (x *route) RoundTrip(r *http.Request) (*http.Response, error) {
 	}
 }
 
+func (x *route) countClaim(r *http.Request) (done func()) {
+	if r.URL.Path == "/v1/print" {
+		return func() {}
+	}
+	x.claims.Add(1)
+	return func() { x.claims.Add(-1) }
+}
+
 func (x *route) deliver(r *http.Request) (*http.Response, error) {
+	defer x.countClaim(r)()
 	if delay := time.Duration(x.delay.Load()); delay > 0 && r.URL.Path == "/v1/print" {
 		unit, _ := io.ReadAll(r.Body)
 		r.Body = io.NopCloser(strings.NewReader(string(unit)))
@@ -183,6 +194,7 @@ func (x *route) serveHead() device.Device {
 		if x.cut.Load() {
 			panic(http.ErrAbortHandler)
 		}
+		defer x.countClaim(r)()
 		x.server.Load().ServeHTTP(w, r)
 	})}
 	go s.Serve(tls.NewListener(port, head.TLSConfig(key)))

@@ -26,12 +26,12 @@ func (p *planner) spoolAhead(w *queue.Work) {
 	followed := slices.DeleteFunc(slices.Clone(open), func(x *queue.Work) bool { return x == w && !joins }) // or its document would be sent
 	p.recordEnd(len(followed) == 0)
 	switch uncanceled := p.uncanceled(open); {
-	case p.drain:
-		p.stopFollowing()
 	case len(uncanceled) > 0:
 		if p.stopOperation() { // a job that the printer refuses to cancel must not hold up the others
 			p.begin(p.remoteOperation(CancelJob, uncanceled[p.retry.count%len(uncanceled)]))
 		}
+	case p.drain:
+		p.stopFollowing()
 	case !joins:
 		p.followNewest(followed, open)
 	case !p.planned(w):

@@ -15,7 +15,7 @@ func (p *planner) stream(w *queue.Work) {
 		}
 		return
 	}
-	if p.drain && w.Units > 1 && !p.sendsOneUnit() && !p.slidesLabels() { // a page that has begun is finished, and a document is not cut
+	if p.drain && w.Units > 1 && !p.sendsOneUnit() && !p.slidesLabels() && !p.awaitsLastPage(w) { // a page that has begun is finished, and a document is not cut
 		p.stopOperation()
 	}
 	p.recordProgress(w)
@@ -109,6 +109,11 @@ func (p *planner) announce(w *queue.Work, to int) {
 	}}})
 }
 
+// awaitsLastPage reports whether an uncounted laser has the whole job. Stopping would only give up hearing its end.
+func (c *Core) awaitsLastPage(w *queue.Work) bool {
+	return c.uncountedLaser() && c.session.accepted == progress{w.Attempt, lastUnit(w)}
+}
+
 // sendsOneUnit reports whether a window of one unit, or one copy, is under way. Stopping it would only hold back what the
 // log has announced.
 func (p *planner) sendsOneUnit() bool {
@@ -121,7 +126,7 @@ func (p *planner) sendsOneUnit() bool {
 func (c *Core) owesUnit() bool {
 	w := c.drive.Work
 	if !c.drain || !c.leads || w == nil || w.Stopping || c.drive.Class != queue.Blind && !c.session.ready.Follows || c.session.ready.attempt != w.Attempt ||
-		c.session.token != c.drive.Token || c.session.broken || c.session.failed.attempt == w.Attempt {
+		c.session.token != c.drive.Token || c.session.broken || c.session.failed.attempt == w.Attempt || c.session.unclear == w.Attempt {
 		return false
 	}
 	announced := w.Intended

@@ -56,7 +56,7 @@ func (t *transition) noteInterruption(d *device) {
 
 // watcher returns the term whose leader has kept its connection for the units in flight, or 0.
 func (d *device) watcher() uint64 {
-	if !d.inFlight() && !d.holdsUncounted() || d.Interrupted {
+	if !d.inFlight() || d.Interrupted {
 		return 0
 	}
 	return d.Announced.GetTerm()

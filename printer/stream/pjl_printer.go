@@ -162,7 +162,7 @@ func (p *pjlPrinter) poll(*sending) error {
 	switch {
 	case job.ended() && p.polled.IsZero(): // only the counter is missing
 		interval = 0
-	case job.ended() || !job.reportsPages:
+	case job.ended(), !job.reportsPages, !p.d.counts && !job.open && !job.reportsJobs:
 		interval = pollSilent
 	}
 	if p.s.sliding || p.echo != "" || p.inactive() < interval || time.Since(p.polled) < interval {

@@ -3,6 +3,7 @@ package stream
 import (
 	"bytes"
 	"fmt"
+	"time"
 
 	"printq/printer/device"
 	"printq/printer/document"
@@ -25,9 +26,20 @@ func (p *pjlPrinter) unitsUncounted() int {
 // finished reports whether the printer will print no more of what was sent.
 func (p *pjlPrinter) finished() bool { return p.s.job.ended() || p.idleEnough() }
 
-// neverRests reports whether a printer without job reports has answered "printing" after busyTime. Some do for minutes after a job.
+// neverRests reports whether a printer without job reports has answered "printing" after busyLimit. Some do for minutes after a job.
 func (p *pjlPrinter) neverRests() bool {
-	return !p.s.job.reportsJobs && p.busyWithoutPages() && p.echo == "" && p.polled.Sub(p.advanced) >= busyTime
+	return !p.s.job.reportsJobs && p.busyWithoutPages() && p.echo == "" && p.polled.Sub(p.advanced) >= p.s.job.busyLimit()
+}
+
+// slowPage is how long a slow laser takes for a page.
+const slowPage = 6 * time.Second
+
+// busyLimit returns how long "printing" is believed without a page to show for it. Without page reports, all pages may still be inside.
+func (p *pjlJob) busyLimit() time.Duration {
+	if p.reportsPages {
+		return busyTime
+	}
+	return busyTime + time.Duration(p.earlier.pages)*slowPage
 }
 
 // A volume is an amount of paper.

@@ -164,7 +164,7 @@ func (s *sending) check() error {
 		return readErr
 	case s.stopping() && (len(s.ahead) > 0 || s.awaitsRefill()): // the jobs ahead are still wanted
 		s.stopped = time.Now()
-	case s.stopping() && time.Since(s.stopped) > stopTimeout && time.Since(s.progress.advanced) > stopTimeout:
+	case s.stopping() && time.Since(s.stopped) > stopTimeout && time.Since(s.progress.advanced) > stopTimeout && !s.mayStillPrint():
 		return errStopped
 	}
 	return s.ctx.Err()
@@ -175,6 +175,14 @@ func (s *sending) awaitsRefill() bool {
 	reason := s.progress.reason
 	full := !s.dropsLabels() && s.monitor.isFull(s)
 	return s.holding() && (s.begun > s.sent.Out || s.d.hasUncounted(s.connection)) && queue.Blocking(reason) && (reason != timedOut || full)
+}
+
+// mayStillPrint reports whether a laser is probably working on units in flight, as during its warm-up. A person who counted now would
+// find too few.
+func (s *sending) mayStillPrint() bool {
+	status := s.d.status
+	return s.answers && s.begun > s.sent.Out && !status.Stopped() && (status.Busy() || s.holding() && s.acknowledged > s.sent.Out) &&
+		time.Since(s.progress.advanced) < s.job.busyLimit()
 }
 
 func (s *sending) backedUp() bool { return s.blocked || s.progress.inFlight > 0 }
