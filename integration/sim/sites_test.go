@@ -3,7 +3,7 @@ package sim
 import "testing"
 
 // siteSeeds are run without -seeds. They are enough for everything in siteRequired to occur.
-const siteSeeds = 60
+const siteSeeds = 70
 
 func siteRequired() (all []string) {
 	for k := lastKind + 1; k < lastSiteKind; k++ {
