@@ -74,6 +74,17 @@ func TestContractUncountedHandoverMidway(t *testing.T) {
 		x.release()
 		x.want(30, "completed")
 	})
+	onUncounted(t, "then a hold", "pages state", func(x *route) {
+		x.submitSheets(1, 30, 0)
+		x.awaitSheets(3)
+		x.finishWithin(time.Second)
+		x.hold(false)
+		time.Sleep(15 * time.Second)
+		x.lead()
+		time.Sleep(time.Minute)
+		x.release()
+		x.want(30, "completed")
+	})
 	t.Run("too many pages inside", func(t *testing.T) {
 		onWay(t, direct, deepLaser("pages", true), withPJL, func(x *route) {
 			x.submitSheets(1, 65, 0)

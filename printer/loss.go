@@ -149,7 +149,7 @@ func (p *planner) awaitsPages(w *queue.Work, units int) bool {
 	}
 	switch {
 	case !w.Watched, !p.watchedLaser(), p.dropped(), p.session.unclear == w.Attempt:
-	case p.drain && !p.owesRest(), w.Moving && queue.Blocking(p.drive.Reason): // there is no time to wait, so a person has to look
+	case w.Moving && queue.Blocking(p.drive.Reason): // the printer may never go on, so a person has to look
 		p.session.unclear = w.Attempt
 	default:
 		p.awaitRest(w, units)
@@ -175,7 +175,7 @@ func (c *Core) askPages(o *device.Opening) {
 		o.InFlight = continues && (interrupted && i.stopped || w.Printed > w.Start)
 	case c.drive.Class == queue.Blind && w.Watched && out > lastRest(w):
 		o.Delivered, o.Ending = w.Attempt, w.Stopping && !w.Holding && !continues
-		o.InFlight = o.InFlight && !(interrupted && i.stopped)
+		o.InFlight = o.InFlight && !(interrupted && i.stopped) // what the log has announced was not sent
 	}
 }
 

@@ -15,7 +15,8 @@ func (p *planner) stream(w *queue.Work) {
 		}
 		return
 	}
-	if p.drain && w.Units > 1 && !p.sendsOneUnit() && !p.slidesLabels() && !p.awaitsLastPage(w) { // a page that has begun is finished, and a document is not cut
+	// A page that has begun is finished, and a document is not cut.
+	if p.drain && w.Units > 1 && !p.sendsOneUnit() && !p.slidesLabels() && !p.awaitsLastPage(w) {
 		p.stopOperation()
 	}
 	p.recordProgress(w)
