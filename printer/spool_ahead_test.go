@@ -239,6 +239,21 @@ func TestSpoolerCancelsJobsAhead(t *testing.T) {
 	}
 }
 
+func TestSpoolerCancelsDuringAHandover(t *testing.T) {
+	t.Parallel()
+	for jobs, pages := range map[int]uint32{1: 20, 4: 1} {
+		withSpooler(t, "", emulator.IPPOptions{}, func(x *spoolerRig) {
+			x.add(jobs, pages)
+			x.pass(1)
+			_ = x.driver.Finish(x.t.Context())
+			x.callOff(uint64(jobs), false)
+			if x.pass(60); len(x.laser.Pages()) > 3 {
+				t.Errorf("%d jobs: the printer has %v", jobs, x.laser.Jobs())
+			}
+		})
+	}
+}
+
 // A job whose sheet is jammed does not end when it is canceled.
 func TestSpoolerCancelsBehindAJam(t *testing.T) {
 	t.Parallel()
