@@ -72,3 +72,25 @@ func TestHoldAsksAPrinterWithoutAutomaticStatus(t *testing.T) {
 		})
 	}
 }
+
+// A laser that has said that it warms up may answer nothing meanwhile. A move would take that for a fault, and ask too early.
+func TestSilenceDuringAWarmUp(t *testing.T) {
+	p := &fakePrinter{status: ready, blank: true}
+	withPrinter(t, p, Options{}, textJob(1), func(t *testing.T, d *Device) {
+		conn, stop, begun := p.conns[len(p.conns)-1], make(chan struct{}), time.Now()
+		time.AfterFunc(time.Second/2, func() {
+			io.WriteString(conn, "@PJL USTATUS DEVICE\r\nCODE=10003\r\nONLINE=TRUE\r\n\f")
+			conn.SetWriteDeadline(time.Now()) // no answer gets through
+			close(stop)
+		})
+		w := window(textJob(1), 0, 1, func(int) (device.Piece, error) { return piece("a\f"), nil })
+		w.Stop, w.Waits = stop, func(reason, detail string) {
+			if took := time.Since(begun); reason != "" && took < busyTime {
+				t.Errorf("after %v: %s", took, detail)
+			}
+		}
+		if sent, err := d.Send(t.Context(), w); err != nil || !sent.Unclear || time.Since(begun) > busyTime+stopTimeout {
+			t.Errorf("after %v: %+v, %v", time.Since(begun), sent, err)
+		}
+	})
+}

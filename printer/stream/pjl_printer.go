@@ -241,10 +241,13 @@ func (p *pjlPrinter) waitingFor() (reason, detail string) {
 	return "", ""
 }
 
-// warmUpTime is how long a laser may take for its first page.
+// warmUpTime is how long a laser may take for its first page without saying that it warms up.
 const warmUpTime = 20 * time.Second
 
 func (p *pjlPrinter) warmsUp() bool {
+	if p.d.status.Code == warmingUp {
+		return p.inactive() < busyTime
+	}
 	return !p.s.stopping() && p.pagesOut() == 0 && p.inactive() < warmUpTime
 }
 
