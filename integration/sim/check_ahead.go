@@ -48,7 +48,8 @@ func (h *committedLog) checkFollower(l line, began *queue.Job) {
 			continue
 		}
 		w.counts.add("ahead: job follows in a pool")
-		if x.Oldest() == nil && !h.down(&x) && !reserved(&x, jobs) && h.mayGet(&x, began) {
+		untried := x.Adopt && h.state.Device(x.Device).OutOfOrder // it has not worked since it gave a job back
+		if x.Oldest() == nil && !h.down(&x) && !untried && !reserved(&x, jobs) && h.mayGet(&x, began) {
 			w.violated(aheadInvariant, "job %d is stacked in device %d beside an empty one: %s", l.Job, l.Device, describe(x))
 		}
 	}
