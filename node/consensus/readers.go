@@ -42,6 +42,9 @@ func (c *Core) keepsUp() bool {
 	if c.applied.Term != c.term { // a leader that has committed nothing in its term may not know all that is committed
 		return false
 	}
+	if last, _ := c.log.LastIndex(); last > c.applied.Index { // the status may have been delayed, and that entry committed since
+		return false
+	}
 	return c.peer(c.leader).applied <= c.applied.Index
 }
 
