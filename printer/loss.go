@@ -52,7 +52,7 @@ func (c *Core) seemsOff(err error) bool {
 	return errors.Is(err, device.ErrUnreachable) && !needsAttention(err)
 }
 
-// lastRest returns how many units cannot be inside the printer any more.
+// lastRest returns how many units are known to have left the printer.
 func lastRest(w *queue.Work) int { return max(w.Start, w.Rested) }
 
 // noteFault takes the error of an operation that has sent nothing.

@@ -122,7 +122,7 @@ func (s *Server) Drain(ctx context.Context) {
 	s.draining = true
 	s.mu.Unlock()
 	if s.Finish(ctx); t != nil {
-		_ = wait.Sleep(ctx, time.Second) // for the answer that says how the task has ended
+		_ = wait.Sleep(ctx, time.Second) // lets the task's result reach the leader
 	}
 }
 

@@ -41,7 +41,7 @@ type pjlJob struct {
 	ownPJL       bool   // a document for such a printer has PJL commands
 	jammed       bool   // paper was stuck while such a printer may have had pages of the attempt
 	crowded      bool   // it was printing when the connection began, so its page statuses may be for other pages
-	mingled      bool   // it still was after awaitVacancy
+	mingled      bool   // awaitVacancy timed out while the printer was still busy
 
 	endsDue   int         // EOJ commands that the printer has not reported yet
 	succeeded bool        // the last one was reported with RESULT=OK

@@ -107,7 +107,7 @@ func (d *Device) LeftBehind(attempt uint64) (unreported, endangered bool) {
 	return d.stranded == attempt, d.status.Stopped() || d.hangUp.Of(attempt) == risk.Dropped
 }
 
-// noteStranded is called before a connection is closed.
+// noteStranded records whether a connection that is about to close leaves pages unreported.
 func (d *Device) noteStranded(c *connection) {
 	if !d.hasUncounted(c) {
 		return
