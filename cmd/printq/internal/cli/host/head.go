@@ -119,6 +119,13 @@ func (f *headFlags) run(ctx context.Context, stderr io.Writer) error {
 	return errors.Join(err, server.Close())
 }
 
+// drainHead gives the printer time for the pages that it has, even after ctx has ended.
+func drainHead(ctx context.Context, server *head.Server) {
+	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), head.FinishTime)
+	defer cancel()
+	server.Drain(ctx)
+}
+
 func (f *headFlags) serve(ctx context.Context, server *head.Server, c tls.Certificate, logger *slog.Logger, identity string) error {
 	l, err := net.Listen("tcp", f.listen)
 	if err != nil {
@@ -135,12 +142,11 @@ func (f *headFlags) serve(ctx context.Context, server *head.Server, c tls.Certif
 	select {
 	case <-ctx.Done():
 		logger.Info("stopping: the current page has 5 s to finish", "extra_while_printing", head.FinishTime)
-		finishing, cancel := context.WithTimeout(context.WithoutCancel(ctx), head.FinishTime)
-		defer cancel()
-		server.Drain(finishing)
+		drainHead(ctx, server)
 	case <-server.Failed():
 		err = server.Err()
 	case err := <-done:
+		drainHead(ctx, server)
 		return fmt.Errorf("serve: %w", err)
 	}
 	stop, cancel := context.WithTimeout(context.WithoutCancel(ctx), 5*time.Second)
