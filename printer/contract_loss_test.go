@@ -622,7 +622,7 @@ func TestContractUncountedLineDown(t *testing.T) {
 	} {
 		for _, way := range []string{behindHead, atShop} {
 			t.Run(name+"/"+way, func(t *testing.T) {
-				model := emulator.Options{NoPageCount: true, ClosesAtFIN: true, PageTime: time.Second, Mechanics: emulator.Mechanics{PathTime: 45 * time.Second}}
+				model := deepLaser("pages", true)
 				onWay(t, way, model, withPJL, func(x *route) {
 					x.submitSheets(1, 65, 0)
 					x.awaitSheets(3)
@@ -650,7 +650,7 @@ func TestContractUncountedBriefContact(t *testing.T) {
 		for _, way := range []string{behindHead, atShop} {
 			for cut, want := range map[bool]string{false: "completed", true: "held, doubt"} {
 				t.Run(name+"/"+way+"/"+want, func(t *testing.T) {
-					model := emulator.Options{NoPageCount: true, ClosesAtFIN: true, PageTime: time.Second, Mechanics: emulator.Mechanics{PathTime: 45 * time.Second}}
+					model := deepLaser("pages", true)
 					onWay(t, way, model, withPJL, func(x *route) {
 						x.submitSheets(1, 65, 0)
 						x.awaitSheets(3)

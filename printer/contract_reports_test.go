@@ -5,7 +5,6 @@ import (
 	"testing"
 	"time"
 
-	"printq/integration/emulator"
 	"printq/printer/document"
 	"printq/queue"
 	"printq/queue/queuepb"
@@ -99,7 +98,7 @@ func TestContractUncountedJam(t *testing.T) {
 		x.zebra.ClearJam()
 		x.wantDoubtFromStart()
 	})
-	model := emulator.Options{NoPageCount: true, ClosesAtFIN: true, PageTime: time.Second, Mechanics: emulator.Mechanics{PathTime: 45 * time.Second}}
+	model := deepLaser("pages", true)
 	for name, after := range map[string]time.Duration{"in a handover": 0, "after a handover": 5 * time.Second} {
 		t.Run(name, func(t *testing.T) {
 			onWay(t, direct, model, withPJL, func(x *route) {
@@ -122,7 +121,7 @@ func TestContractUncountedJam(t *testing.T) {
 // A person who counted while pages still come out would get them twice.
 func TestContractUncountedAsksAtRest(t *testing.T) {
 	t.Parallel()
-	model := emulator.Options{NoPageCount: true, ClosesAtFIN: true, PageTime: time.Second, Mechanics: emulator.Mechanics{PathTime: 45 * time.Second}}
+	model := deepLaser("pages", true)
 	for _, way := range []string{behindHead, atShop} {
 		onWay(t, way, model, withPJL, func(x *route) {
 			x.submitSheets(1, 65, 0)

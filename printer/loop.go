@@ -97,7 +97,7 @@ func (l *loop) finish(quiet chan struct{}, all bool) {
 	}
 }
 
-// checkQuiet ends the calls of Finish and WindDown once their devices are quiet.
+// checkQuiet lets Finish and WindDown return once their devices are quiet.
 func (l *loop) checkQuiet() {
 	if len(l.quiet) == 0 {
 		return

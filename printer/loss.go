@@ -117,7 +117,7 @@ func (p *planner) awaitRest(w *queue.Work, units int) {
 	p.wake(p.now)
 }
 
-// leaveLastUnit stops waiting for an uncounted laser's last page before a handover in an older cluster. The job then ends at once.
+// leaveLastUnit applies before cluster version 13. At a handover, it ends a job as soon as an uncounted laser has received all of it.
 func (p *planner) leaveLastUnit(w *queue.Work) {
 	sends := p.op != nil && p.op.Kind == SendWindow
 	if !p.drain || !sends || w == nil || w.Watched || !p.awaitsLastPage(w) {

@@ -197,8 +197,8 @@ func untouched(err error) bool {
 // unmade reports whether this member could not store or render a unit of a sound document.
 func unmade(err error) bool { return errors.As(err, new(storeError)) || errors.Is(err, failure.Broken) }
 
-// owesResume reports whether the log has yet to learn that an announced unit was never made, or what became of the pages inside a
-// laser. Only this leader knows, so it claims the device again even while draining.
+// owesResume reports whether this leader must claim the device again, even while draining. Only it can tell the log that an announced
+// unit was never made, or that a laser's pages are out.
 func (c *Core) owesResume() bool {
 	i, d := c.interruption, &c.drive
 	return c.owesRest() || i != nil && i.unmade && !d.Stopped && d.Work != nil && d.Work.Attempt == i.attempt && (d.Token == i.token || !d.Resumed)

@@ -37,7 +37,7 @@ type pjlJob struct {
 
 	earlierPages int    // that were reported before the open PJL job
 	earlier      volume // what earlier windows have sent to a printer without a counter
-	unsized      int    // their units with an unknown number of pages
+	unsized      bool   // one of their units has an unknown number of pages
 	ownPJL       bool   // a document for such a printer has PJL commands
 	jammed       bool   // paper was stuck while such a printer may have had pages of the attempt
 	crowded      bool   // it was printing when the connection began, so its page statuses may be for other pages

@@ -96,8 +96,8 @@ func (p *pjlPrinter) tellsPages() bool {
 // carryUncountedOver adds a window to the earlier ones, and notes what the printer's reports can show.
 func (p *pjlPrinter) carryUncountedOver() {
 	job := &p.s.job
-	if p.s.w.Job.PagesPerUnit() == 0 {
-		job.unsized += p.s.begun - p.s.w.From
+	if p.s.w.Job.PagesPerUnit() == 0 && p.s.begun > p.s.w.From {
+		job.unsized = true
 	}
 	if job.earlier = p.carried(); job.allPages() > 0 {
 		p.d.traits |= queue.ReportsPages

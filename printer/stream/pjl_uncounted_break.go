@@ -63,7 +63,7 @@ func (s *sending) noteBreak(level risk.Level) {
 // allReported reports whether the printer has said that the earlier windows are out. If their number of pages is unknown,
 // only the ends of their PJL jobs say so.
 func (p *pjlJob) allReported() bool {
-	return p.done || p.ended() || p.unsized == 0 && p.allPages() >= max(1, p.earlier.pages-p.earlier.blanks)
+	return p.done || p.ended() || !p.unsized && p.allPages() >= max(1, p.earlier.pages-p.earlier.blanks)
 }
 
 // breakRisk assumes that a broken connection has lost its unreported pages.
