@@ -15,7 +15,8 @@ import re
 import ssl
 import time
 import urllib.parse
-from typing import Any, Iterator, Literal, TypedDict
+from collections.abc import Iterator
+from typing import Any, Literal, TypedDict, cast
 
 _SETTLED = ("completed", "canceled", "aborted", "held")
 _RETRY = (408, 502, 503, 504, 507)
@@ -79,7 +80,7 @@ class Client:
         if not key or not isinstance(key, str):
             raise ValueError('a submit needs a string as its idempotency key, such as "order-1042"')
         body = {"text": document} if isinstance(document, str) else {"content": base64.b64encode(document).decode()}
-        return self.call("POST", f"/v1/printers/{urllib.parse.quote(printer, safe='')}/jobs:json", {**fields, **body}, key=key)
+        return cast(Job, self.call("POST", f"/v1/printers/{urllib.parse.quote(printer, safe='')}/jobs:json", {**fields, **body}, key=key))
 
     def wait(self, job: Job, seconds: float = math.inf) -> Job:
         """Returns the job once it has ended or is held for a person, or as it is after that many seconds."""
@@ -92,7 +93,7 @@ class Client:
     def resolve(self, job: Job, came_out: int, **fields: Any) -> Job:
         """Answers the job's doubt with what a person has counted, in the doubt's unit. The rest then prints."""
         doubt = job["in_doubt"]["id"]
-        return self.call("POST", f"/v1/jobs/{job['id']}/resolve", {**fields, "doubt": doubt, "came_out": came_out}, key=f"doubt-{doubt}")
+        return cast(Job, self.call("POST", f"/v1/jobs/{job['id']}/resolve", {**fields, "doubt": doubt, "came_out": came_out}, key=f"doubt-{doubt}"))
 
     def call(self, method: str, path: str, body: Any = None, *, key: str = "", wait: float = 0) -> Any:
         """Sends JSON to any route. A change needs a key, since it may be sent twice. wait is how long the path asks to wait."""
