@@ -20,9 +20,11 @@ const (
 	license     = "Apache-2.0"
 	summary     = "highly available print server"
 	description = summary + `
-printq is a print queue that is replicated across three or five servers. When
-one of them fails, no accepted job is lost and no page is printed twice. It
-takes jobs by IPP, LPD, raw TCP and HTTP.`
+printq drives label printers (ZPL, EPL, TSPL), receipt printers (ESC/POS) and
+office printers (IPP, PCL, PostScript). It accepts jobs over HTTP, IPP, LPD and
+raw TCP. It runs on one server, or on three so that one can fail without losing
+an accepted job. If a failure leaves it unclear whether a page printed, printq
+asks an operator. It has not been tested with a physical printer.`
 )
 
 // writePackages writes the deb and the rpm.
