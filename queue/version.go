@@ -22,7 +22,7 @@ import (
 // until it is.
 const (
 	// Version is the newest cluster version that this program can apply.
-	Version      = 13
+	Version      = 14
 	firstVersion = 1
 	// WaitVersion added the in_doubt value wait with StepAside (R11), ids of doubts and keys of actions (R12). Its recovery
 	// also doubts a counter that is short, a page that was counted after a second claim, and an open mark of a whole document.
@@ -57,6 +57,8 @@ const (
 	// PaperVersion added edition 4 of the rules for documents, progress and answers in labels (R25), and releases that continue.
 	// It also lets a device have images=columns or pjl=listed.
 	PaperVersion = 13
+	// OwnerVersion is the cluster version of release 0.14.
+	OwnerVersion = 14
 )
 
 // since holds the version in which a field of a command was added, unless it is the first. A whole command is a field of
