@@ -17,6 +17,7 @@ import (
 
 	"printq/integration/emulator"
 	"printq/integration/internal/harness"
+	"printq/internal/testsize"
 )
 
 // A service is a container in the output of docker-compose config.
@@ -43,7 +44,7 @@ type engine struct {
 // TestCompose takes the steps of docs/operating/containers.md with packaging/compose.yaml, and then prints without the first member.
 func TestCompose(t *testing.T) {
 	t.Parallel()
-	harness.NotShort(t, "it starts a cluster")
+	testsize.NeedFull(t, "it starts a cluster")
 	tool, ok := harness.LookPath("docker-compose")
 	if !ok {
 		harness.Missing(t, "PRINTQ_COMPOSE", "docker-compose is not installed")

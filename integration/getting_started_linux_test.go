@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"printq/integration/internal/harness"
+	"printq/internal/testsize"
 )
 
 // shows is a shell function that repeats a command until its output has a text as whole words, as a reader would.
@@ -22,7 +23,7 @@ const shows = `shows() {
 // TestGettingStarted runs the commands of docs/getting-started.md in one shell. A comment `# shows "TEXT"` is a condition to wait for.
 func TestGettingStarted(t *testing.T) {
 	t.Parallel()
-	harness.NotShort(t, "it starts a cluster")
+	testsize.NeedFull(t, "it starts a cluster")
 	n := newHosts(t, computer)
 	h, bin := n.byAddr[computer], t.TempDir()
 	if out, err := exec.CommandContext(t.Context(), "go", "build", "-o", bin, "./testprinter").CombinedOutput(); err != nil {

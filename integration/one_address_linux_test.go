@@ -11,6 +11,7 @@ import (
 
 	"printq/http/api"
 	"printq/integration/internal/harness"
+	"printq/internal/testsize"
 )
 
 // oneAddress is the address in packaging/examples at which clients reach the cluster.
@@ -102,7 +103,7 @@ func TestProxyOnMembersHost(t *testing.T) {
 // PRINTQ_LONG=1 makes it at least 1,000 jobs and twelve faults.
 func (s *rack) printThroughFaults() {
 	jobs, faults := 100, 2
-	if harness.Long() {
+	if testsize.Long() {
 		jobs, faults = 1000, 12
 	}
 	s.serving()

@@ -14,13 +14,14 @@ import (
 	"time"
 
 	"printq/integration/internal/harness"
+	"printq/internal/testsize"
 )
 
 // releaseDir returns the folder in which packaging/release has put its files. It skips the test unless PRINTQ_RELEASE names
 // one. Once it does, a missing program or kernel feature is a failure.
 func releaseDir(t *testing.T) string {
 	t.Helper()
-	harness.NotShort(t, "it installs packages")
+	testsize.NeedFull(t, "it installs packages")
 	dir := os.Getenv("PRINTQ_RELEASE")
 	if dir == "" {
 		t.Skip("no packages to test: run go -C packaging/release run . and set PRINTQ_RELEASE to the absolute path of dist")

@@ -14,6 +14,7 @@ import (
 	"time"
 
 	"printq/integration/internal/harness"
+	"printq/internal/testsize"
 )
 
 // TestStartInAnyOrder starts new clusters, one member after the other, and submits documents through each member in
@@ -21,7 +22,7 @@ import (
 func TestStartInAnyOrder(t *testing.T) {
 	t.Parallel()
 	orders := [][]int{{1, 2, 3}, {3, 2, 1}, {2, 3, 1}, {1, 3, 2}, {2, 1, 3}, {3, 1, 2}}
-	if !harness.Long() {
+	if !testsize.Long() {
 		orders = orders[1:3]
 	}
 	for i, order := range orders {

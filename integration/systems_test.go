@@ -12,12 +12,12 @@ import (
 	"strings"
 	"testing"
 
-	"printq/integration/internal/harness"
+	"printq/internal/testsize"
 )
 
 // TestOtherSystems checks the program's types for the other targets of a release. That takes seconds, and compiling takes minutes.
 func TestOtherSystems(t *testing.T) {
-	harness.NotShort(t, "it reads the sources of all dependencies")
+	testsize.NeedFull(t, "it reads the sources of all dependencies")
 	c := &typeChecker{files: token.NewFileSet(), parsed: map[string]*ast.File{}}
 	for _, target := range []string{"linux/arm64", "darwin/arm64", "windows/amd64"} {
 		t.Run(target, func(t *testing.T) { c.check(t, target) })

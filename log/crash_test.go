@@ -4,6 +4,7 @@ import (
 	"errors"
 	"testing"
 
+	"printq/internal/testsize"
 	"printq/log"
 	"printq/log/logtest"
 )
@@ -13,7 +14,7 @@ import (
 func TestCrashAtEveryStep(t *testing.T) {
 	const steps = 40
 	seeds := uint64(8)
-	if testing.Short() {
+	if !testsize.Full() {
 		seeds = 1
 	}
 	for seed := range seeds {

@@ -1,17 +1,17 @@
 package node
 
 import (
-	"os"
 	"slices"
 	"testing"
 	"testing/synctest"
 
+	"printq/internal/testsize"
 	"printq/queue/queuepb"
 )
 
 func TestJobsReachTheOldest(t *testing.T) {
 	newer := 3 * scanStretch
-	if os.Getenv("PRINTQ_LONG") != "" {
+	if testsize.Long() {
 		newer = 401_000
 	}
 	synctest.Test(t, func(t *testing.T) {

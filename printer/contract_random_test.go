@@ -3,12 +3,12 @@ package printer
 import (
 	"fmt"
 	"math/rand/v2"
-	"os"
 	"slices"
 	"testing"
 	"testing/synctest"
 	"time"
 
+	"printq/internal/testsize"
 	"printq/queue"
 	"printq/queue/queuepb"
 )
@@ -148,7 +148,7 @@ func (s *shift) attend(seconds int) {
 func TestContractShifts(t *testing.T) {
 	t.Parallel()
 	seeds := 108
-	if os.Getenv("PRINTQ_LONG") != "" {
+	if testsize.Long() {
 		seeds = 1800
 	}
 	for seed := range seeds {

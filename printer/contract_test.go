@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"printq/integration/emulator"
+	"printq/internal/testsize"
 	"printq/printer/document"
 	"printq/printer/stream"
 	"printq/queue"
@@ -56,11 +57,13 @@ func movingZebra() emulator.Options {
 	return o
 }
 
-// onAllWays runs a scenario in each way, with each of the named contractPrinters.
+// onAllWays runs a scenario in each way, with each of the named contractPrinters. The quick run takes one way and one printer.
 func onAllWays(t *testing.T, name, printers string, scenario func(*route)) {
-	for printer := range strings.FieldsSeq(printers) {
-		for _, way := range []string{direct, behindHead, atShop} {
+	models, ways := strings.Fields(printers), []string{direct, behindHead, atShop}
+	for i, printer := range models {
+		for j, way := range ways {
 			t.Run(name+"/"+printer+"/"+way, func(t *testing.T) {
+				testsize.Sample(t, name, i*len(ways)+j, len(models)*len(ways))
 				onWay(t, way, contractPrinters[printer].model, contractPrinters[printer].options, scenario)
 			})
 		}

@@ -12,6 +12,7 @@ import (
 	"testing"
 	"time"
 
+	"printq/internal/testsize"
 	"printq/printer/device"
 	"printq/printer/document"
 	"printq/printer/internal/testrenderer"
@@ -233,9 +234,7 @@ func TestUnknownPaperSource(t *testing.T) {
 
 // Usually the pages before one that cannot be drawn are out. With render=first, nothing is.
 func TestRenderFirst(t *testing.T) {
-	if testing.Short() {
-		t.Skip("two pages take all the time that they may")
-	}
+	testsize.NeedFull(t, "two pages take all the time that they may")
 	t.Parallel()
 	r := rendertest.New(t, render.Options{PageTimeout: 3 * time.Second})
 	for _, c := range []struct{ uri, job, paper string }{
@@ -280,8 +279,9 @@ func TestMissingLetter(t *testing.T) {
 // While no pages can be drawn or stored, a job waits. Nothing of it is in doubt, even on a printer that can tell nothing.
 func TestDrawingInterrupted(t *testing.T) {
 	t.Parallel()
-	if runtime.GOOS == "windows" || testing.Short() {
-		t.Skip("it needs a shell, and ten seconds")
+	testsize.NeedFull(t, "it takes ten seconds")
+	if runtime.GOOS == "windows" {
+		t.Skip("it needs a shell")
 	}
 	works, dir := filepath.Join(t.TempDir(), "works"), filepath.Join(t.TempDir(), "pages")
 	children := shellRenderer(t, `[ -e "$0" ] && exec "$@"`, works)
@@ -334,8 +334,9 @@ func shellRenderer(t *testing.T, script, file string) *render.Renderer {
 // A renderer that was killed has not refused the document. But one that never works does not stop a printer that reads PDF.
 func TestCountingInterrupted(t *testing.T) {
 	t.Parallel()
-	if runtime.GOOS == "windows" || testing.Short() {
-		t.Skip("it needs a shell, and ten seconds")
+	testsize.NeedFull(t, "it takes ten seconds")
+	if runtime.GOOS == "windows" {
+		t.Skip("it needs a shell")
 	}
 	for _, c := range []struct {
 		name, script, paper string

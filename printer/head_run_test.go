@@ -3,12 +3,12 @@ package printer
 import (
 	"cmp"
 	"fmt"
-	"os"
 	"strings"
 	"testing"
 	"time"
 
 	"printq/integration/emulator"
+	"printq/internal/testsize"
 	"printq/printer/document"
 	"printq/printer/stream"
 	"printq/queue"
@@ -125,7 +125,7 @@ func TestFaultsInTheWindowOfAHead(t *testing.T) {
 	}
 	const all, labels = "count=on window=auto window=4 status=zpl laser", "count=on window=auto window=4 status=zpl"
 	usual := "count=on laser"
-	if os.Getenv("PRINTQ_LONG") != "" {
+	if testsize.Long() {
 		usual = all
 	}
 	faults := map[string]struct {

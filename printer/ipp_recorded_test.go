@@ -15,6 +15,7 @@ import (
 
 	"printq/integration/emulator"
 	"printq/integration/outside"
+	"printq/internal/testsize"
 	"printq/printer/document"
 	"printq/printer/internal/testrenderer"
 	"printq/printer/render"
@@ -68,16 +69,14 @@ func (m recording) replay(t *testing.T, r *render.Renderer, ready func() bool) *
 
 // smallPaper keeps rendering quick. With PRINTQ_LONG each model prints on its default paper.
 func smallPaper() []string {
-	if os.Getenv("PRINTQ_LONG") != "" {
+	if testsize.Long() {
 		return nil
 	}
 	return []string{"media=iso_a8_52x74mm"}
 }
 
 func TestRecordedModels(t *testing.T) {
-	if testing.Short() {
-		t.Skip("it renders a thousand pages")
-	}
+	testsize.NeedFull(t, "it renders a thousand pages")
 	t.Parallel()
 	r := testrenderer.Borrow(t)
 	for _, m := range recordings(t) {
@@ -96,7 +95,7 @@ func TestRecordedModels(t *testing.T) {
 			{"2-up copies", 3, 2, "one-sided", "1+2 3+-", true},
 			{"2-up two-sided", 1, 2, "two-sided-short-edge", "1+2/3+-", true},
 		} {
-			if c.long && os.Getenv("PRINTQ_LONG") == "" {
+			if c.long && !testsize.Long() {
 				continue
 			}
 			t.Run(m.name+"/"+c.name, func(t *testing.T) {
@@ -125,7 +124,7 @@ func TestRecordedStates(t *testing.T) {
 		"hp-officejet-pro-x576dw-mfp":    "busy with another job",
 	}
 	for _, m := range recordings(t) {
-		if testing.Short() && causes[m.name] == "" {
+		if !testsize.Full() && causes[m.name] == "" {
 			continue
 		}
 		t.Run(m.name, func(t *testing.T) {

@@ -11,6 +11,7 @@ import (
 
 	"printq/integration/emulator"
 	"printq/internal/device/sgd"
+	"printq/internal/testsize"
 	"printq/printer/device"
 	"printq/printer/document"
 	"printq/printer/stream"
@@ -194,7 +195,7 @@ func TestFaultsWhileLabelsSlide(t *testing.T) {
 	eachLabelRun(t, func(t *testing.T, r labelRun) {
 		for name, f := range faults {
 			for model, change := range zebraModels {
-				if r.model = change; f.counted && !r.counted || testing.Short() && change != nil {
+				if r.model = change; f.counted && !r.counted || !testsize.Full() && change != nil {
 					continue
 				}
 				t.Run(name+", "+model, func(t *testing.T) {

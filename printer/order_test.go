@@ -11,6 +11,7 @@ import (
 	"testing"
 
 	"printq/integration/emulator"
+	"printq/internal/testsize"
 	"printq/internal/ticket"
 	"printq/printer/device"
 	"printq/printer/document"
@@ -128,9 +129,7 @@ func sidesOf(t *testing.T, r *render.Renderer, documents [][]byte, perSheet int)
 }
 
 func TestSheetsContinueInTheirOrder(t *testing.T) {
-	if testing.Short() {
-		t.Skip("it renders hundreds of pages")
-	}
+	testsize.NeedFull(t, "it renders hundreds of pages")
 	t.Parallel()
 	r, pdf := testrenderer.Borrow(t), rendertest.Coded(1, 2, 3)
 	_, raster := continued(t, queue.Work{Format: document.PDF, Units: 3, Copies: 1, Sheets: new(queue.NewSheets(3, ticket.Options{}.Value))}, &coarse, r, pdf)

@@ -15,6 +15,7 @@ import (
 
 	"printq/integration/emulator"
 	"printq/integration/outside"
+	"printq/internal/testsize"
 	"printq/printer/document"
 	"printq/printer/internal/testrenderer"
 	"printq/printer/render/failure"
@@ -73,7 +74,7 @@ func TestUnreadablePDFs(t *testing.T) {
 
 // No PDF of which Ghostscript prints something is kept from a printer that reads PDF. Among them are some with only an owner password.
 func TestCorpusIsNotHeldWrongly(t *testing.T) {
-	if os.Getenv("PRINTQ_LONG") == "" {
+	if !testsize.Long() {
 		t.Skip("it opens 697 documents: set PRINTQ_LONG")
 	}
 	if _, err := exec.LookPath("gs"); err != nil {

@@ -9,11 +9,13 @@ import (
 	"strings"
 	"sync"
 	"testing"
+
+	"printq/internal/testsize"
 )
 
 // TestMain checks every change of a job's state in every test against the life cycle.
 func TestMain(m *testing.M) {
-	if os.Getenv("PRINTQ_LONG") == "" { // the command line overrides it
+	if !testsize.Long() { // the command line overrides it
 		_ = flag.Set("rapid.seed", "1")
 	}
 	flag.Parse()

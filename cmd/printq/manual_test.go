@@ -12,6 +12,7 @@ import (
 
 	"printq/cmd/printq/internal/cli"
 	"printq/cmd/printq/internal/manual"
+	"printq/internal/testsize"
 )
 
 // TestReference compares the generated ends of the reference pages with the commands. To renew them, run
@@ -59,7 +60,7 @@ func TestManPages(t *testing.T) {
 	if _, err := os.Stat(filepath.Join(dir, "printq-renderer.1")); err == nil {
 		t.Error("a hidden command has a page")
 	}
-	if testing.Short() {
+	if !testsize.Full() {
 		return // groff runs once for each page
 	}
 	if _, err := exec.LookPath("groff"); err != nil {

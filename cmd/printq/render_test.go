@@ -11,6 +11,7 @@ import (
 
 	"printq/cmd/printq/internal/cli"
 	"printq/cmd/printq/internal/renderer"
+	"printq/internal/testsize"
 	"printq/printer/render/rendertest"
 )
 
@@ -24,9 +25,7 @@ func TestMain(m *testing.M) {
 }
 
 func TestRender(t *testing.T) {
-	if testing.Short() {
-		t.Skip("compiles PDFium, and starts a renderer for each case")
-	}
+	testsize.NeedFull(t, "compiles PDFium, and starts a renderer for each case")
 	t.Chdir(t.TempDir())
 	if err := os.WriteFile("two pages.pdf", rendertest.PDF("", "0 0 100 100 re f"), 0o600); err != nil {
 		t.Fatal(err)

@@ -14,6 +14,7 @@ import (
 	"github.com/cockroachdb/datadriven"
 
 	"printq/http/access"
+	"printq/internal/testsize"
 	"printq/queue/queuepb"
 )
 
@@ -52,9 +53,7 @@ func (w *world) callerFor(t *testing.T, column string) caller {
 //
 // What an anonymous client may do with a job that it has sent itself is in TestWhatSendersMay.
 func TestRights(t *testing.T) {
-	if testing.Short() {
-		t.Skip("it makes a server for each cell of the table")
-	}
+	testsize.NeedFull(t, "it makes a server for each cell of the table")
 	datadriven.RunTest(t, "testdata/rights.txt", func(t *testing.T, d *datadriven.TestData) string {
 		var b strings.Builder
 		fmt.Fprintf(&b, "%-42s %s\n", "", strings.Join(columns, " "))

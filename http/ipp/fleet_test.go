@@ -13,6 +13,7 @@ import (
 
 	"printq/http/nodetest"
 	"printq/integration/outside"
+	"printq/internal/testsize"
 	"printq/queue/queuepb"
 )
 
@@ -194,7 +195,7 @@ func forFleet(t *testing.T, check func(announced)) {
 		}
 	}
 	run(t, setups)
-	if !testing.Short() {
+	if testsize.Full() {
 		t.Run("recorded", func(t *testing.T) { run(t, recorded(t)) })
 	}
 }

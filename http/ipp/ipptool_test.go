@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"printq/http/nodetest"
+	"printq/internal/testsize"
 	"printq/queue/queuepb"
 )
 
@@ -113,9 +114,7 @@ func printAll(t *testing.T, n *nodetest.Node) {
 
 func TestIPPTool(t *testing.T) {
 	t.Parallel()
-	if testing.Short() {
-		t.Skip("takes ten seconds")
-	}
+	testsize.NeedFull(t, "takes ten seconds")
 	// This test asks for "all" and expects media-col-database, which "all" must not include.
 	const wrong = "Get-Printer-Attributes (requested-attributes='media-col-database')"
 	for _, c := range []struct {
@@ -154,9 +153,7 @@ func TestIPPTool(t *testing.T) {
 // TestIPPToolCreateJob runs suites that make a job before they send its document.
 func TestIPPToolCreateJob(t *testing.T) {
 	t.Parallel()
-	if testing.Short() {
-		t.Skip("takes ten seconds")
-	}
+	testsize.NeedFull(t, "takes ten seconds")
 	for _, c := range [][2]string{{"2.0", "create-job.test"}, {"1.1", "ipp-1.1.test"}} {
 		t.Run(c[1], func(t *testing.T) {
 			t.Parallel()

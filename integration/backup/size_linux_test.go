@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"printq/integration/internal/harness"
+	"printq/internal/testsize"
 )
 
 // TestFullDisk restores to a disk that is too small, and recovers on one without room for a second copy.
@@ -68,7 +69,7 @@ func onDisk(ctx context.Context, c *harness.Cluster, args []string) (said string
 // TestLargeBackup checks that memory does not grow with the backup. PRINTQ_LONG=1 takes 1 GB and 10 GB, and 35 GB of disk.
 func TestLargeBackup(t *testing.T) {
 	sizes := []int{4}
-	if harness.Long() {
+	if testsize.Long() {
 		sizes = []int{10, 100}
 	}
 	for _, documents := range sizes {

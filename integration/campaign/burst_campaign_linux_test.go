@@ -13,6 +13,7 @@ import (
 	"printq/integration/emulator"
 	"printq/integration/internal/harness"
 	"printq/integration/internal/press"
+	"printq/internal/testsize"
 )
 
 const (
@@ -33,7 +34,7 @@ var printerFaults = []string{"power cuts", "jams", "empty"}
 // together, they keep two cores busy.
 func TestBurstCampaign(t *testing.T) {
 	t.Parallel()
-	if !harness.Long() {
+	if !testsize.Long() {
 		runBursts(t, (*burstCampaign).addLasers, (*burstCampaign).addZebras)
 		return
 	}
@@ -43,7 +44,7 @@ func TestBurstCampaign(t *testing.T) {
 
 func runBursts(t *testing.T, printers ...func(*burstCampaign, context.Context)) {
 	clusters, kills, faults, pageTime := 1, 2, len(printerFaults), 400*time.Millisecond
-	if harness.Long() {
+	if testsize.Long() {
 		clusters, kills, faults, pageTime = 10, 50, 5, time.Second
 	}
 	score := &burstScore{of: map[burstCase]burstTally{}}
@@ -72,7 +73,7 @@ func runBursts(t *testing.T, printers ...func(*burstCampaign, context.Context)) 
 	running.Wait()
 	t.Log(score)
 	for c, s := range score.of {
-		if harness.Long() && c.counts && c.accident == leaderKill && s.attended*100 >= s.happened {
+		if testsize.Long() && c.counts && c.accident == leaderKill && s.attended*100 >= s.happened {
 			t.Errorf("%s: %d of %d kills needed a person", c.printer, s.attended, s.happened)
 		}
 	}

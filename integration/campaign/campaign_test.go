@@ -14,6 +14,7 @@ import (
 	"time"
 
 	"printq/integration/internal/harness"
+	"printq/internal/testsize"
 	"printq/printer/device"
 )
 
@@ -41,7 +42,7 @@ func TestFaultCampaign(t *testing.T) {
 	t.Parallel()
 	kills, pauses, parts := 3, 2, 4
 	limit := 100 * time.Second
-	if harness.Long() {
+	if testsize.Long() {
 		kills, pauses, parts, limit = 100, 50, 50, 4*time.Minute // within allows ten times as much
 	}
 	ctx := harness.Within(t, limit)
@@ -85,7 +86,7 @@ func (g *campaign) recover(ctx context.Context, i int, after string) {
 	if took > g.recovery {
 		g.recovery, g.after = took, after
 	}
-	if harness.Long() {
+	if testsize.Long() {
 		g.T.Logf("%s accident %d, %s: well after %v", began.UTC().Format("15:04:05"), i+1, after, took)
 	}
 }

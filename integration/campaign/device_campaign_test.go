@@ -12,6 +12,7 @@ import (
 	"printq/integration/emulator"
 	"printq/integration/internal/harness"
 	"printq/integration/internal/press"
+	"printq/internal/testsize"
 )
 
 // TestDeviceCampaign is the promise for every class of device: leaders, print heads and printers fail, again and again, in the middle of
@@ -20,7 +21,7 @@ import (
 func TestDeviceCampaign(t *testing.T) {
 	t.Parallel()
 	rounds := 8
-	if harness.Long() {
+	if testsize.Long() {
 		rounds = 200
 	}
 	ctx := harness.Within(t, 150*time.Second)

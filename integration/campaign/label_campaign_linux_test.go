@@ -12,6 +12,7 @@ import (
 	"printq/http/api"
 	"printq/integration/emulator"
 	"printq/integration/internal/harness"
+	"printq/internal/testsize"
 )
 
 const (
@@ -37,13 +38,13 @@ var labelWorkloads = map[string]func(context.Context, *roll){
 func TestLabelCampaign(t *testing.T) {
 	t.Parallel()
 	clusters, kills := 1, 3
-	if harness.Long() {
+	if testsize.Long() {
 		clusters, kills = 5, 100
 	}
 	score := &labelScore{of: map[string]*labelTally{countedZebra: {}, plainZebra: {}}}
 	t.Cleanup(func() { // after the clusters
 		t.Log(score)
-		if s := score.of[countedZebra]; harness.Long() && s.attended*100 >= s.kills {
+		if s := score.of[countedZebra]; testsize.Long() && s.attended*100 >= s.kills {
 			t.Errorf("with the label count, %d of %d kills needed a person", s.attended, s.kills)
 		} else if s.kills > 0 && s.attended == s.kills {
 			t.Error("the label count has settled no kill")

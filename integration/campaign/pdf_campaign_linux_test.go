@@ -11,6 +11,7 @@ import (
 	"printq/integration/emulator"
 	"printq/integration/internal/harness"
 	"printq/integration/internal/press"
+	"printq/internal/testsize"
 )
 
 // TestPDFCampaign prints PDFs on every kind of device and checks every page. Meanwhile it kills the leader, the processes that draw
@@ -18,7 +19,7 @@ import (
 func TestPDFCampaign(t *testing.T) {
 	t.Parallel()
 	rounds, pages := 1, 3
-	if harness.Long() {
+	if testsize.Long() {
 		rounds, pages = 3, 50
 	}
 	ctx := harness.Within(t, 2*time.Minute)

@@ -13,6 +13,7 @@ import (
 	"printq/integration/emulator"
 	"printq/integration/internal/harness"
 	"printq/integration/internal/press"
+	"printq/internal/testsize"
 )
 
 // withPath gives a laser printer five sheets under way.
@@ -26,7 +27,7 @@ func withPath(o emulator.Options) emulator.Options {
 func TestWindowCampaign(t *testing.T) {
 	t.Parallel()
 	rounds := 4
-	if harness.Long() {
+	if testsize.Long() {
 		rounds = 200
 	}
 	ctx := harness.Within(t, 150*time.Second)

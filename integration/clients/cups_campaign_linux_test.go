@@ -19,6 +19,7 @@ import (
 
 	"printq/http/api"
 	"printq/integration/internal/harness"
+	"printq/internal/testsize"
 	"printq/queue"
 )
 
@@ -43,10 +44,10 @@ type cupsCampaign struct {
 //
 // PRINTQ_LONG=1 makes it 1,000 jobs.
 func TestCUPSCampaign(t *testing.T) {
-	harness.NotShort(t, "members die while CUPS prints")
+	testsize.NeedFull(t, "members die while CUPS prints")
 	t.Parallel()
 	jobs, atOnce, queues := 100, 10, 9
-	if harness.Long() {
+	if testsize.Long() {
 		jobs, queues = 1000, 15
 	}
 	ctx := harness.Within(t, 90*time.Second)
@@ -58,10 +59,10 @@ func TestCUPSCampaign(t *testing.T) {
 // TestCUPSOneName is TestCUPSCampaign with queues that name one host with the addresses of all members, of which at
 // least two are up. CUPS chooses one, and another one when that has died. PRINTQ_LONG=1 makes it 1,000 jobs.
 func TestCUPSOneName(t *testing.T) {
-	harness.NotShort(t, "members die while CUPS prints")
+	testsize.NeedFull(t, "members die while CUPS prints")
 	t.Parallel()
 	jobs := 60
-	if harness.Long() {
+	if testsize.Long() {
 		jobs = 1000
 	}
 	ctx := harness.Within(t, 90*time.Second)

@@ -15,6 +15,7 @@ import (
 
 	"printq/http/api"
 	"printq/integration/internal/harness"
+	"printq/internal/testsize"
 )
 
 // officePDF is a PDF with one empty page.
@@ -185,7 +186,7 @@ func TestCUPSEverywhere(t *testing.T) {
 // TestPrintJobRateOfCUPS measures CUPS's scheduler, which neither replicates nor syncs, for comparison with
 // TestPrintJobRate.
 func TestPrintJobRateOfCUPS(t *testing.T) {
-	harness.OnlyLong(t, "it only measures")
+	testsize.NeedLong(t, "it only measures")
 	ctx := harness.Within(t, 60*time.Second)
 	s := startCUPS(ctx, t, harness.NewLauncher(t))
 	s.do(ctx, "lpadmin", "-p", "office", "-E", "-v", "ipp://127.0.0.1:9/ipp/print")

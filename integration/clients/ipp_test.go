@@ -20,6 +20,7 @@ import (
 
 	"printq/http/api"
 	"printq/integration/internal/harness"
+	"printq/internal/testsize"
 )
 
 // ippMessage returns a request about a printer, as CUPS's client sends it.
@@ -226,7 +227,7 @@ func sendAndBreak(ctx context.Context, t *testing.T, addr string, d *harness.Doc
 
 // TestPrintJobRate measures Print-Job with documents of 64 KiB from 16 clients at a time.
 func TestPrintJobRate(t *testing.T) {
-	harness.OnlyLong(t, "it only measures")
+	testsize.NeedLong(t, "it only measures")
 	ctx := harness.Within(t, 60*time.Second)
 	c := harness.StartCluster(ctx, t)
 	c.Printer(ctx, "office", "")
@@ -307,7 +308,7 @@ func servesDocuments(t *testing.T) string {
 // they look for a printer attribute print-quality, which does not exist (the standard has print-quality-supported).
 // Five more run only if ipptool is given the address of a document.
 func TestIPPSuites(t *testing.T) {
-	harness.NotShort(t, "it prints every kind of document")
+	testsize.NeedFull(t, "it prints every kind of document")
 	t.Parallel()
 	tool, err := exec.LookPath("ipptool")
 	tests, _ := filepath.Glob(filepath.Join(ippSuites, "*.test"))

@@ -13,14 +13,19 @@ import (
 
 	"printq/http/api"
 	"printq/integration/internal/harness"
+	"printq/internal/testsize"
 	"printq/queue"
 )
 
 // TestFrozenData runs the current binary on the data directory, trays and agents' data that each release left behind when
 // it was killed. TestFreeze shows how the jobs got into their states.
 func TestFrozenData(t *testing.T) {
+	harness.InQuickRun(t)
 	for _, release := range releases {
 		t.Run(release.name, func(t *testing.T) {
+			if release != newest {
+				testsize.NeedFull(t, "the quick run opens only the data of the newest release")
+			}
 			s := startSite(t, harness.Program(), unzip(t, readFile(t, "testdata", release.name+".zip")))
 			var r record
 			check(t, json.Unmarshal(readFile(t, recordFile), &r))
@@ -47,7 +52,7 @@ func TestFrozenData(t *testing.T) {
 
 // TestFrozenBackups restores the backup that each release made, beside its trays, and follows docs/operating/after-restore.md.
 func TestFrozenBackups(t *testing.T) {
-	harness.NotShort(t, "it runs printq")
+	testsize.NeedFull(t, "it runs printq")
 	for _, release := range releases {
 		if release.version < queue.PeopleVersion { // its archive has no backup
 			continue

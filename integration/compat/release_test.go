@@ -12,6 +12,7 @@ import (
 	"testing"
 
 	"printq/integration/internal/harness"
+	"printq/internal/testsize"
 )
 
 // A release is a commit that users run.
@@ -31,7 +32,11 @@ var releases = []release{
 	{"07bf0bf", "07bf0bf7b5d8fcbdf9c480e1c97dae2398b8386d", 10},
 	{"6b43a82", "6b43a8239673b5a68610e10d04e1668d8c5be09b", 11},
 	{"9500cbc", "9500cbc1586ffbd3368f48e22259643d63d56320", 12},
+	{"2d1c099", "2d1c099e05f50f53aa77d78ebf3e0ac167c65699", 13},
 }
+
+// newest is the last release.
+var newest = releases[len(releases)-1]
 
 // root is the folder of the current source.
 const root = "../.."
@@ -54,22 +59,23 @@ func (b build) startCluster(ctx context.Context, t *testing.T, args ...string) *
 
 // TestReleases builds releases from the git history, and compares them with the current code.
 func TestReleases(t *testing.T) {
-	harness.NotShort(t, "it builds the releases")
+	testsize.NeedFull(t, "it builds the releases")
 	current := build{root, harness.Program()}
 	for _, r := range releases {
 		t.Run(r.name, func(t *testing.T) {
-			if r != releases[0] && r != releases[len(releases)-1] {
-				harness.OnlyLong(t, "only the oldest and the newest release are built")
+			if r != releases[0] && r.version < 12 {
+				testsize.NeedLong(t, "the full run builds the oldest release, and those from 0.12 on")
 			}
 			t.Parallel()
 			old := compile(t, r.checkout(t))
 			t.Run("commands", func(t *testing.T) { wantKept(t, commands(t, old), commands(t, current)) })
 			t.Run("openapi", func(t *testing.T) { wantKept(t, operations(t, old), operations(t, current)) })
 			t.Run("json", func(t *testing.T) { wantKept(t, jsonFields(t, old), jsonFields(t, current)) })
-			t.Run("apidiff", func(t *testing.T) { testGoAPI(t, old, r == releases[len(releases)-1]) })
+			t.Run("apidiff", func(t *testing.T) { testGoAPI(t, old, r == newest) })
 			t.Run("upgrade", func(t *testing.T) { testUpgrade(t, old) })
-			if r == releases[len(releases)-1] {
-				t.Run("results", func(t *testing.T) { testResults(t, old, current) })
+			if r.version >= 12 {
+				t.Run("results", func(t *testing.T) { testResults(t, r, old, current) })
+				t.Run("relays", func(t *testing.T) { testRelays(t, old) })
 				t.Run("flood", func(t *testing.T) { testFlood(t, old) })
 			}
 			if r.version == 7 || r.version == 12 { // the last ones that send a page as one image, and as tiles
@@ -77,7 +83,6 @@ func TestReleases(t *testing.T) {
 			}
 			if r.version == 12 { // the last one that lets a printer run empty after each window
 				t.Run("mid-job", func(t *testing.T) { testUpgradeMidJob(t, old) })
-				t.Run("relays", func(t *testing.T) { testRelays(t, old) })
 			}
 			if r.version == 8 { // the last one whose sign-out only removes a cookie
 				t.Run("sessions", func(t *testing.T) { testSessions(t, old) })

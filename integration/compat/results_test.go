@@ -12,6 +12,7 @@ import (
 	"testing"
 
 	"printq/integration/internal/harness"
+	"printq/internal/testsize"
 )
 
 // scenarios run on a release and on the current code. Each must give the same results in every run.
@@ -20,14 +21,14 @@ var scenarios = map[string]func(*trial){
 	"office": tryOfficePrinters, "thermal": tryThermalPrinters, "agents": tryAgents, "color": tryColor, "doubts": tryDoubts, "hold": tryHold,
 }
 
-// testResults requires that the current code gives the results of the newest release, apart from those in testdata/corrected.txt.
-func testResults(t *testing.T, old, current build) {
+// testResults requires that the current code gives the results of a release, apart from those in testdata/corrected-NAME.txt.
+func testResults(t *testing.T, r release, old, current build) {
 	found, complete := compareResults(t, old, current, slices.Sorted(maps.Keys(scenarios))...)
 	if !complete {
 		t.Skipf("not all scenarios have run; the others differ in:\n%s", strings.Join(found, "\n"))
 	}
-	list, manual := readFile(t, "testdata", "corrected.txt"), readFile(t, root, "docs", "reference", "compatibility.md")
-	for _, fault := range judge(found, string(list), string(manual)) {
+	list, manual := readFile(t, "testdata", "corrected-"+r.name+".txt"), readFile(t, root, "docs", "reference", "compatibility.md")
+	for _, fault := range r.judge(found, string(list), string(manual)) {
 		t.Error(fault)
 	}
 }
@@ -62,27 +63,34 @@ func compareResults(t *testing.T, old, current build, names ...string) (found []
 	return found, complete
 }
 
-// nextRelease is the number of the release that the current code will be.
-var nextRelease = fmt.Sprint("0.", releases[len(releases)-1].version+1)
+// changedLater reports whether the manual has a changed result of a later release that begins with the given words.
+func (r release) changedLater(manual, row string) bool {
+	for version := r.version + 1; version <= newest.version+1; version++ {
+		if strings.Contains(manual, fmt.Sprintf("\n| 0.%d | %s", version, row)) {
+			return true
+		}
+	}
+	return false
+}
 
 // judge checks differences against the list of corrected results, and that list against the manual.
-func judge(found []string, list, manual string) (faults []string) {
+func (r release) judge(found []string, list, manual string) (faults []string) {
 	unlisted, row := slices.Clone(found), ""
 	for line := range strings.Lines(list) {
 		switch text := strings.TrimSpace(line); {
 		case text == "" || text[0] == '#':
 		case line[0] != '\t' || row == "":
-			if row = text; !strings.Contains(manual, "\n| "+nextRelease+" | "+row) {
-				faults = append(faults, fmt.Sprintf("no row of %s in compatibility.md begins with %q", nextRelease, row))
+			if row = text; !r.changedLater(manual, row) {
+				faults = append(faults, fmt.Sprintf("no row after 0.%d in compatibility.md begins with %q", r.version, row))
 			}
 		case !slices.ContainsFunc(found, matches(text)):
-			faults = append(faults, "in corrected.txt, but not found: "+text)
+			faults = append(faults, "listed as corrected, but not found: "+text)
 		default:
 			unlisted = slices.DeleteFunc(unlisted, matches(text))
 		}
 	}
 	for _, line := range unlisted {
-		faults = append(faults, "changed, and not in corrected.txt: "+line)
+		faults = append(faults, "changed, and not listed as corrected: "+line)
 	}
 	return faults
 }
@@ -93,14 +101,14 @@ func matches(pattern string) func(string) bool {
 }
 
 func TestJudge(t *testing.T) {
-	manual := "\n| 0.12 | a move | a | b |\n| " + nextRelease + " | a hold | a | b |\n"
+	manual := "\n| 0.12 | a move | a | b |\n| 0.14 | a hold | a | b |\n"
 	for list, want := range map[string]string{
 		"# comment\na hold\n\tjob *: 1 => 2\n": "",
-		"a hold\n":                             "changed, and not in corrected.txt: job id: 1 => 2",
-		"a hold\n\tjob *\n\tjob id: 1 => 3\n":  "in corrected.txt, but not found: job id: 1 => 3",
-		"a move\n\tjob *\n":                    "no row of " + nextRelease + ` in compatibility.md begins with "a move"`,
+		"a hold\n":                             "changed, and not listed as corrected: job id: 1 => 2",
+		"a hold\n\tjob *\n\tjob id: 1 => 3\n":  "listed as corrected, but not found: job id: 1 => 3",
+		"a move\n\tjob *\n":                    `no row after 0.12 in compatibility.md begins with "a move"`,
 	} {
-		if got := strings.Join(judge([]string{"job id: 1 => 2"}, list, manual), "\n"); got != want {
+		if got := strings.Join(release{version: 12}.judge([]string{"job id: 1 => 2"}, list, manual), "\n"); got != want {
 			t.Errorf("%q: got %q, want %q", list, got, want)
 		}
 	}
@@ -108,7 +116,7 @@ func TestJudge(t *testing.T) {
 
 // The scenarios find the right results of 9d5cd9d that 9500cbc had lost, although it had kept every name. All but one are back.
 func TestResultsFindPastBreaks(t *testing.T) {
-	harness.OnlyLong(t, "it builds two releases")
+	testsize.NeedLong(t, "it builds two releases")
 	built := func(name string) build {
 		return compile(t, releases[slices.IndexFunc(releases, func(r release) bool { return r.name == name })].checkout(t))
 	}

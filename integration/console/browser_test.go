@@ -18,6 +18,7 @@ import (
 	"github.com/chromedp/chromedp"
 
 	"printq/integration/internal/harness"
+	"printq/internal/testsize"
 )
 
 // A browser is one tab of a real Chromium.
@@ -33,7 +34,7 @@ type browser struct {
 // openBrowser starts Chromium. It skips the test if Chromium or axe-core is missing.
 func openBrowser(ctx context.Context, t *testing.T) *browser {
 	t.Helper()
-	harness.NotShort(t, "it drives a browser")
+	testsize.NeedFull(t, "it drives a browser")
 	path, axe := findChromium(t), readAxe(t)
 	options := append(chromedp.DefaultExecAllocatorOptions[:], chromedp.ExecPath(path), chromedp.Flag("force-prefers-reduced-motion", true),
 		chromedp.Flag("accept-lang", "en-US"), // the console follows it, and by default it is the machine's

@@ -21,12 +21,13 @@ import (
 	"golang.org/x/sync/errgroup"
 
 	"printq/integration/internal/harness"
+	"printq/internal/testsize"
 )
 
 // TestConsoleFigures measures what the console costs while 200 printers print and 10,000 jobs wait. It needs a quiet machine
 // and fails for no figure.
 func TestConsoleFigures(t *testing.T) {
-	if !harness.Long() {
+	if !testsize.Long() {
 		t.Skip("it only measures: PRINTQ_LONG=1 go test ./integration/console -run ConsoleFigures -v")
 	}
 	ctx := harness.Within(t, 5*time.Minute)

@@ -16,13 +16,14 @@ import (
 	"printq/integration/emulator"
 	"printq/integration/internal/harness"
 	"printq/integration/internal/press"
+	"printq/internal/testsize"
 )
 
 // TestManyPrinters checks that the board shows only a part of a large fleet, and finds the rest. With PRINTQ_LONG=1 there are 6,000 printers,
 // and it reports what the pages cost.
 func TestManyPrinters(t *testing.T) {
 	printers := 320
-	if harness.Long() {
+	if testsize.Long() {
 		printers = 6000
 	} else {
 		t.Parallel()
@@ -40,7 +41,7 @@ func TestManyPrinters(t *testing.T) {
 		t.Errorf("the board shows %d printers, want 200 that are ready and a few that are not", n)
 	}
 	b.usableAtAnyWidth("the board of a fleet")
-	if harness.Long() {
+	if testsize.Long() {
 		t.Log("first view:", b.firstView(), "and the stream's first message of", b.firstMessage())
 		t.Log("clicks:", b.clicks())
 		b.open("#/")

@@ -17,6 +17,7 @@ import (
 	"printq/integration/internal/harness"
 	"printq/internal/site/agent"
 	"printq/internal/site/tunnel"
+	"printq/internal/testsize"
 	"printq/printer/reach"
 )
 
@@ -135,7 +136,7 @@ func (b *browser) showsSiteOnce(job uint64) {
 	if marks := b.texts("main mark, .strip .notice"); len(marks) != 2 || !strings.HasPrefix(marks[1], "shop-17 is not connected") {
 		b.t.Errorf("the board marks %q", marks)
 	}
-	if harness.Long() || os.Getenv("PRINTQ_SHOTS") != "" { // it takes a minute
+	if testsize.Long() || os.Getenv("PRINTQ_SHOTS") != "" { // it takes a minute
 		b.reads("shop-17 is not connected since")
 	}
 	b.usableAtAnyWidth("site-out")

@@ -13,7 +13,7 @@ import (
 	"github.com/chromedp/chromedp/kb"
 
 	"printq/http/api"
-	"printq/integration/internal/harness"
+	"printq/internal/testsize"
 )
 
 // noPrinter is the device of a printer that is never reached. It is on loopback in case it is dialed all the same.
@@ -24,7 +24,7 @@ func TestConsoleManySites(t *testing.T) {
 	t.Parallel()
 	ctx, b, h := atConsole(t)
 	sites := 120
-	if harness.Long() {
+	if testsize.Long() {
 		sites = 2000
 	}
 	h.addSites(ctx, sites)

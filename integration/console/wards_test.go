@@ -20,6 +20,7 @@ import (
 	"printq/http/api"
 	"printq/integration/emulator"
 	"printq/integration/internal/harness"
+	"printq/internal/testsize"
 )
 
 // TestConsoleWards uses the board and the printer picker of a hospital with ten printers in each ward. There are 24 wards, and 60
@@ -28,7 +29,7 @@ func TestConsoleWards(t *testing.T) {
 	t.Parallel()
 	ctx := harness.Within(t, 2*time.Minute)
 	w := &wards{b: openBrowser(ctx, t), h: openHospital(ctx, t, "--poll", "1s"), count: 24}
-	if harness.Long() || os.Getenv("PRINTQ_SHOTS") != "" {
+	if testsize.Long() || os.Getenv("PRINTQ_SHOTS") != "" {
 		w.count = 60
 	}
 	w.furnish(ctx)

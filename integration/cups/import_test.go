@@ -17,13 +17,14 @@ import (
 	"printq/integration/emulator"
 	"printq/integration/internal/harness"
 	"printq/integration/internal/press"
+	"printq/internal/testsize"
 )
 
 func TestMain(m *testing.M) { os.Exit(harness.Main(m)) }
 
 // savedBy returns the folder in which a real cupsd has saved what lpadmin was told.
 func savedBy(ctx context.Context, t *testing.T, lpadmin [][]string) string {
-	harness.NotShort(t, "it runs cupsd")
+	testsize.NeedFull(t, "it runs cupsd")
 	program, err := cups.Find()
 	if err != nil {
 		harness.CUPSMissing(t, err.Error())

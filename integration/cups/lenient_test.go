@@ -20,6 +20,7 @@ import (
 	"printq/http/nodetest"
 	"printq/integration/cups"
 	"printq/integration/internal/harness"
+	"printq/internal/testsize"
 	"printq/queue/queuepb"
 )
 
@@ -252,7 +253,7 @@ func (p probe) send(t *testing.T, addr string) (status goipp.Status, message str
 // TestAsLenientAsCUPS sends the same requests to cupsd and to printq. Where cupsd answers successful-ok, printq has to as well,
 // or the probe says why not.
 func TestAsLenientAsCUPS(t *testing.T) {
-	harness.NotShort(t, "it runs cupsd")
+	testsize.NeedFull(t, "it runs cupsd")
 	program, err := cups.Find()
 	if err != nil {
 		harness.CUPSMissing(t, err.Error())

@@ -12,13 +12,12 @@ import (
 	"printq/http/api"
 	"printq/integration/emulator"
 	"printq/integration/paper"
+	"printq/internal/testsize"
 )
 
 // The experiments on a small scale, without CUPS.
 func TestExperiments(t *testing.T) {
-	if testing.Short() {
-		t.Skip("starts four clusters")
-	}
+	testsize.NeedFull(t, "starts four clusters")
 	ctx, stop := context.WithTimeout(t.Context(), 6*time.Minute) // each new printer has an untried counter, which a failover waits for
 	defer stop()
 	var out strings.Builder

@@ -14,6 +14,7 @@ import (
 
 	"printq/http/api"
 	"printq/integration/internal/harness"
+	"printq/internal/testsize"
 )
 
 // A smallDisk is a small file system that only the members' processes see. It is mounted in a mount namespace, and is
@@ -78,7 +79,7 @@ func (d *smallDisk) free() {
 // others go on, and it can be restarted once there is space. This is tested with a follower and with the leader, which hands
 // over unless leadership is pinned.
 func TestDiskFull(t *testing.T) {
-	harness.NotShort(t, "a disk is filled several times")
+	testsize.NeedFull(t, "a disk is filled several times")
 	t.Parallel()
 	ctx := harness.Within(t, 90*time.Second)
 	const lowDisk = 24 << 20

@@ -14,6 +14,7 @@ import (
 
 	"printq/http/api"
 	"printq/integration/internal/harness"
+	"printq/internal/testsize"
 )
 
 // TestDeletedIsGone searches the data directories for documents that are no longer kept, as grep would.
@@ -32,7 +33,7 @@ func TestDeletedIsGone(t *testing.T) {
 	submitWaiting(ctx, c, "needed")
 
 	megabytes := 10
-	if harness.Long() {
+	if testsize.Long() {
 		megabytes = 290
 	}
 	var canceled []uint64

@@ -22,6 +22,7 @@ import (
 
 	"printq/http/api"
 	"printq/integration/internal/harness"
+	"printq/internal/testsize"
 )
 
 // A floodedCluster has small disks, the paused printer "reports" and the printer "bands".
@@ -361,7 +362,7 @@ func TestFloodIsCanceledInFewEntries(t *testing.T) {
 }
 
 func TestCancelFigures(t *testing.T) {
-	harness.OnlyLong(t, "it is a benchmark")
+	testsize.NeedLong(t, "it is a benchmark")
 	ctx := harness.Within(t, 10*time.Minute)
 	t.Logf("50,000 cancels took %d entries", submitAndCancel(ctx, harness.StartCluster(ctx, t), 50))
 }

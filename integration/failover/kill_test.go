@@ -7,10 +7,12 @@ import (
 	"time"
 
 	"printq/integration/internal/harness"
+	"printq/internal/testsize"
 )
 
 // TestLeaderKilledMidJob kills the leader early, in the middle and late in a job of 200 pages.
 func TestLeaderKilledMidJob(t *testing.T) {
+	harness.InQuickRun(t)
 	t.Parallel()
 	ctx := harness.Within(t, 60*time.Second)
 	c := harness.StartCluster(ctx, t)
@@ -63,7 +65,7 @@ func TestAllKilledAtOnce(t *testing.T) {
 
 // TestKillsUnderLoad kills and pauses one member after another while clients work.
 func TestKillsUnderLoad(t *testing.T) {
-	harness.OnlyLong(t, "TestFaultCampaign does the same and more")
+	testsize.NeedLong(t, "TestFaultCampaign does the same and more")
 	t.Parallel()
 	const duration = 5 * time.Minute
 	ctx := harness.Within(t, duration)

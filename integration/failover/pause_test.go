@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"printq/integration/internal/harness"
+	"printq/internal/testsize"
 	"printq/printer/device"
 )
 
@@ -32,7 +33,7 @@ func TestLeaderPaused(t *testing.T) {
 		{options: "?delay=80ms", pages: 50, at: 20},
 		{options: "", pages: 300, at: 30, early: true},
 	}
-	if harness.Long() {
+	if testsize.Long() {
 		rounds = append(rounds, pauseRound{options: "", pages: 250, at: 70}, pauseRound{options: "?delay=20ms", pages: 150, at: 50, early: true})
 	}
 	for _, r := range rounds {

@@ -14,6 +14,7 @@ import (
 	"time"
 
 	"printq/integration/internal/harness"
+	"printq/internal/testsize"
 )
 
 var rollbackSeed = flag.Uint64("rollback-seed", 0, "the seed of TestRolledBackMember; 0: a random one")
@@ -28,7 +29,7 @@ func TestRolledBackMember(t *testing.T) {
 	if seed == 0 {
 		seed = rand.Uint64()
 	}
-	if harness.Long() {
+	if testsize.Long() {
 		rounds = 50
 	}
 	t.Logf("-rollback-seed %d", seed)

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"printq/integration/internal/harness"
+	"printq/internal/testsize"
 )
 
 // TestSnapshotUnderLoad keeps a member down until the others have deleted the entries that it lacks. It returns
@@ -16,7 +17,7 @@ func TestSnapshotUnderLoad(t *testing.T) {
 	t.Parallel()
 	ctx := harness.Within(t, 90*time.Second)
 	retain, entries := []string{"--log-retain", "200"}, uint64(600)
-	if harness.Long() {
+	if testsize.Long() {
 		retain, entries = nil, 50_000
 	}
 	c := harness.StartCluster(ctx, t, retain...)

@@ -6,13 +6,14 @@ import (
 	"time"
 
 	"printq/integration/internal/harness"
+	"printq/internal/testsize"
 )
 
 // TestBigUpload sends large files through a follower, and kills the leader when half of each has been sent.
 func TestBigUpload(t *testing.T) {
 	t.Parallel()
 	sizes := []int64{64 << 20}
-	if harness.Long() {
+	if testsize.Long() {
 		sizes = []int64{500_000_000, 1 << 30}
 	}
 	ctx := harness.Within(t, 90*time.Second)

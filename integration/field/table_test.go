@@ -20,6 +20,7 @@ import (
 	"printq/http/api"
 	"printq/integration/emulator"
 	"printq/integration/internal/harness"
+	"printq/internal/testsize"
 	"printq/internal/ticket"
 	"printq/printer/render/rendertest"
 )
@@ -65,7 +66,7 @@ func TestTable(t *testing.T) {
 		t.Run(kind, func(t *testing.T) {
 			b, turn := newBench(t, kind, options), 0
 			for _, format := range slices.Sorted(maps.Keys(formats)) {
-				if format == "ascii" && kind != "pcl" && kind != "ipp" && !harness.Long() { // these two read it themselves
+				if format == "ascii" && kind != "pcl" && kind != "ipp" && !testsize.Long() { // these two read it themselves
 					continue
 				}
 				document := formats[format]
@@ -78,7 +79,7 @@ func TestTable(t *testing.T) {
 					if name == ticket.PageRanges || name == ticket.PageSet { // it cannot be a default
 						others = others[:2]
 					}
-					if turn++; !harness.Long() && (kind != "tray" || name != ticket.Booklet) { // IPP has a list of its own for trays
+					if turn++; !testsize.Long() && (kind != "tray" || name != ticket.Booklet) { // IPP has a list of its own for trays
 						others = others[(turn+turn/len(samples))%len(others):][:1]
 					}
 					b.checkCell(t, kind+"/"+format+"/"+name, document, name, plain, others)

@@ -11,6 +11,7 @@ import (
 
 	"printq/http/api"
 	"printq/integration/internal/harness"
+	"printq/internal/testsize"
 )
 
 // A cluster has a network of its own, on which the test is the clients and the printers.
@@ -45,7 +46,7 @@ func scenario(t *testing.T, play func(c *cluster)) {
 
 func needHosts(t *testing.T) {
 	t.Helper()
-	harness.NotShort(t, "it starts processes")
+	testsize.NeedFull(t, "it starts processes")
 	harness.NeedIsolation(t)
 	need(t, "nft", "mount")
 }

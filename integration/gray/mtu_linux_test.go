@@ -4,7 +4,7 @@ import (
 	"strings"
 	"testing"
 
-	"printq/integration/internal/harness"
+	"printq/internal/testsize"
 )
 
 // The switch's port takes smaller frames than the hosts send, and a switch sends no ICMP.
@@ -18,7 +18,7 @@ func TestMTUMismatch(t *testing.T) {
 		p.Submit(c.ctx, c.Cluster, 1)
 		c.prints(p)
 		c.handedOver("(MTU mismatch|cut off)")
-		if harness.Long() { // TCP takes its time to try again
+		if testsize.Long() { // TCP takes its time to try again
 			must(c.T, shell("ip link set %s mtu 1500", c.first.port))
 			c.Ready(c.ctx, c.first.Member)
 			c.prints(p)

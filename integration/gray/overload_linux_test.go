@@ -14,6 +14,7 @@ import (
 	"printq/integration/emulator"
 	"printq/integration/internal/harness"
 	"printq/integration/internal/press"
+	"printq/internal/testsize"
 )
 
 var (
@@ -24,7 +25,7 @@ var (
 // TestOverload prints labels and PDFs on a machine whose cores are overloaded. Two of the twenty printers are off, in turns. No member may
 // take itself for unfit. Elections are counted but allowed, and so are the doubts that they leave.
 func TestOverload(t *testing.T) {
-	harness.OnlyLong(t, "it overloads the machine for twenty minutes")
+	testsize.NeedLong(t, "it overloads the machine for twenty minutes")
 	ctx := harness.Within(t, *lasts+time.Minute)
 	c := harness.NewCluster(t)
 	must(t, fillCache())

@@ -9,6 +9,7 @@ import (
 	"testing"
 
 	"printq/integration/internal/harness"
+	"printq/internal/testsize"
 	"printq/printer/render/rendertest"
 )
 
@@ -41,7 +42,7 @@ func TestLeaderRendersDespite(t *testing.T) {
 	} {
 		t.Run(fault.name, func(t *testing.T) {
 			if fault.long {
-				harness.OnlyLong(t, "it compiles PDFium several times")
+				testsize.NeedLong(t, "it compiles PDFium several times")
 			}
 			scenario(t, func(c *cluster) {
 				p := c.pdfPrinter()

@@ -6,12 +6,13 @@ import (
 	"fmt"
 
 	"printq/integration/internal/harness"
+	"printq/internal/testsize"
 )
 
 // onDesktop sets up a program of a desktop. It prints through driverless queues, or else takes printq for its CUPS server.
 func onDesktop(setUp func(context.Context, desk) client, throughQueues bool) func(context.Context, desk) client {
 	return func(ctx context.Context, d desk) client {
-		harness.OnlyLong(d.t, "it needs the programs of a desktop")
+		testsize.NeedLong(d.t, "it needs the programs of a desktop")
 		if throughQueues {
 			newQueues(ctx, d)
 		} else {

@@ -14,6 +14,7 @@ import (
 	"time"
 
 	"printq/integration/internal/harness"
+	"printq/internal/testsize"
 )
 
 // A host runs the programs of one test. They have a private /run and home directory, so they cannot reach the machine's
@@ -28,7 +29,7 @@ type host struct {
 // newHost returns a host, and the context for everything that its test waits for.
 func newHost(t *testing.T) (context.Context, *host) {
 	t.Helper()
-	harness.NotShort(t, "it waits for an election and for another program")
+	testsize.NeedFull(t, "it waits for an election and for another program")
 	harness.NeedIsolation(t)
 	t.Parallel()
 	return harness.Within(t, time.Minute), addHost(t)

@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"printq/integration/internal/harness"
+	"printq/internal/testsize"
 )
 
 // TestMembersComeAndGo begins with one member and adds two. Then a member loses its disk under load, and is replaced with one
@@ -32,7 +33,7 @@ func TestMembersComeAndGo(t *testing.T) {
 	g.Members = all[:1:1]
 	g.add(ctx, all[1:]...)
 	rounds := 1
-	if harness.Long() {
+	if testsize.Long() {
 		rounds = 20
 		addrs := harness.FreeAddrs(t, 4)
 		g.add(ctx, &harness.Member{Addr: addrs[0], Peer: addrs[1], Client: harness.NewClient(addrs[0])}, &harness.Member{Addr: addrs[2], Peer: addrs[3], Client: harness.NewClient(addrs[2])})
@@ -40,7 +41,7 @@ func TestMembersComeAndGo(t *testing.T) {
 	for range rounds {
 		g.replace(ctx, l)
 	}
-	if harness.Long() {
+	if testsize.Long() {
 		g.remove(ctx, g.Members[4])
 		g.remove(ctx, g.Members[3])
 	}
@@ -142,7 +143,7 @@ func (g *comeAndGo) replace(ctx context.Context, l *harness.Load) {
 	g.Start(replaced)
 	g.Members = append(g.Members, replaced)
 	accidents := 0
-	for ; harness.Long() && accidents < 1+rand.IntN(3); accidents++ {
+	for ; testsize.Long() && accidents < 1+rand.IntN(3); accidents++ {
 		harness.Sleep(ctx, time.Duration(rand.IntN(8000))*time.Millisecond)
 		m := g.Members[rand.IntN(len(g.Members))]
 		if rand.IntN(2) == 0 {

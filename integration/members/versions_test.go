@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"printq/integration/internal/harness"
+	"printq/internal/testsize"
 	"printq/queue"
 )
 
@@ -91,7 +92,7 @@ func buildNextVersion(ctx context.Context, t *testing.T) (program string) {
 // TestTwoVersions upgrades one member after the other under load and kills, with both versions of the program leading in
 // between. The logs and the paper must be as if there was one.
 func TestTwoVersions(t *testing.T) {
-	harness.NotShort(t, "it builds another version of the program")
+	testsize.NeedFull(t, "it builds another version of the program")
 	t.Parallel()
 	ctx := harness.Within(t, 2*time.Minute)
 	next := buildNextVersion(ctx, t)

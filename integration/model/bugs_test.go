@@ -5,6 +5,7 @@ import (
 	"strings"
 	"testing"
 
+	"printq/internal/testsize"
 	"printq/queue"
 )
 
@@ -216,9 +217,7 @@ var bugs = []plantedBug{
 
 // TestBugsAreFound checks that the search finds every bug.
 func TestBugsAreFound(t *testing.T) {
-	if testing.Short() {
-		t.Skip("searches 200,000 states for each bug")
-	}
+	testsize.NeedFull(t, "searches 200,000 states for each bug")
 	for _, b := range slices.Concat(bugs, outageBugs, policyBugs, backupBugs, aheadBugs, siteBugs, runBugs, followBugs) {
 		t.Run(b.name, func(t *testing.T) {
 			t.Parallel()

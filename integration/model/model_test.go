@@ -7,6 +7,8 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"printq/internal/testsize"
 )
 
 var (
@@ -31,7 +33,7 @@ func TestRules(t *testing.T) {
 			}
 			t.Parallel()
 			c.states = *most
-			if testing.Short() {
+			if !testsize.Full() {
 				c.states = 300
 			}
 			r := newModel(c.bounds, none).search()

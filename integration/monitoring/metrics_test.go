@@ -117,7 +117,7 @@ func scrape(ctx context.Context, t *testing.T, m *harness.Member) map[string]*fa
 
 const introduction = `# Metrics
 
-<!-- Generated from a running member: go test ./integration/monitoring -run TestMetrics -rewrite -->
+<!-- Generated from a running member: PRINTQ_FULL=1 go test ./integration/monitoring -run TestMetrics -rewrite -->
 
 Each member serves these at ` + "`GET /metrics`" + `, in the text format of Prometheus, to tokens with the role ` + "`audit`" + `.
 [Monitoring](../operating/monitoring.md) says how to scrape them and which alerts to set.
@@ -154,7 +154,7 @@ func TestMetrics(t *testing.T) {
 	if page := referenceOf(families); *rewrite {
 		writeFile(t, reference, page)
 	} else if readFile(t, reference) != page {
-		t.Error("docs/reference/metrics.md is stale: run go test ./integration/monitoring -run TestMetrics -rewrite")
+		t.Error("docs/reference/metrics.md is stale: run PRINTQ_FULL=1 go test ./integration/monitoring -run TestMetrics -rewrite")
 	}
 
 	var series []string

@@ -14,12 +14,13 @@ import (
 	"time"
 
 	"printq/integration/internal/harness"
+	"printq/internal/testsize"
 )
 
 // program returns the path of prometheus or promtool.
 func program(t *testing.T, name string) string {
 	t.Helper()
-	harness.NotShort(t, "it runs "+name)
+	testsize.NeedFull(t, "it runs "+name)
 	path, ok := harness.LookPath(name)
 	if !ok {
 		harness.Missing(t, "PRINTQ_PROMTOOL", name+" is not installed (Debian: prometheus)")

@@ -20,6 +20,7 @@ import (
 
 	"printq/http/api"
 	"printq/integration/internal/harness"
+	"printq/internal/testsize"
 )
 
 type event struct {
@@ -118,7 +119,7 @@ func sometimesFails(n int) int {
 func TestWebhooksUnderLeaderKills(t *testing.T) {
 	t.Parallel()
 	jobs, kills := 120, 2
-	if harness.Long() {
+	if testsize.Long() {
 		jobs, kills = 1000, 8
 	}
 	ctx := harness.Within(t, time.Minute)

@@ -12,13 +12,14 @@ import (
 
 	"printq/http/api"
 	"printq/integration/internal/harness"
+	"printq/internal/testsize"
 )
 
 // required is the variable that makes a missing program an error.
 const required = "PRINTQ_EXAMPLES"
 
 func need(t *testing.T, programs ...string) {
-	harness.NotShort(t, "it runs other programs")
+	testsize.NeedFull(t, "it runs other programs")
 	for _, name := range programs {
 		if _, ok := harness.LookPath(name); !ok {
 			harness.Missing(t, required, name+" is not installed")

@@ -18,6 +18,7 @@ import (
 	"printq/integration/internal/harness"
 	"printq/integration/internal/press"
 	"printq/integration/paper"
+	"printq/internal/testsize"
 )
 
 // TestFleet has many printers at one cluster, a third of which are dead in different ways: the others print on as if
@@ -25,7 +26,7 @@ import (
 func TestFleet(t *testing.T) {
 	t.Parallel()
 	good, dead, quiet, away, most := 60, 30, time.Second, time.Second, 10.0
-	if harness.Long() {
+	if testsize.Long() {
 		good, dead, quiet, away, most = 200, 100, 30*time.Second, time.Minute, 3
 	}
 	ctx := harness.Within(t, 100*time.Second)
@@ -42,7 +43,7 @@ func TestFleet(t *testing.T) {
 	t.Logf("%d dead printers say why %v after they were made", dead, harness.Since(began))
 	beside := round(ctx, c, "beside the dead", presses[:good])
 	t.Logf("%d printers, 3 jobs of 5 pages each: %v alone, %v beside %d dead ones", good, alone, beside, dead)
-	if harness.Long() && beside > 2*alone+2*time.Second {
+	if testsize.Long() && beside > 2*alone+2*time.Second {
 		t.Errorf("the dead hold up the others: %v instead of %v", beside, alone)
 	}
 	rest(ctx, c, fmt.Sprintf("%d dead printers, often tried at first", dead), quiet, 10)
@@ -61,7 +62,7 @@ func rest(ctx context.Context, c *harness.Cluster, what string, quiet time.Durat
 	for i, after := range c.Usages() {
 		share := 100 * (after.CPU - before[i].CPU).Seconds() / quiet.Seconds()
 		all = append(all, fmt.Sprintf("%.1f %% and %d MiB", share, after.RSS>>20))
-		if harness.Long() && share > most {
+		if testsize.Long() && share > most {
 			c.T.Errorf("at rest with %s member %d needs %.1f %% of a core", what, i+1, share)
 		}
 		if grown := after.RSS - before[i].RSS; grown > 32<<20 {

@@ -21,6 +21,7 @@ import (
 	"printq/integration/internal/harness"
 	"printq/integration/internal/press"
 	"printq/integration/paper"
+	"printq/internal/testsize"
 )
 
 var (
@@ -40,7 +41,7 @@ type hospital struct {
 // fails only if the paper is wrong. With PRINTQ_LONG=1 it is a benchmark, whose table has the aims for 6,000 printers.
 func TestHospital(t *testing.T) {
 	printers, pages, rest := 20, 400, time.Duration(0)
-	if harness.Long() {
+	if testsize.Long() {
 		printers, pages, rest = *hospitalSize, *hospitalPages, *hospitalRest
 	} else {
 		t.Parallel()

@@ -16,6 +16,7 @@ import (
 
 	"printq/http/api"
 	"printq/integration/internal/harness"
+	"printq/internal/testsize"
 )
 
 // TestManyLabels prints 1,800 labels of 1 KiB, most of them in batches, through all members. PRINTQ_LONG=1 makes it
@@ -24,7 +25,7 @@ func TestManyLabels(t *testing.T) {
 	t.Parallel()
 	const ofEach = 500
 	batches, single := 3, 300
-	if harness.Long() {
+	if testsize.Long() {
 		batches, single = 16, 2000
 	}
 	ctx := harness.Within(t, 120*time.Second)

@@ -12,6 +12,7 @@ import (
 	"printq/http/api"
 	"printq/integration/internal/harness"
 	"printq/integration/internal/press"
+	"printq/internal/testsize"
 )
 
 // most is the memory that a member, or a head, may need for a document of any size, as docs/operating/planning.md says. It is about
@@ -21,10 +22,10 @@ const most = 300 << 20
 // TestLargeJobs prints a PDF of many pages and a large raster on each kind of device, and watches the memory of the
 // members and of the print head. Pages that come out as they were sent are compared by their digests, and others are counted.
 func TestLargeJobs(t *testing.T) {
-	harness.NotShort(t, "large documents take their time")
+	testsize.NeedFull(t, "large documents take their time")
 	t.Parallel()
 	pages, sheets := 200, 16
-	if harness.Long() {
+	if testsize.Long() {
 		pages, sheets = 2000, 1024
 	}
 	for _, kind := range largeKinds {

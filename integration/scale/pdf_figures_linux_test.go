@@ -13,12 +13,13 @@ import (
 
 	"printq/http/api"
 	"printq/integration/internal/harness"
+	"printq/internal/testsize"
 )
 
 // TestPDFFigures measures how soon a PDF comes out on a printer that gets drawn pages, and the memory that this takes. It needs
 // a quiet machine and fails for no figure.
 func TestPDFFigures(t *testing.T) {
-	if !harness.Long() {
+	if !testsize.Long() {
 		t.Skip("it only measures: PRINTQ_LONG=1 go test ./integration/scale -run PDFFigures -v")
 	}
 	ctx := harness.Within(t, 3*time.Minute)

@@ -11,12 +11,13 @@ import (
 	"time"
 
 	"printq/integration/internal/harness"
+	"printq/internal/testsize"
 )
 
 // TestPrintRates measures how long a page takes from the submit to the tray of an idle cluster, and how many jobs per
 // second go through one tray and through a hundred. It only logs the figures, because they depend on the machine.
 func TestPrintRates(t *testing.T) {
-	harness.OnlyLong(t, "it only measures")
+	testsize.NeedLong(t, "it only measures")
 	ctx := harness.Within(t, time.Minute)
 	c := harness.StartCluster(ctx, t)
 	c.Printer(ctx, "idle", "")

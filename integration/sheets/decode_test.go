@@ -14,6 +14,7 @@ import (
 	"testing"
 	"time"
 
+	"printq/internal/testsize"
 	"printq/printer/document"
 	"printq/printer/render"
 	"printq/printer/render/encode"
@@ -22,8 +23,6 @@ import (
 )
 
 func TestMain(m *testing.M) { rendertest.Main(m) }
-
-func long() bool { return os.Getenv("PRINTQ_LONG") == "1" }
 
 // An encoding is a language with its options, and the program that decodes it.
 type encoding struct {
@@ -51,9 +50,7 @@ type rig struct {
 }
 
 func newRig(t *testing.T, wanted []encoding) *rig {
-	if testing.Short() {
-		t.Skip("it compares many pixels")
-	}
+	testsize.NeedFull(t, "it compares many pixels")
 	need(t, "gs")
 	if _, err := exec.LookPath("gpcl6"); err != nil {
 		t.Log("PCL XL is not compared:", err)

@@ -4,7 +4,7 @@
 // Ghostscript decodes PostScript. GhostPCL decodes PCL XL if gpcl6 is in the PATH. With -v each test reports its ten worst
 // documents, and -artifacts keeps their pictures. To compare other documents:
 //
-//	go test ./integration/sheets -run Documents -v -files '/some/folder/*.pdf'
+//	PRINTQ_FULL=1 go test ./integration/sheets -run Documents -v -files '/some/folder/*.pdf'
 //
 // To compare only the later pages of the corpus:
 //

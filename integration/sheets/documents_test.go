@@ -14,6 +14,7 @@ import (
 	"testing"
 
 	"printq/integration/outside"
+	"printq/internal/testsize"
 	"printq/printer/render"
 	"printq/printer/render/encode"
 	"printq/printer/render/failure"
@@ -89,13 +90,13 @@ const maxCorpusPages = 50
 // TestCorpus prints unusual and damaged PDFs, up to maxCorpusPages of each. Without PRINTQ_LONG=1 it takes a sample of first pages.
 func TestCorpus(t *testing.T) {
 	r, report, allowed, nth, last := newRig(t, encodings[:4]), newReport(), harmless(t), 25, 1
-	if long() {
+	if testsize.Long() {
 		nth, last = 1, maxCorpusPages
 	}
 	r.eachFile(t, filepath.Join(outside.Path(t, "pdfs"), "*.pdf"), nth, func(t *testing.T, name string, d *render.Document) {
 		pages, err := d.Pages(t.Context())
 		skipRefused(t, err)
-		if long() && pages > last {
+		if testsize.Long() && pages > last {
 			t.Logf("pages %d to %d are not compared", last+1, pages)
 		}
 		for page := *firstPage; page <= min(pages, last); page++ {

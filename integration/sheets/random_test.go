@@ -12,6 +12,7 @@ import (
 	"strings"
 	"testing"
 
+	"printq/internal/testsize"
 	"printq/printer/render"
 	"printq/printer/render/rendertest"
 )
@@ -25,7 +26,7 @@ var (
 func TestRandomSheets(t *testing.T) {
 	r, report, n := newRig(t, encodings), newReport(), *seeds
 	if r.alwaysRGB = true; n == 0 {
-		n = map[bool]int{false: 60, true: 300}[long()]
+		n = map[bool]int{false: 60, true: 300}[testsize.Long()]
 	}
 	all, allowed := r.encodings, harmless(t)
 	for seed := range n {

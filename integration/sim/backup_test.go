@@ -7,6 +7,8 @@ import (
 	"strings"
 	"testing"
 	"testing/cryptotest"
+
+	"printq/internal/testsize"
 )
 
 // backupSeeds are run without -seeds. They are enough for everything in backupRequired to occur.
@@ -46,7 +48,7 @@ func TestBackups(t *testing.T) {
 		return
 	}
 	start, count := uint64(1), uint64(backupSeeds)
-	if testing.Short() {
+	if !testsize.Full() {
 		count = 5
 	}
 	if *seeds != "" {

@@ -5,6 +5,7 @@ import (
 	"testing"
 	"time"
 
+	"printq/internal/testsize"
 	"printq/queue"
 )
 
@@ -81,8 +82,8 @@ func TestDefectsAlone(t *testing.T) {
 		{Defect{Kind: ShortDisk}, 1},
 	} {
 		t.Run(fmt.Sprint(c.Kind), func(t *testing.T) {
-			if testing.Short() && i%6 != 1 {
-				t.Skip("slow with the race detector")
+			if i%6 != 1 {
+				testsize.NeedFull(t, "smaller runs test a sample of the defects")
 			}
 			r := run(t, alone(c.Defect)(uint64(i+1)), Mutant{})
 			if n := r.Counts["leader elected beside a defect"]; r.Violation != nil || n != c.changes {

@@ -33,14 +33,14 @@
 //
 // # Running seeds
 //
-//	go test ./integration/sim                                          the corpus, seeds and mutants, about a minute
-//	go test ./integration/sim -run Seeds -seeds 100000:20000 -timeout 0 -v
-//	go test ./integration/sim -run Seeds -seeds 42:1 -transcript FILE  one seed, and everything that happened
-//	go test ./integration/sim -run Rollbacks -rollbacks 2000 -v        seeds in which one member's disk is rolled back
-//	go test ./integration/sim -run TestSites -seeds 1000:3000 -v       seeds with printers at other sites
-//	go test ./integration/sim -run TestPieces -seeds 1000:3000 -v      seeds with quantities of labels
-//	go test ./integration/sim -run TestAhead -seeds 1000:1000 -v       seeds with several jobs in one printer
-//	go test ./integration/sim -run Mutants -update                     after production code has changed: find new seeds for the mutants
+//	PRINTQ_FULL=1 go test ./integration/sim                                          the corpus, seeds and mutants
+//	PRINTQ_FULL=1 go test ./integration/sim -run Seeds -seeds 100000:20000 -timeout 0 -v
+//	PRINTQ_FULL=1 go test ./integration/sim -run Seeds -seeds 42:1 -transcript FILE  one seed, and everything that happened
+//	PRINTQ_FULL=1 go test ./integration/sim -run Rollbacks -rollbacks 2000 -v        seeds in which one member's disk is rolled back
+//	PRINTQ_FULL=1 go test ./integration/sim -run TestSites -seeds 1000:3000 -v       seeds with printers at other sites
+//	PRINTQ_FULL=1 go test ./integration/sim -run TestPieces -seeds 1000:3000 -v      seeds with quantities of labels
+//	PRINTQ_FULL=1 go test ./integration/sim -run TestAhead -seeds 1000:1000 -v       seeds with several jobs in one printer
+//	PRINTQ_FULL=1 go test ./integration/sim -run Mutants -update                     after production code has changed: find new seeds for the mutants
 //
 // A seed that fails is replayed and made smaller at once, and the test prints the command that replays what is left.
 // With -keep testdata/corpus/NAME.json that command adds the plan to the corpus, which every later run of the tests

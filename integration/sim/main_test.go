@@ -9,6 +9,8 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"printq/internal/testsize"
 )
 
 // TestMain lets the heap grow, because a run takes milliseconds and leaves little behind.
@@ -21,7 +23,7 @@ func TestMain(m *testing.M) {
 // ranApart runs a long test in a process of its own, in parallel with others, and reports whether it did. Tests in one process
 // cannot run in parallel, because they seed its source of randomness. With -run, a test stays in this process.
 func ranApart(t *testing.T) bool {
-	if flag.Lookup("test.run").Value.String() != "" || testing.Short() || testing.CoverMode() != "" {
+	if flag.Lookup("test.run").Value.String() != "" || !testsize.Full() || testing.CoverMode() != "" {
 		return false
 	}
 	t.Parallel()

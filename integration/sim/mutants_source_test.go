@@ -14,6 +14,7 @@ import (
 	"testing"
 	"time"
 
+	"printq/internal/testsize"
 	"printq/queue/queuepb"
 )
 
@@ -334,7 +335,8 @@ var active = flag.String("planted", "", "the bug to look for (used by TestMutant
 
 // TestMutantsInSource shows that the checks find bugs in production code.
 func TestMutantsInSource(t *testing.T) {
-	if testing.Short() || *active != "" {
+	testsize.NeedFull(t, "it builds a program")
+	if *active != "" {
 		t.Skip("builds a program")
 	}
 	t.Parallel()

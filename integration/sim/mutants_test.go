@@ -9,6 +9,8 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"printq/internal/testsize"
 )
 
 var update = flag.Bool("update", false, "find new seeds for the mutants that their known seed no longer catches, and store them")
@@ -70,9 +72,7 @@ var mutants = []plantedBug{
 
 // TestMutants shows that the checks find bugs.
 func TestMutants(t *testing.T) {
-	if testing.Short() {
-		t.Skip("slow with the race detector")
-	}
+	testsize.NeedFull(t, "it simulates each planted bug")
 	for _, b := range mutants {
 		t.Run(b.name, func(t *testing.T) {
 			search(t, b.name, func(seed uint64) *Violation {
@@ -117,7 +117,7 @@ func search(t *testing.T, name string, caught func(seed uint64) *Violation) {
 		if *update {
 			write(t, file, fmt.Appendln(nil, seed))
 		} else {
-			t.Logf("seed %d no longer finds it: go test ./integration/sim -run Mutants -update stores new seeds", known)
+			t.Logf("seed %d no longer finds it: PRINTQ_FULL=1 go test ./integration/sim -run Mutants -update stores new seeds", known)
 		}
 		return
 	}

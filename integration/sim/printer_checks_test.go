@@ -4,6 +4,7 @@ import (
 	"flag"
 	"testing"
 
+	"printq/internal/testsize"
 	"printq/queue"
 )
 
@@ -14,9 +15,7 @@ func TestPrinterChecks(t *testing.T) {
 	if ranApart(t) {
 		return
 	}
-	if testing.Short() {
-		t.Skip("it needs all its seeds to see every end of a check")
-	}
+	testsize.NeedFull(t, "it needs all its seeds to see every end of a check")
 	var counts Counts
 	for seed := range *checkSeeds {
 		p := PlanOf(seed + 1)

@@ -3,6 +3,8 @@ package sim
 import (
 	"testing"
 	"time"
+
+	"printq/internal/testsize"
 )
 
 // TestResetStorm resets all connections again and again for most of a run, while nothing else is wrong. All jobs must
@@ -14,7 +16,7 @@ func TestResetStorm(t *testing.T) {
 	}
 	const duration = 45 * time.Second
 	seeds := uint64(5)
-	if testing.Short() {
+	if !testsize.Full() {
 		seeds = 1
 	}
 	for every := range 5 {

@@ -3,6 +3,8 @@ package sim
 import (
 	"flag"
 	"testing"
+
+	"printq/internal/testsize"
 )
 
 var (
@@ -16,7 +18,7 @@ func TestRollbacks(t *testing.T) {
 		return
 	}
 	seeds := *rollbacks
-	if testing.Short() {
+	if !testsize.Full() {
 		seeds = min(seeds, 5)
 	}
 	for _, c := range []struct {

@@ -13,6 +13,8 @@ import (
 	"testing"
 	"testing/cryptotest"
 	"time"
+
+	"printq/internal/testsize"
 )
 
 var (
@@ -109,7 +111,7 @@ func plansBy(t *testing.T, count uint64, planOf func(seed uint64) Plan) iter.Seq
 		return func(yield func(Plan) bool) { yield(applyFlags(t, p)) }
 	}
 	start := uint64(1)
-	if testing.Short() {
+	if !testsize.Full() {
 		count /= 24
 	}
 	if *seeds != "" {

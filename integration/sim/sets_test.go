@@ -4,6 +4,7 @@ import (
 	"flag"
 	"testing"
 
+	"printq/internal/testsize"
 	"printq/queue"
 )
 
@@ -14,9 +15,7 @@ func TestSets(t *testing.T) {
 	if ranApart(t) {
 		return
 	}
-	if testing.Short() {
-		t.Skip("it needs all its seeds to see every kind of stapling")
-	}
+	testsize.NeedFull(t, "it needs all its seeds to see every kind of stapling")
 	var counts Counts
 	for seed, n := uint64(1), uint64(0); n < *setSeeds; seed++ {
 		p := PlanOf(seed)

@@ -17,6 +17,7 @@ import (
 
 	"printq/http/api"
 	"printq/integration/internal/harness"
+	"printq/internal/testsize"
 )
 
 var seed = flag.Uint64("seed", 1, "chooses the jobs and the faults of the campaign; 0 takes the time")
@@ -28,7 +29,7 @@ var seed = flag.Uint64("seed", 1, "chooses the jobs and the faults of the campai
 func TestSiteCampaign(t *testing.T) {
 	t.Parallel()
 	pages := 400
-	if harness.Long() {
+	if testsize.Long() {
 		pages = 5000
 	}
 	ctx := harness.Within(t, 90*time.Second)
@@ -70,7 +71,7 @@ func newCampaign(ctx context.Context, t *testing.T) *campaign {
 		dataCenter: newDataCenter(ctx, t, "--poll", "3s"), random: rand.New(rand.NewPCG(n, 0)), happened: map[string]int{},
 		memberFaults: deck[memberFault]{kinds: memberFaults}, siteFaults: deck[siteFault]{kinds: siteFaults},
 	}
-	if harness.Long() {
+	if testsize.Long() {
 		g.siteFaults.kinds = append(slices.Clone(siteFaults), longCut)
 	}
 	g.balancer = g.startBalancer(ctx)

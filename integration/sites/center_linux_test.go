@@ -10,6 +10,7 @@ import (
 	"testing"
 
 	"printq/integration/internal/harness"
+	"printq/internal/testsize"
 	"printq/printer/selfsigned"
 )
 
@@ -29,7 +30,7 @@ type dataCenter struct {
 // newDataCenter starts a cluster whose members have further flags.
 func newDataCenter(ctx context.Context, t *testing.T, args ...string) *dataCenter {
 	t.Helper()
-	harness.NotShort(t, "it starts processes")
+	testsize.NeedFull(t, "it starts processes")
 	harness.NeedIsolation(t)
 	d := &dataCenter{harness.NewCluster(t, args...), thisHost(t)}
 	d.host.must(d.host.sh("ip addr replace %s dev lo", publicIP))

@@ -12,15 +12,16 @@ import (
 	"printq/integration/internal/harness"
 	"printq/integration/internal/press"
 	"printq/integration/paper"
+	"printq/internal/testsize"
 )
 
 // TestKilledSenderTearsNothing: a page that the printer's network stack takes at once is whole or not there, at whatever instruction the process
 // that sends it is killed. The printer has less room than the pages of the window, so that it is always behind.
 func TestKilledSenderTearsNothing(t *testing.T) {
-	harness.NotShort(t, "many processes, one after the other")
+	testsize.NeedFull(t, "many processes, one after the other")
 	t.Parallel()
 	kills := 20
-	if harness.Long() {
+	if testsize.Long() {
 		kills = 400
 	}
 	page := 5 * time.Millisecond

@@ -6,8 +6,8 @@
 // completed job come out once, unless a policy or a person has allowed otherwise? Most doubts at socket: printers are answered
 // by a person who knows only the paper and the words of the question, and that answer allows nothing.
 //
-//	go test ./integration/walk -run TestWalk -v -seed 7 -for 5m
-//	go test ./integration/walk -run TestWalk -v -steps flicker,resolve -program /usr/bin/printq
+//	PRINTQ_FULL=1 go test ./integration/walk -run TestWalk -v -seed 7 -for 5m
+//	PRINTQ_FULL=1 go test ./integration/walk -run TestWalk -v -steps flicker,resolve -program /usr/bin/printq
 //	PRINTQ_LONG=1 go test ./integration/walk -v -timeout 1h
 //
 // A seed fixes the random choices, but not the timing of the processes, so a failure may need several runs to come back.

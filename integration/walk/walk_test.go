@@ -21,6 +21,7 @@ import (
 	"printq/http/api"
 	"printq/integration/internal/harness"
 	"printq/integration/internal/press"
+	"printq/internal/testsize"
 )
 
 var (
@@ -55,7 +56,7 @@ type walk struct {
 func TestWalk(t *testing.T) {
 	t.Parallel()
 	seed, lasts := cmp.Or(*seedFlag, rand.Uint64()), *duration
-	if lasts == 0 && harness.Long() {
+	if lasts == 0 && testsize.Long() {
 		lasts = 20 * time.Minute
 	}
 	t.Logf("seed %d", seed)

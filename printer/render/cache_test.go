@@ -7,6 +7,7 @@ import (
 	"runtime"
 	"testing"
 
+	"printq/internal/testsize"
 	"printq/printer/internal/testrenderer"
 	"printq/printer/render"
 	"printq/printer/render/rendertest"
@@ -14,9 +15,7 @@ import (
 
 func TestDamagedCache(t *testing.T) {
 	t.Parallel()
-	if testing.Short() {
-		t.Skip("it compiles PDFium")
-	}
+	testsize.NeedFull(t, "it compiles PDFium")
 	pdf := rendertest.PDF(half)
 	if _, err := open(testrenderer.Borrow(t), pdf).Pages(t.Context()); err != nil { // fills the user's cache
 		t.Fatal(err)

@@ -10,6 +10,7 @@ import (
 	"testing"
 
 	"printq/integration/outside"
+	"printq/internal/testsize"
 	"printq/printer/render"
 	"printq/printer/render/failure"
 	"printq/printer/render/rendertest"
@@ -20,9 +21,7 @@ import (
 //
 // testdata/lost-marks.txt lists the known ones, with what a language model saw in the pictures.
 func TestCorpusMarks(t *testing.T) {
-	if testing.Short() {
-		t.Skip("it renders many documents")
-	}
+	testsize.NeedFull(t, "it renders many documents")
 	files, _ := filepath.Glob(filepath.Join(outside.Path(t, "pdfs"), "*.pdf"))
 	known, err := os.ReadFile(filepath.Join("testdata", "lost-marks.txt"))
 	if err != nil || len(files) == 0 {
@@ -31,7 +30,7 @@ func TestCorpusMarks(t *testing.T) {
 	r := rendertest.New(t, render.Options{Children: 1})
 	counts := map[string]int{}
 	for i, file := range files {
-		if os.Getenv("PRINTQ_LONG") != "1" && i%70 != 0 {
+		if !testsize.Long() && i%70 != 0 {
 			continue
 		}
 		data, err := os.ReadFile(file)

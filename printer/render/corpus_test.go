@@ -16,6 +16,7 @@ import (
 	"time"
 
 	"printq/integration/outside"
+	"printq/internal/testsize"
 	"printq/printer/render"
 	"printq/printer/render/failure"
 	"printq/printer/render/rendertest"
@@ -28,9 +29,7 @@ import (
 // For pictures that differ, testdata/unlike-poppler.txt has what a language model saw in both: which program is wrong, or that
 // neither can be read for want of a font, or that the two are the same but for colours, thin lines and frames around links.
 func TestCorpus(t *testing.T) {
-	if testing.Short() {
-		t.Skip("it renders many documents")
-	}
+	testsize.NeedFull(t, "it renders many documents")
 	corpus := outside.Path(t, "pdfs")
 	files, err := filepath.Glob(filepath.Join(corpus, "*.pdf"))
 	if err != nil || len(files) == 0 {
@@ -40,7 +39,7 @@ func TestCorpus(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	long := os.Getenv("PRINTQ_LONG") == "1"
+	long := testsize.Long()
 	_, err = exec.LookPath("pdftoppm")
 	compare := long && err == nil
 	r := rendertest.New(t, render.Options{Children: 1})
@@ -102,7 +101,7 @@ func drawFile(ctx context.Context, r *render.Renderer, name string) (image.Image
 // checkMemory checks the most memory that a child has taken. Only Linux tells. With -short the tests may run under the race
 // detector, which takes more.
 func checkMemory(t *testing.T, r *render.Renderer, name string) {
-	if testing.Short() {
+	if !testsize.Full() {
 		return
 	}
 	for _, p := range r.Processes() {

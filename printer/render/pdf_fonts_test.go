@@ -13,6 +13,7 @@ import (
 	"unicode/utf16"
 
 	"printq/integration/field"
+	"printq/internal/testsize"
 	"printq/printer/document"
 	"printq/printer/render"
 	"printq/printer/render/encode"
@@ -81,9 +82,7 @@ func checkMarks(t *testing.T, name string, got, want *image.Gray) {
 
 // The tests share a child, which takes longer to start than they do to run.
 func TestPDFFonts(t *testing.T) {
-	if testing.Short() {
-		t.Skip("it compares many pixels")
-	}
+	testsize.NeedFull(t, "it compares many pixels")
 	t.Parallel()
 	r := rendertest.New(t, render.Options{Children: 1})
 	t.Run("LettersAsGhostscript", func(t *testing.T) { testLettersAsGhostscript(t, r) })

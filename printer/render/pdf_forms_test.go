@@ -10,6 +10,7 @@ import (
 	"testing"
 
 	"printq/integration/field"
+	"printq/internal/testsize"
 	"printq/printer/render"
 	"printq/printer/render/failure"
 	"printq/printer/render/rendertest"
@@ -39,9 +40,7 @@ func extracted(t *testing.T, d *render.Document, pages ...int) []byte {
 
 // The tests share a child, which takes longer to start than they do to run.
 func TestPDFForms(t *testing.T) {
-	if testing.Short() {
-		t.Skip("it compares many pixels")
-	}
+	testsize.NeedFull(t, "it compares many pixels")
 	t.Parallel()
 	r := rendertest.New(t, render.Options{Children: 1})
 	t.Run("PrintFlags", func(t *testing.T) { testPrintFlags(t, r) })

@@ -12,6 +12,7 @@ import (
 	"testing"
 
 	"printq/integration/outside"
+	"printq/internal/testsize"
 	"printq/printer/render"
 	"printq/printer/render/failure"
 	"printq/printer/render/rendertest"
@@ -163,9 +164,7 @@ func TestHairlinesBetweenBands(t *testing.T) {
 
 // TestStampsInCorpus compares the first pages of a few PDFs with and without stamps. With PRINTQ_LONG=1, it takes all PDFs.
 func TestStampsInCorpus(t *testing.T) {
-	if testing.Short() {
-		t.Skip("it renders many documents")
-	}
+	testsize.NeedFull(t, "it renders many documents")
 	t.Parallel()
 	files, err := filepath.Glob(filepath.Join(outside.Path(t, "pdfs"), "*.pdf"))
 	if err != nil {
@@ -173,7 +172,7 @@ func TestStampsInCorpus(t *testing.T) {
 	}
 	s, compared := newStamper(t), 0
 	for i, file := range files {
-		if os.Getenv("PRINTQ_LONG") != "1" && i%100 != 0 {
+		if !testsize.Long() && i%100 != 0 {
 			continue
 		}
 		data, err := os.ReadFile(file)

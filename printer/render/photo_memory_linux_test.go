@@ -5,9 +5,9 @@ import (
 	"image"
 	"image/png"
 	"io"
-	"os"
 	"testing"
 
+	"printq/internal/testsize"
 	"printq/printer/document"
 	"printq/printer/render"
 	"printq/printer/render/rendertest"
@@ -15,7 +15,7 @@ import (
 
 // A child has room for the largest picture, for a full list of its pixels, and for turning and encoding that list.
 func TestLargestPicture(t *testing.T) {
-	if notRacing(t); os.Getenv("PRINTQ_LONG") == "" {
+	if notRacing(t); !testsize.Long() {
 		t.Skip("set PRINTQ_LONG")
 	}
 	m := image.NewNRGBA(image.Rect(0, 0, 8400, 6000))

@@ -13,6 +13,7 @@ import (
 	"slices"
 	"testing"
 
+	"printq/internal/testsize"
 	"printq/printer/internal/testrenderer"
 	"printq/printer/render"
 	"printq/printer/render/failure"
@@ -94,9 +95,7 @@ func testUpright(t *testing.T, r *render.Renderer, photo []byte) {
 
 // TestLargePhoto draws photos whose left half is black on a whole sheet at 600 dpi.
 func TestLargePhoto(t *testing.T) {
-	if testing.Short() {
-		t.Skip("with the race detector, the child needs more memory than it may have")
-	}
+	testsize.NeedFull(t, "with the race detector, the child needs more memory than it may have")
 	t.Parallel()
 	asJPEG := func(w io.Writer, p image.Image) error { return jpeg.Encode(w, p, nil) }
 	for _, c := range []struct {

@@ -16,6 +16,7 @@ import (
 	"testing"
 	"time"
 
+	"printq/internal/testsize"
 	"printq/printer/internal/testrenderer"
 	"printq/printer/render"
 	"printq/printer/render/failure"
@@ -148,9 +149,7 @@ func TestFailures(t *testing.T) {
 
 // notRacing skips a test whose pictures leave no memory for the race detector, which runs with -short.
 func notRacing(t *testing.T) {
-	if testing.Short() {
-		t.Skip("a child has too little memory for the race detector")
-	}
+	testsize.NeedFull(t, "a child has too little memory for the race detector")
 }
 
 // A child stays below its limit, also with a picture of 200 MB.

@@ -11,6 +11,7 @@ import (
 	"testing"
 	"time"
 
+	"printq/internal/testsize"
 	"printq/printer/document"
 	"printq/printer/internal/testrenderer"
 	"printq/printer/render"
@@ -201,9 +202,7 @@ func TestExtract(t *testing.T) {
 
 // An extract may have many pages, and takes the time that it needs.
 func TestLongExtract(t *testing.T) {
-	if testing.Short() {
-		t.Skip("its document is long")
-	}
+	testsize.NeedFull(t, "its document is long")
 	t.Parallel()
 	const pages = 20_000
 	d := open(rendertest.New(t, render.Options{PageTimeout: 300 * time.Millisecond}), rendertest.PDF(make([]string, pages)...))
@@ -223,9 +222,7 @@ func TestLongExtract(t *testing.T) {
 // Pages of a long document are right, in whatever order they are extracted. They keep hidden what is on a hidden layer, and
 // what was filled into a form.
 func TestExtractFromLong(t *testing.T) {
-	if testing.Short() {
-		t.Skip("its document is long")
-	}
+	testsize.NeedFull(t, "its document is long")
 	t.Parallel()
 	r, keeper := rendertest.New(t, render.Options{}), rendertest.New(t, render.Options{Children: 1}) // its child keeps the document open
 	without := func(data []byte, entry string) []byte {                                              // the offsets stay right

@@ -13,6 +13,8 @@ import (
 	"strings"
 	"syscall"
 	"testing"
+
+	"printq/internal/testsize"
 )
 
 // A powerDisk simulates a disk that loses power. It tracks what is durable: contents after sync, names after
@@ -213,7 +215,7 @@ func (w *writer) promise(before promise) promise {
 func TestPowerLostAnywhere(t *testing.T) {
 	t.Parallel()
 	every := []int{1, 40}
-	if testing.Short() {
+	if !testsize.Full() {
 		every = every[:1]
 	}
 	c := newCuts(t)

@@ -18,7 +18,7 @@ type Outcome struct {
 // Command runs printq. If it does not end before ctx it is killed, and the exit code is -1.
 func Command(ctx context.Context, t *testing.T, args ...string) Outcome {
 	t.Helper()
-	NotShort(t, "it runs printq")
+	needProcesses(t)
 	cmd := exec.CommandContext(ctx, Program(), args...)
 	var stdout, stderr bytes.Buffer
 	cmd.Stdout, cmd.Stderr = &stdout, &stderr

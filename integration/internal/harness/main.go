@@ -12,9 +12,11 @@ import (
 	"strings"
 	"sync"
 	"testing"
+
+	"printq/internal/testsize"
 )
 
-// exe is the program under test. Main builds it.
+// exe is the program under test.
 var exe string
 
 // Program returns the path of the printq binary under test.
@@ -36,12 +38,9 @@ var readSources = sync.OnceFunc(func() {
 const secretVariable = "PRINTQ_SECRET"
 
 // Main builds printq, runs the tests of a package, and returns the exit code. With go test -race, printq has the race detector too,
-// and a race in any of its processes fails the package. With -short it builds nothing, and the tests that need printq are skipped.
+// and a race in any of its processes fails the package. In the quick run, only a test that calls [InQuickRun] builds printq.
 func Main(m *testing.M) int {
 	runMoreAtOnce()
-	if testing.Short() {
-		return m.Run()
-	}
 	dir, err := os.MkdirTemp("", "printq-integration-*")
 	if err != nil {
 		fmt.Fprintln(os.Stderr, err)
@@ -53,9 +52,11 @@ func Main(m *testing.M) int {
 	if runtime.GOOS == "windows" {
 		exe += ".exe"
 	}
-	if out, err := buildCommand().CombinedOutput(); err != nil {
-		fmt.Fprintf(os.Stderr, "build printq: %v\n%s", err, out)
-		return 1
+	if testsize.Full() {
+		if err := build(); err != nil {
+			fmt.Fprintln(os.Stderr, err)
+			return 1
+		}
 	}
 	collectRaces(dir)
 	code := m.Run()
@@ -65,6 +66,14 @@ func Main(m *testing.M) int {
 	return code
 }
 
+// build writes printq to exe.
+var build = sync.OnceValue(func() error {
+	if out, err := buildCommand().CombinedOutput(); err != nil {
+		return fmt.Errorf("build printq: %w\n%s", err, out)
+	}
+	return nil
+})
+
 // buildCommand returns the command that writes printq to exe. Unlike go build, go run keeps the linked program in the build cache,
 // so that it is linked once for all packages.
 func buildCommand() *exec.Cmd {
@@ -73,25 +82,6 @@ func buildCommand() *exec.Cmd {
 		return exec.Command("go", "build", race, "-o", exe, "printq/cmd/printq")
 	}
 	return exec.Command("go", "run", race, "-exec", "cp", "printq/cmd/printq", exe)
-}
-
-// Long reports whether PRINTQ_LONG=1 asks for the full size of tests, however long they take.
-func Long() bool { return os.Getenv("PRINTQ_LONG") == "1" }
-
-// NotShort skips the test with -short, and says why.
-func NotShort(t *testing.T, why string) {
-	t.Helper()
-	if testing.Short() {
-		t.Skip("left out with -short: " + why)
-	}
-}
-
-// OnlyLong skips the test without PRINTQ_LONG=1, and says why.
-func OnlyLong(t *testing.T, why string) {
-	t.Helper()
-	if !Long() {
-		t.Skip("left out without PRINTQ_LONG=1: " + why)
-	}
 }
 
 // runMoreAtOnce raises the number of parallel tests unless -parallel is set, because clusters mostly wait.

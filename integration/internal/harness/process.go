@@ -13,10 +13,10 @@ import (
 // before.
 type Launcher chan func()
 
-// NewLauncher returns a launcher that lasts as long as the test. It skips the test with -short.
+// NewLauncher returns a launcher that lasts as long as the test. The test needs the full run, or [InQuickRun].
 func NewLauncher(t *testing.T) Launcher {
 	t.Helper()
-	NotShort(t, "it starts processes")
+	needProcesses(t)
 	n := make(Launcher)
 	ended := make(chan struct{})
 	go func() {

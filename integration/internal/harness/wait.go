@@ -4,6 +4,8 @@ import (
 	"context"
 	"testing"
 	"time"
+
+	"printq/internal/testsize"
 )
 
 // slack is how much slower than a quiet machine a machine may be.
@@ -15,7 +17,7 @@ const slack = 6
 func Within(t *testing.T, d time.Duration) context.Context {
 	t.Helper()
 	d *= slack
-	if Long() {
+	if testsize.Long() {
 		d *= 10
 	}
 	end := time.Now().Add(d)

@@ -11,6 +11,7 @@ import (
 	"printq/integration/emulator"
 	"printq/integration/internal/harness"
 	"printq/integration/paper"
+	"printq/internal/testsize"
 	formats "printq/printer/document"
 	"printq/printer/render"
 	"printq/printer/render/encode"
@@ -59,7 +60,7 @@ type PDFReader struct {
 }
 
 func NewPDFReader(t *testing.T) *PDFReader {
-	harness.NotShort(t, "it runs printq")
+	testsize.NeedFull(t, "it runs printq")
 	cache, err := os.UserCacheDir()
 	if err != nil {
 		t.Fatal(err)

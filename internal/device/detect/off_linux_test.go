@@ -6,6 +6,8 @@ import (
 	"syscall"
 	"testing"
 	"time"
+
+	"printq/internal/testsize"
 )
 
 // deafPort returns a port that does not answer attempts to connect, because its backlog is full.
@@ -28,9 +30,7 @@ func (r *rig) deafPort() uint16 {
 }
 
 func TestHostIsOff(t *testing.T) {
-	if testing.Short() {
-		t.Skip("it waits for timeouts")
-	}
+	testsize.NeedFull(t, "it waits for timeouts")
 	t.Parallel()
 	r := newRig(t)
 	agent, err := net.ListenPacket("udp", "127.0.0.1:0")
@@ -49,9 +49,7 @@ func TestHostIsOff(t *testing.T) {
 }
 
 func TestSilentIPP(t *testing.T) {
-	if testing.Short() {
-		t.Skip("it waits for timeouts")
-	}
+	testsize.NeedFull(t, "it waits for timeouts")
 	t.Parallel()
 	r := newRig(t)
 	_, r.Ports.IPP = r.startTrap()

@@ -20,6 +20,7 @@ import (
 
 	"printq/internal/directory"
 	"printq/internal/directory/ldap/ldaptest"
+	"printq/internal/testsize"
 )
 
 const (
@@ -142,7 +143,7 @@ func (d *domain) populate(t *testing.T) Config {
 
 func skipWithoutSamba(t *testing.T) {
 	t.Helper()
-	if os.Getenv("PRINTQ_LONG") != "1" {
+	if !testsize.Long() {
 		t.Skip("provisions a domain: set PRINTQ_LONG=1")
 	}
 	if _, err := os.Stat("/usr/share/samba/setup"); err != nil || os.Getuid() != 0 {

@@ -14,6 +14,7 @@ import (
 
 	"printq/integration/outside"
 	"printq/integration/paper"
+	"printq/internal/testsize"
 	"printq/printer/document"
 	"printq/printer/render"
 	"printq/printer/render/encode"
@@ -192,14 +193,12 @@ func unlikeProof(t *testing.T, s encode.Setup, picture *image.Gray, printed imag
 // TestCorpusCompact prints first pages on A4 in each language, in turns at 600 and 300 dpi, in gray and in color. Without
 // PRINTQ_LONG=1 it takes a sample.
 func TestCorpusCompact(t *testing.T) {
-	if testing.Short() {
-		t.Skip("it compares many pixels")
-	}
+	testsize.NeedFull(t, "it compares many pixels")
 	files, _ := filepath.Glob(filepath.Join(outside.Path(t, "pdfs"), "*.pdf"))
 	r := rendertest.New(t, render.Options{Children: 1})
 	compared := 0
 	for i, file := range files {
-		if os.Getenv("PRINTQ_LONG") != "1" && i%350 != 1 {
+		if !testsize.Long() && i%350 != 1 {
 			continue
 		}
 		t.Run(filepath.Base(file), func(t *testing.T) {

@@ -16,6 +16,7 @@ import (
 	"strconv"
 	"testing"
 
+	"printq/internal/testsize"
 	"printq/printer/document"
 )
 
@@ -60,9 +61,7 @@ var seen = map[string]string{
 
 // TestDecoders compares what programs that others wrote make of a document with its pictures.
 func TestDecoders(t *testing.T) {
-	if testing.Short() {
-		t.Skip("it compares many pixels")
-	}
+	testsize.NeedFull(t, "it compares many pixels")
 	for _, d := range decoders {
 		name := testName(d.format, d.color)
 		if d.plain {

@@ -9,6 +9,7 @@ import (
 	"strings"
 	"testing"
 
+	"printq/internal/testsize"
 	"printq/printer/render/text"
 )
 
@@ -99,9 +100,7 @@ func TestBlocks(t *testing.T) {
 
 // Text that nobody would write takes no more memory than other text of its length.
 func TestHostile(t *testing.T) {
-	if testing.Short() {
-		t.Skip("its texts take long to lay out")
-	}
+	testsize.NeedFull(t, "its texts take long to lay out")
 	for name, s := range map[string]string{
 		"marks":        "e" + strings.Repeat("\u0301", 1_000_000),
 		"Thai":         strings.Repeat("ก็", 500_000),
