@@ -20,6 +20,7 @@ import (
 	"printq/http/api"
 	"printq/integration/internal/harness"
 	"printq/internal/directory/ldap/ldaptest"
+	"printq/internal/testsize"
 )
 
 var freeze = flag.String("freeze", "", "let the release with this `name` write testdata/NAME.zip")
@@ -30,6 +31,7 @@ func TestFreeze(t *testing.T) {
 	if *freeze == "" || *freeze == legacy.name {
 		t.Skip("runs only with -freeze and the name of a release")
 	}
+	testsize.NeedFull(t, "it builds a release")
 	i := slices.IndexFunc(releases, func(r release) bool { return r.name == *freeze })
 	if i < 0 {
 		t.Fatalf("-freeze: %q is not in releases", *freeze)
@@ -38,6 +40,9 @@ func TestFreeze(t *testing.T) {
 	check(t, err)
 	source, dir := releases[i].checkout(t), t.TempDir()
 	advanceClock(t, source)
+	if releases[i].version >= 13 { // its agents store the real path of a file device, which would name the temporary folder
+		patch(t, filepath.Join(source, "printer", "stream", "turn.go"), "filepath.EvalSymlinks(", "filepath.Abs(")
+	}
 	writeFile(t, filepath.Join(dir, "head-secret"), "secret-of-the-head\n")
 	writeFile(t, filepath.Join(dir, "device-secrets"), "head://"+headAddr+" secret-of-the-head\n")
 	directory := ldaptest.Start(t)
