@@ -59,6 +59,9 @@ func (r *unitReader) unit(number int, ended bool) (piece device.Piece, err error
 		return r.wholeUnit(number, ended)
 	}
 	piece.Size, piece.Body, err = document.Omit(w.Format, w.Omit, func() (int64, io.Reader, error) {
+		if r.labels != nil { // both calls must return the same bytes
+			r.labels = document.NewLabelSetup(r.document)
+		}
 		whole, err := r.wholeUnit(number, ended)
 		return whole.Size, whole.Body, err
 	})

@@ -21,6 +21,8 @@ type zplReader struct {
 	caret, tilde byte
 	parsing      []*task           // in the order of their arrival
 	noRepeat     bool              // ^JZN
+	keeps        bool              // ^MCN
+	background   []byte            // the fixed texts that earlier labels have left; they precede the format in Page.Data
 	vars         map[string]string // below device.user_vars
 }
 
@@ -103,9 +105,23 @@ func (z *zplReader) endFormat() {
 	z.text, z.inFormat = nil, false
 	z.noRepeat = (z.noRepeat || bytes.Contains(format.label, []byte("^JZN"))) && !bytes.Contains(format.label, []byte("^JZY"))
 	if format.prints() {
-		k := z.printing(format.label, format.quantity())
+		k := z.printing(slices.Concat(z.background, format.label), format.quantity())
 		k.repeats = !z.noRepeat
 		z.parse(k)
+	}
+	z.keepImage(format.label)
+}
+
+var zplFixedText = regexp.MustCompile(`\^FD[^^]*`)
+
+func (z *zplReader) keepImage(format []byte) {
+	if i := bytes.LastIndex(format, []byte("^MC")); i >= 0 {
+		z.keeps = bytes.HasPrefix(format[i:], []byte("^MCN"))
+	}
+	if z.keeps {
+		z.background = append(z.background, slices.Concat(zplFixedText.FindAll(format, -1)...)...)
+	} else {
+		z.background = nil
 	}
 }
 

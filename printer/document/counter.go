@@ -33,7 +33,7 @@ func newScanner(edition uint32, format string) scanner {
 	case ZPL:
 		if edition > 0 {
 			l := newLabelScanner()
-			l.joinsLayers = edition >= piecesEdition
+			l.edition = edition
 			return l
 		}
 		return newZPLScanner()

@@ -93,7 +93,8 @@ type edit struct {
 }
 
 // Omit returns a unit in ZPL, EPL or TSPL without its first labels. Only quantities and print commands change, so the printer
-// still gets all settings and downloads. open returns the unit, and is called twice.
+// still gets all settings and downloads. A ZPL format is sent twice if that keeps its cuts in place.
+// open returns the unit, and is called twice.
 func Omit(format string, labels int, open func() (int64, io.Reader, error)) (size int64, rest io.Reader, err error) {
 	_, unit, err := open()
 	if err != nil {

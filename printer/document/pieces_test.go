@@ -61,6 +61,12 @@ var omissions = []struct {
 }{
 	{ZPL, "^XA^FDBed 2^FS^PQ20^XZ", 1, "^XA^FDBed 2^FS^PQ19^XZ"},
 	{ZPL, "^XA^PQ7^XZ^XA^PQ3^GFB,4,4,1,^PQ9^PQ 100,0,1,Y^XZ", 95, "^XA^PQ7^XZ^XA^PQ3^GFB,4,4,1,^PQ9^PQ 5,0,1,Y^XZ"},
+	{ZPL, "~SD9^XA^FDa^FS^PQ20,5,0,Y^XZ^XA^IDA^XZ", 7, "~SD9^XA^FDa^FS^PQ3,3,0,Y^XZ^XA^FDa^FS^PQ10,5,0,Y^XZ^XA^IDA^XZ"},
+	{ZPL, "^XA^PQ 7, 5^FDa^FS^XZ", 3, "^XA^PQ 2, 2^FDa^FS^XZ^XA^PQ 2, 5^FDa^FS^XZ"},
+	{ZPL, "^XA^FDa^FS^PQ20,5^XZ", 10, "^XA^FDa^FS^PQ10,5^XZ"},
+	{ZPL, "^XA^FDa^FS^PQ20,5^XZ", 17, "^XA^FDa^FS^PQ3,3^XZ"},
+	{ZPL, "^XA^FDa^FS^PQ19,5^XZ", 17, "^XA^FDa^FS^PQ2,5^XZ"},
+	{ZPL, "^XA^XGA^FS^IDA^FS^PQ20,5^XZ", 7, "^XA^XGA^FS^IDA^FS^PQ13,5^XZ"},
 	{ZPL, "~CC!!XA!FD^PQ5!FS!PQ5!XZ", 2, "~CC!!XA!FD^PQ5!FS!PQ3!XZ"},
 	{EPL, "N\nq400\nP2\nN\nGW0,0,1,2\nP1\nP2,3\r\nN\nP1\n", 3, "N\nq400\n\nN\nGW0,0,1,2\nP1\nP5\r\nN\nP1\n"},
 	{TSPL, "SIZE 2,1\r\nCLS\r\n PRINT 1,2\r\nCLS\r\nPRINT 1,2\r\n", 2, "SIZE 2,1\r\nCLS\r\n \r\nCLS\r\nPRINT 1,2\r\n"},
@@ -84,7 +90,7 @@ func FuzzOmit(f *testing.F) {
 	count := func(format, doc string) Run {
 		c := &Counter{scan: newScanner(piecesEdition, format)}
 		_, _ = c.Write([]byte(doc))
-		if runs := runsOf(infoOf(format, c), c.scan); len(runs) == 1 {
+		if runs := runsOf(infoOf(format, c), c.scan); len(runs) == 1 && runs[0].Units == 1 {
 			return runs[0]
 		}
 		return Run{Pieces: uint32(c.Pages())}

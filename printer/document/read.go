@@ -64,6 +64,10 @@ type Found struct {
 	Runs []Run
 	// OnlyStores, from edition 4 on, is set for ZPL that stores formats, images or fonts, and prints no label.
 	OnlyStores bool
+	// Layered, from edition 5 on, is set for ZPL whose labels use the image of an earlier one as their background (^MCN).
+	Layered bool
+	// CutsGroups, from edition 5 on, is set for ZPL that cuts or pauses after groups of labels (^PQ).
+	CutsGroups bool
 }
 
 // Read is like [Receive], but also uses what the sender declared and what the device speaks. store gets the bytes of body
@@ -112,6 +116,9 @@ func Read[S any](body io.Reader, h Hints, store func(io.Reader) (S, error)) (S, 
 		}
 		if l, ok := payload.to.scan.(*labelScanner); ok && h.Edition >= piecesEdition {
 			found.OnlyStores = l.count == 0 && (l.loads || len(l.command) > 2 && l.command[1] == 'D') // the last command has no end
+			if h.Edition >= layersEdition {
+				found.Layered, found.CutsGroups = l.layered, l.cutsGroups
+			}
 		}
 		if h.Edition >= piecesEdition && !pjl.asksForCopies() {
 			found.Runs = runsOf(found.Info, payload.to.scan)

@@ -21,6 +21,7 @@ type zplScanner struct {
 	zplSyntax
 
 	start, at  int64
+	changes    int // of the syntax
 	inFormat   bool
 	blank      bool    // only white space since start
 	quantity   int     // ^PQ of this format
@@ -123,6 +124,7 @@ func (z *zplScanner) is(name string) bool {
 func (z *zplScanner) changing() bool { return z.is("CC") || z.is("CT") || z.is("CD") }
 
 func (z *zplScanner) change(b byte) {
+	before := z.zplSyntax
 	switch z.command[2] {
 	case 'C':
 		z.caret = b
@@ -130,6 +132,9 @@ func (z *zplScanner) change(b byte) {
 		z.tilde = b
 	case 'D':
 		z.comma = b
+	}
+	if z.zplSyntax != before {
+		z.changes++
 	}
 	z.command = nil
 }

@@ -21,10 +21,10 @@ type labelScanner struct {
 	obstacle string // why this format cannot be continued in the middle
 	runs     runs
 
-	// keeps is set by ^MCN, and kept when a format has then left its image for the next. layered means that a label has used one.
-	keeps, kept, layered bool
-	joinsLayers          bool // such a document is one unit
-	openEnded            bool // a format recalls a stored one, and does not say how often
+	layers
+	edition    uint32
+	cutsGroups bool // a format cuts or pauses after groups of several labels
+	openEnded  bool // a format recalls a stored one, and does not say how often
 
 	printed func() // is called at the end of each format that prints; may be nil
 }
@@ -40,6 +40,7 @@ func (l *labelScanner) note(name string, parameters []byte) {
 	case "DB", "DF", "DG", "DS", "DT", "DU", "DY", "IS":
 		l.loads = true
 	}
+	l.noteLayer(name)
 	if !l.inFormat || l.command[0] != l.caret {
 		return
 	}
@@ -53,6 +54,9 @@ func (l *labelScanner) note(name string, parameters []byte) {
 		l.stores = l.stores || len(p) > 1 && strings.EqualFold(p[1], "N")
 	case "MC":
 		l.keeps = strings.EqualFold(l.parameters()[0], "N")
+	case "PQ":
+		group, _ := l.group()
+		l.cutsGroups = l.cutsGroups || group > 1
 	case "PW", "LL", "MU", "JM":
 		l.size.note(name, parameters)
 	}
@@ -72,10 +76,9 @@ func (l *labelScanner) endFormat() bool {
 	l.unsure = l.unsure || l.stores && l.quantity > 1
 	if prints {
 		l.runs.add(l.quantity, l.obstacle)
-		l.layered = l.layered || l.kept
 		l.openEnded = l.openEnded || l.obstacle == storedFormat && l.quantityAt.Off <= l.start
 	}
-	l.kept = l.keeps && (l.kept || l.draws)
+	l.endLayer(prints)
 	l.draws, l.stores, l.obstacle = false, false, ""
 	return prints
 }
@@ -102,7 +105,9 @@ func (l *labelScanner) rest() (Span, bool) {
 }
 
 // broken keeps labels together that would lack their background if printing began at one of them.
-func (l *labelScanner) broken() bool { return l.layered && l.joinsLayers }
+func (l *labelScanner) broken() bool {
+	return l.edition == piecesEdition && l.layered || l.edition >= layersEdition && l.inseparable
+}
 
 func (l *labelScanner) pages() int {
 	if l.unsure {

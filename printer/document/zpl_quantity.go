@@ -1,6 +1,7 @@
 package document
 
 import (
+	"bytes"
 	"io"
 	"strconv"
 )
@@ -56,14 +57,79 @@ func (s *QuantityScanner) Write(p []byte) (int, error) {
 	return len(p), nil
 }
 
-// omitFromZPL returns the edit that lowers the quantity of the first format that prints, or nil if it has too few labels.
-func omitFromZPL(unit io.Reader, labels int) (edits []edit, err error) {
-	l := newLabelScanner()
+// group returns the second parameter of the current ^PQ, and the place of its digits. That is the number of labels after which the printer
+// cuts or pauses; 0: none.
+func (z *zplScanner) group() (labels int, at Section) {
+	_, rest, _ := bytes.Cut(z.command[3:], []byte{z.comma})
+	number := bytes.TrimLeft(rest, "+ \t\r\n")
+	digits := len(number) - len(bytes.TrimLeft(number, "0123456789"))
+	if digits > 0 {
+		labels, _ = strconv.Atoi(string(number[:digits])) // the largest int if it overflows
+	}
+	return labels, Section{z.from + int64(len(z.command)-len(number)), int64(digits)}
+}
+
+// maxRepeated is how much of a unit is kept in memory so that its format can be sent twice.
+const maxRepeated = 8 << 20
+
+// A batch is a format with a quantity.
+type batch struct {
+	from, to            int64
+	quantity, group     int
+	quantityAt, groupAt Section
+	once                bool // sending it twice would change or discard labels
+}
+
+// omitFromZPL returns the edits that lower the quantity of the first format that prints, or nil if it has too few labels.
+func omitFromZPL(unit io.Reader, labels int) ([]edit, error) {
+	head, err := io.ReadAll(io.LimitReader(unit, maxRepeated))
+	if err != nil {
+		return nil, err
+	}
+	b, err := firstBatch(io.MultiReader(bytes.NewReader(head), unit))
+	if err != nil || labels >= b.quantity {
+		return nil, err
+	}
+	left, open := b.quantity-labels, 0 // open is what the interrupted group lacks
+	if b.group > 0 && labels%b.group > 0 {
+		open = b.group - labels%b.group
+	}
+	finish := []edit{{b.quantityAt, strconv.Itoa(open)}, {b.groupAt, strconv.Itoa(open)}}
+	switch {
+	case open == left:
+		return finish, nil
+	case open == 0, open > left, b.once, b.to > int64(len(head)):
+		return []edit{{b.quantityAt, strconv.Itoa(left)}}, nil
+	}
+	// A printer counts groups from the start of a format, so the remaining groups need a format of their own.
+	rest := string(head[b.from:b.quantityAt.Off]) + strconv.Itoa(left-open) + string(head[b.quantityAt.Off+b.quantityAt.Len:b.to])
+	return append(finish, edit{Section{Off: b.to}, rest}), nil
+}
+
+// firstBatch returns the first format of a unit that prints.
+func firstBatch(unit io.Reader) (first batch, err error) {
+	var b batch
+	l, changes := newLabelScanner(), 0
+	l.observe = func(name string, parameters []byte) {
+		switch l.note(name, parameters); name {
+		case "XA":
+			b, changes = batch{from: l.from, once: l.kept}, l.changes
+		case "PQ":
+			b.group, b.groupAt = l.group()
+		case "EF", "EG", "ID", "JA", "JP", "JR":
+			b.once = true
+		}
+	}
 	l.printed = func() {
-		if l.count == 0 && labels < l.quantity {
-			edits = []edit{{l.quantityAt, strconv.Itoa(l.quantity - labels)}}
+		if l.count == 0 {
+			b.to, b.quantity, b.quantityAt = l.at, l.quantity, l.quantityAt
+			b.once = b.once || l.keeps || l.changes != changes
+			if b.groupAt.Off < b.quantityAt.Off+b.quantityAt.Len { // a digit serves as the comma
+				b.group = 0
+			}
+			first = b
 		}
 	}
 	_, err = io.Copy(&QuantityScanner{l}, unit)
-	return edits, err
+	return first, err
 }

@@ -14,27 +14,25 @@ import (
 const maxEffects = 1 << 16
 
 // A LabelSetup follows what a printer has received of a ZPL document of edition 1. A label may depend on any setting, graphic,
-// font or stored format before it. So where labels are skipped, the printer gets what they would have left behind.
+// font, background or stored format before it. So where labels are skipped, the printer gets what they would have left behind.
 type LabelSetup struct {
-	doc  io.ReaderAt
-	sent int64 // the printer is as if it had received the document up to here
-	scan *effectScanner
+	doc        io.ReaderAt
+	sent       int64 // the printer is as if it had received the document up to here
+	scan       *effectScanner
+	background *backgroundScanner
 }
 
 // NewLabelSetup returns a LabelSetup for a printer that has received nothing of doc.
 func NewLabelSetup(doc io.ReaderAt) *LabelSetup {
-	return &LabelSetup{doc: doc, scan: newEffectScanner()}
+	return &LabelSetup{doc: doc, scan: newEffectScanner(), background: newBackgroundScanner()}
 }
 
 // Label returns what the printer gets for a unit. That is the unit alone if the printer has just received the one before. With
 // repeat, for a further copy, commands that would cancel earlier labels are left out. If end is beyond the unit, the settings
 // and deletions up to there follow it.
 func (s *LabelSetup) Label(unit Span, repeat bool, end int64) (int64, io.Reader, error) {
-	if unit.Off < s.sent {
-		s.sent, s.scan = 0, newEffectScanner()
-	}
 	out := &parts{doc: s.doc}
-	if err := s.skip(out, unit.Off, true); err != nil {
+	if err := s.jump(out, unit); err != nil {
 		return 0, nil, err
 	}
 	if repeat {
@@ -48,8 +46,69 @@ func (s *LabelSetup) Label(unit Span, repeat bool, end int64) (int64, io.Reader,
 	}
 	out.section(s.sent, unit.Off+unit.Len)
 	s.sent = unit.Off + unit.Len
-	err := s.skip(out, end, false)
+	err := s.finish(out, end)
 	return out.size, io.MultiReader(out.readers...), err
+}
+
+// jump prepares the printer for a unit that does not follow the previous one. ZPL cannot keep an image without printing it, so the
+// fields of a background become part of the unit's own format. s.sent then lies behind the ^XA of that format.
+func (s *LabelSetup) jump(out *parts, unit Span) error {
+	if unit.Off == s.sent {
+		return nil
+	}
+	if err := s.readBackground(s.sent); err != nil {
+		return err
+	}
+	stale := s.background.kept && (s.background.layered || unit.Off > s.sent)
+	if stale {
+		out.text(s.background.spell(clearBackground))
+	}
+	if err := s.readBackground(unit.Off + unit.Len); err != nil {
+		return err
+	}
+	under, from := s.background.under, unit.Off
+	if under != nil {
+		from = under.from + 1 // the caret ends the command before it
+	}
+	if from < s.sent {
+		s.sent, s.scan = 0, newEffectScanner()
+	}
+	if err := s.skip(out, from, true); err != nil || under == nil {
+		return err
+	}
+	if !stale { // an earlier attempt may have left one
+		out.text(under.syntax.spell(clearBackground))
+	}
+	s.sent = under.to
+	return under.draw(out)
+}
+
+// finish writes the settings and deletions from s.sent up to an offset. It clears the background if the document does.
+func (s *LabelSetup) finish(out *parts, end int64) error {
+	if end <= s.sent {
+		return nil
+	}
+	if err := s.readBackground(s.sent); err != nil {
+		return err
+	}
+	kept := s.background.kept
+	if err := cmp.Or(s.skip(out, end, false), s.readBackground(end)); err != nil {
+		return err
+	}
+	if kept && !s.background.kept {
+		out.text(s.background.spell(clearBackground))
+	}
+	return nil
+}
+
+// readBackground brings s.background to an offset.
+func (s *LabelSetup) readBackground(to int64) error {
+	if to < s.background.at {
+		s.background = newBackgroundScanner()
+	}
+	at := s.background.at
+	_, err := io.CopyN(s.background, io.NewSectionReader(s.doc, at, to-at), to-at)
+	return err
 }
 
 // skip writes the effects of the document from s.sent up to an offset.
@@ -231,8 +290,10 @@ func (s *effectScanner) inLabel(name string) {
 		s.add(name + s.parameters()[0])
 	case "FL":
 		s.add(string(s.command))
-	case "BY", "CF", "CI", "CV", "EF", "EG", "FW", "JM", "JZ", "LH", "LL", "LR", "LS", "LT", "MD", "MF", "ML", "MM", "MN", "MT", "MU",
-		"PA", "PM", "PO", "PR", "PW", "RB", "RS", "RW", "SE", "SL", "SO", "SZ":
+	default:
+		if !isSetting(name) {
+			return
+		}
 		for i, p := range s.parameters() { // a parameter that is left out keeps its value
 			if p != "" {
 				name += string(rune('a' + i))
@@ -240,6 +301,16 @@ func (s *effectScanner) inLabel(name string) {
 		}
 		s.add(name)
 	}
+}
+
+// isSetting reports whether a command of a format stays in force for later labels.
+func isSetting(name string) bool {
+	switch name {
+	case "BY", "CF", "CI", "CV", "CW", "EF", "EG", "FL", "FW", "JM", "JZ", "LH", "LL", "LR", "LS", "LT", "MD", "MF", "ML", "MM", "MN", "MT", "MU",
+		"PA", "PM", "PO", "PR", "PW", "RB", "RS", "RW", "SE", "SL", "SO", "SZ":
+		return true
+	}
+	return false
 }
 
 // add makes the current command the effect with that key.
