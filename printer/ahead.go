@@ -1,6 +1,7 @@
 package printer
 
 import (
+	"cmp"
 	"slices"
 
 	"printq/printer/device"
@@ -139,8 +140,15 @@ func (c *Core) readyToFollow(w *queue.Work) {
 	}
 }
 
-// room returns Printed.Room.
+// room returns Printed.Room: what the device offers, limited by the URI option jobs.
 func (c *Core) room(w *queue.Work) uint32 {
+	if c.options.jobs == 1 {
+		return 0
+	}
+	return min(c.offeredRoom(w), uint32(cmp.Or(c.options.jobs, maxJobs)))
+}
+
+func (c *Core) offeredRoom(w *queue.Work) uint32 {
 	if r := c.session.room; r.attempt == w.Attempt && r.units > 1 && !c.drain {
 		return uint32(r.units)
 	}

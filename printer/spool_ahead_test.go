@@ -17,7 +17,6 @@ import (
 	"printq/integration/emulator"
 	"printq/printer/document"
 	"printq/printer/internal/testrenderer"
-	"printq/printer/ipp"
 	"printq/printer/reach"
 	"printq/printer/render/rendertest"
 	"printq/queue"
@@ -82,7 +81,7 @@ func withSpooler(t *testing.T, query string, o emulator.IPPOptions, test func(*s
 		go func() { _ = x.laser.Serve(x) }()
 		t.Cleanup(func() { _ = x.laser.Close() })
 		uri := "ipp://127.0.0.1/ipp/print" + query
-		d, err := ipp.Open(uri, reach.Unlimited().At("pipes", x.dial))
+		d, err := Opener{Policy: reach.Unlimited().At("pipes", x.dial)}.Open(uri)
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -182,6 +181,8 @@ func TestSpoolerWindow(t *testing.T) {
 	}{
 		"window=1":          {query: "?window=1", most: 1},
 		"window=3":          {query: "?window=3", most: 3},
+		"jobs=1":            {query: "?jobs=1", most: 1},
+		"jobs=2":            {query: "?jobs=2&window=3", most: 2},
 		"one job at a time": {takes: 1, most: 1},
 		"two at a time":     {takes: 2, most: 2},
 		"busy for data":     {busyAtDocument: true, most: 2},

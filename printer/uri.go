@@ -27,7 +27,11 @@ type common struct {
 	renderFirst bool   // all pages of a document are drawn before the first one is printed
 	site        string // whose agent reaches the device; empty: the members do
 	noPoll      bool   // the device is not polled
+	jobs        int    // the most jobs that may be in the printer at once; 0: as many as the device takes
 }
+
+// maxJobs is how many jobs the log lets into a printer.
+const maxJobs = 8
 
 // An Opener opens devices by their URIs.
 type Opener struct {
@@ -77,6 +81,7 @@ func openIPP(scheme string) func(string, url.Values, *reach.Policy) (device.Devi
 // With ?site=NAME, the agent of that site reaches the device: socket: and file: through a head, IPP and LPD by forwarding their connections.
 // With ?render=first, a document prints only if all of its pages can be drawn.
 // With ?poll=off, the device is not asked for its state while it is idle.
+// With ?jobs=N, at most N jobs are in the printer at once.
 //
 // Open does not connect to the device. Its error is ErrURI, or reach.ErrForbidden if this member's flags do not allow the
 // device.
@@ -184,6 +189,12 @@ func takeCommon(options url.Values) (o common, err error) {
 		}
 		o.noPoll = true
 	}
+	if options.Has("jobs") {
+		value := options.Get("jobs")
+		if o.jobs, err = strconv.Atoi(value); err != nil || o.jobs < 1 || o.jobs > maxJobs {
+			return o, fmt.Errorf("jobs must be 1 to %d, got %q", maxJobs, value)
+		}
+	}
 	if o.site = options.Get("site"); options.Has("site") {
 		if err := queue.CheckSiteName(o.site); err != nil {
 			return o, err
@@ -194,6 +205,7 @@ func takeCommon(options url.Values) (o common, err error) {
 	}
 	options.Del("site")
 	options.Del("poll")
+	options.Del("jobs")
 	options.Del("member")
 	options.Del("render")
 	return o, nil

@@ -44,6 +44,22 @@ func burstPlan(seed uint64) Plan {
 	return p
 }
 
+// TestJobLimit runs bursts and faults at devices with the URI option jobs.
+func TestJobLimit(t *testing.T) {
+	if ranApart(t) {
+		return
+	}
+	const seeds = 12
+	runPlans(t, plansBy(t, seeds, func(seed uint64) Plan {
+		p := aheadPlan(seed)
+		if seed%3 == 0 {
+			p = followPlan(seed)
+		}
+		p.LimitsJobs = p.Version == queue.Version
+		return p
+	}), seeds, []string{"ahead: limit of jobs is reached"})
+}
+
 // aheadBug is pieceBug for plans with jobs ahead.
 func aheadBug(name, before, statement, text string) sourceBug {
 	b := pieceBug(name, before, statement, text)

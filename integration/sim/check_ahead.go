@@ -36,6 +36,11 @@ func (h *committedLog) checkFollower(l line, began *queue.Job) {
 	} else if n == t.capacity() {
 		w.counts.add("ahead: window is full")
 	}
+	if n := len(bound(d)); t.jobs > 0 && n > t.jobs {
+		w.violated(aheadInvariant, "device %d is given %d jobs, which is more than its URI allows", l.Device, n)
+	} else if n == t.jobs && n < t.capacity() {
+		w.counts.add("ahead: limit of jobs is reached")
+	}
 	for _, x := range bound(d) {
 		j := h.job(x.Job)
 		if policy := h.state.Settings(j.Printer).InDoubt; j.Ttl > 0 || j.Released != 0 || tied(j) || x.Check || policy == "reprint" || policy == "skip" {

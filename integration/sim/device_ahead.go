@@ -1,6 +1,8 @@
 package sim
 
 import (
+	"fmt"
+
 	"printq/printer"
 	"printq/printer/device"
 	"printq/queue"
@@ -19,6 +21,20 @@ func (p *plainPrinter) widen() {
 		p.window = []int{8, 8, 4, 3, 2, 1}[r.IntN(6)]
 	}
 	p.path, p.room = 3*p.path, 3*p.room-3
+}
+
+// limitJobs adds the option jobs to the URI, if the plan asks for that.
+func (t *tray) limitJobs() {
+	p := t.w.plan
+	if !p.LimitsJobs {
+		return
+	}
+	separator := "?"
+	if t.site != nil {
+		separator = "&"
+	}
+	t.jobs = 1 + int((p.Seed+uint64(t.number))%3)
+	t.uri += fmt.Sprint(separator, "jobs=", t.jobs)
 }
 
 // capacity returns how many units a stream may have that are not out, or how many jobs a spooler may.

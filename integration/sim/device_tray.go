@@ -18,6 +18,7 @@ type tray struct {
 	number int
 	kind   DeviceKind
 	uri    string
+	jobs   int // the option of that name in uri; 0: none
 	// In a plan with sites, heads and spoolers have an address in their network: at a site, or else in that of the members.
 	site    *site
 	address string
@@ -60,6 +61,7 @@ func (w *World) addTray(kind DeviceKind) int {
 		t.plain = newPlainPrinter(t, kind)
 	}
 	w.place(t)
+	t.limitJobs()
 	w.trays = append(w.trays, t)
 	return number
 }

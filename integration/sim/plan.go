@@ -26,6 +26,8 @@ type Plan struct {
 	Mechanics bool `json:",omitempty"`
 	// Ahead lets jobs of one sheet follow each other into the printers (rule R36), and single labels slide. It needs Mechanics.
 	Ahead bool `json:",omitempty"`
+	// LimitsJobs gives every device the URI option jobs, with a value from 1 to 3.
+	LimitsJobs bool `json:",omitempty"`
 	// Runs lets heads take units ahead of the paper (rule R37), and gives their printers a paper path. It rules out RestoreDisks.
 	Runs bool `json:",omitempty"`
 	// Quantities makes most jobs ZPL with ^PQ, and spoolers heads. It needs Labels and the newest Version, and rules out RestoreDisks.

@@ -5,8 +5,10 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"strconv"
 	"time"
 
+	"printq/internal/device/uri"
 	"printq/internal/wait"
 	"printq/printer/device"
 )
@@ -54,10 +56,18 @@ func (s *Server) awaitJoin(ctx context.Context, t *task, u Unit) bool {
 	return true
 }
 
+// maxJobsOf returns how many jobs may be in the printer at once, according to the option jobs in the agent's own URI.
+func maxJobsOf(deviceURI string) int {
+	if n, err := strconv.Atoi(uri.Get(deviceURI, "jobs")); err == nil && n > 0 {
+		return min(n, maxRecent)
+	}
+	return maxRecent
+}
+
 // noteRoom takes device.Sent.Room. The caller holds mu.
 func (w *window) noteRoom(room int) {
 	t := w.t
-	if room = min(room, maxRecent); room > t.room {
+	if room = min(room, w.s.maxJobs); room > t.room {
 		t.news = true
 		t.notify()
 	}

@@ -24,7 +24,7 @@ type Options struct {
 	Dir string
 	// Printer is the printer behind the head. Nobody else may use it.
 	Printer device.Stream
-	// URI is the printer's URI, for Status.
+	// URI is the printer's URI, for Status and for its option jobs.
 	URI string
 	// Secret must be in every request.
 	Secret string
@@ -40,6 +40,7 @@ type Options struct {
 
 // A Server is a print head. One attempt prints at a time.
 type Server struct {
+	maxJobs   int // in the printer at once
 	options   Options
 	printer   device.Stream
 	identity  string
@@ -93,7 +94,7 @@ func NewServer(identity string, o Options) (*Server, error) {
 		return nil, errors.Join(err, st.close())
 	}
 	EraseUnits(o.Dir)
-	s := &Server{options: o, printer: o.Printer, uri: o.URI, identity: identity, boot: hostBoot(), store: st, after: o.After}
+	s := &Server{options: o, printer: o.Printer, uri: o.URI, maxJobs: maxJobsOf(o.URI), identity: identity, boot: hostBoot(), store: st, after: o.After}
 	s.stopwatch = stopwatch{rand.Text(), time.Now()}
 	if s.after == nil {
 		s.after = func(d time.Duration) (<-chan time.Time, func()) {

@@ -30,7 +30,7 @@ func Parse(address string, options url.Values, policy *reach.Policy) (*Device, e
 	}
 	for name := range options {
 		if name != "pin" {
-			return nil, fmt.Errorf("unknown option %q; a print agent has pin and member", name)
+			return nil, fmt.Errorf("unknown option %q; a print agent has pin, jobs and member", name)
 		}
 	}
 	at := net.JoinHostPort(strings.ToLower(host), port)

@@ -95,7 +95,7 @@ func parseOptions(options url.Values, pjl Mode) (o Options, err error) {
 	for _, name := range slices.Sorted(maps.Keys(options)) {
 		value := options.Get(name)
 		if err := o.set(name, value); errors.Is(err, errOption) {
-			return o, fmt.Errorf("%w %q: %s", err, name, "the options are pjl, speaks, dpi, color, images, jpeg, streams, media, status, confirm, count, unit, window, start, lines, timeout, probe, poll, member and site; for a socket also snmp; for a serial port also baud and flow")
+			return o, fmt.Errorf("%w %q: %s", err, name, "the options are pjl, speaks, dpi, color, images, jpeg, streams, media, status, confirm, count, unit, window, jobs, start, lines, timeout, probe, poll, member and site; for a socket also snmp; for a serial port also baud and flow")
 		} else if err != nil {
 			return o, fmt.Errorf("%s=%s: %w", name, value, err)
 		}
