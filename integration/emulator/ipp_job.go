@@ -70,6 +70,7 @@ func (p *IPP) accept(q *ippRequest) (j *ippJob, unsupported goipp.Attributes, st
 		unsupported.Add(integer("copies", j.copies))
 		j.copies = 1
 	}
+	j.duplex = p.lists("sides-default", goipp.String("two-sided-long-edge"))
 	if v := q.find(q.Job, "sides"); len(v) > 0 {
 		sides := v[0].V.String()
 		if p.lists("sides-supported", goipp.String(sides)) {

@@ -26,6 +26,8 @@ type IPPOptions struct {
 	NoCreateJob bool
 	// NoImpressions says that jobs do not report how many pages are printed.
 	NoImpressions bool
+	// EmptyTray says that one of several trays is empty. The printer lists media-empty-error, and prints from another tray.
+	EmptyTray bool
 	// History is the number of ended jobs that the printer remembers. The default is 100. A negative number means none.
 	History int
 	// MaxJobs is the number of open jobs at which the printer answers a further one with server-error-busy. 0 means no limit.
@@ -38,7 +40,7 @@ type IPPOptions struct {
 	OpenTime time.Duration
 
 	// Describe edits or replaces the printer attributes, for example with those of a real model. The printer obeys
-	// operations-supported, document-format-supported, sides-supported and printer-is-accepting-jobs. Describe must not
+	// operations-supported, document-format-supported, sides-supported, sides-default and printer-is-accepting-jobs. Describe must not
 	// use the printer.
 	Describe func(goipp.Attributes) goipp.Attributes
 	// EmptyState and EmptyReason are job-state and job-state-reasons of a job that waits for its document. Most real

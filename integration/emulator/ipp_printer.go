@@ -25,6 +25,10 @@ func (p *IPP) operations() []int {
 // state returns printer-state and printer-state-reasons (RFC 8011 §5.4.11 and §5.4.12).
 func (p *IPP) state() (int, string) {
 	const idle, processing, stopped = 3, 4, 5
+	reason := "none"
+	if p.options.EmptyTray {
+		reason = "media-empty-error"
+	}
 	switch {
 	case p.coverOpen:
 		return stopped, "cover-open-error"
@@ -35,9 +39,9 @@ func (p *IPP) state() (int, string) {
 	case p.offline:
 		return stopped, "paused"
 	case p.active() > 0:
-		return processing, "none"
+		return processing, reason
 	}
-	return idle, "none"
+	return idle, reason
 }
 
 // active returns the number of jobs that have a document and have not ended.
