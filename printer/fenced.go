@@ -38,7 +38,7 @@ func (p *planner) printUnit(w *queue.Work, n int) {
 	}
 	var options string
 	if p.drawing(w) == nil { // rendered pages contain their commands
-		options = setting.Encode(w.Format, w.Options)
+		options = setting.Encode(w.Format, w.Options, p.wouldShareSheet(w))
 	}
 	var expires time.Time
 	if n == w.Start {

@@ -55,6 +55,8 @@ type Operation struct {
 	framed, rawText bool
 	// unfinished says that the device is to leave out its default finishings.
 	unfinished bool
+	// oneSided says that the device is to print on one side, whatever its default.
+	oneSided bool
 	// inspection is set for CountPages.
 	inspection *inspection
 
@@ -173,6 +175,9 @@ func (op *Operation) job() (device.Job, error) {
 	}
 	if op.unfinished {
 		j.Options[ticket.Finishings] = "3" // none
+	}
+	if op.oneSided {
+		j.Options[ticket.Sides] = "one-sided"
 	}
 	if w.Selects {
 		j.Bytes = 0

@@ -28,6 +28,19 @@ func (c *Core) wouldBundle(w *queue.Work) bool {
 		finishes != nil && finishes("")
 }
 
+// wouldShareSheet reports whether a copy of a text could begin on the back of the previous copy, unless the device is told to print
+// on one side. Its own default may be two sides.
+func (c *Core) wouldShareSheet(w *queue.Work) bool {
+	s, twoSided := c.session.state, strings.HasPrefix(w.Options[ticket.Sides], "two-sided")
+	switch {
+	case w.Copies < 2, !isUnplannedText(w), s.Options.RawText:
+		return false
+	case s.Copies > 0: // an IPP printer separates the copies that it makes, and copyByCopy those of a two-sided job
+		return !twoSided && (c.mustExpandCopies(w) || w.Start%w.Units != 0 || w.Order().Uncollated())
+	}
+	return !twoSided || w.Units > 1 && w.Pages > 0 // such a job has a warning that sides is ignored
+}
+
 // finishes reports whether the device staples, punches or folds the copies of a job.
 func (c *Core) finishes(w *queue.Work) bool {
 	finishes, o := c.session.state.Options.Finishes, ticket.Options(w.Options)

@@ -118,8 +118,8 @@ func isGray(mode string) bool {
 	return !color.For(map[string]string{ticket.ColorMode: mode}).Color
 }
 
-// Encode returns the options that may become commands, as device.Unit.Options has them.
-func Encode(format string, options map[string]string) string {
+// Encode returns the options that may become commands, as device.Unit.Options has them. oneSided overrides sides.
+func Encode(format string, options map[string]string, oneSided bool) string {
 	names := []string{ticket.Raw, ticket.MediaType, ticket.Darkness, ticket.Speed}
 	for _, v := range variables {
 		names = append(names, v.option)
@@ -130,7 +130,9 @@ func Encode(format string, options map[string]string) string {
 			query.Set(name, value)
 		}
 	}
-	if document.Canonical(format) == document.Text { // each of its pages is sent alone
+	if oneSided || options[ticket.Sides] == "one-sided" {
+		query.Set(ticket.Sides, "one-sided")
+	} else if document.Canonical(format) == document.Text { // each of its pages is sent alone
 		query.Del(ticket.Sides)
 	}
 	return query.Encode()
