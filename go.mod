@@ -2,6 +2,9 @@ module printq
 
 go 1.26.0
 
+// Some printers have certificates with a negative serial number, which RFC 5280, section 4.1.2.2, asks clients to tolerate.
+godebug x509negativeserial=1
+
 require (
 	filippo.io/age v1.3.2
 	github.com/OpenPrinting/goipp v1.2.0

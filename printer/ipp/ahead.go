@@ -98,7 +98,7 @@ func (p *Printer) checkLine(ctx context.Context, l jobList) error {
 	if err != nil {
 		return err
 	}
-	if troubleOf(g).Reason != "" {
+	if troubleOf(g).Reason != "" && !p.capabilities.works(g) {
 		return errCannotFollow
 	}
 	if accepting, found := g.boolean("printer-is-accepting-jobs"); found && !accepting {

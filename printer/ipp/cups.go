@@ -20,8 +20,14 @@ func (c *capabilities) isRaw() bool {
 	return model == "Local Raw Printer" || model == "Remote Printer"
 }
 
-// forwardsBlindly reports whether this is a CUPS queue that may complete a job when it has sent it.
-func (c *capabilities) forwardsBlindly() bool {
+// isPAPPL reports whether this is a printer application such as LPrint. It counts a page when it has written its bytes.
+func (c *capabilities) isPAPPL() bool { return c.has("printer-firmware-name", "PAPPL") }
+
+// forwardsBlindly reports whether this is a print server that may complete a job when it has sent it.
+func (c *capabilities) forwardsBlindly() bool { return c.isPAPPL() || c.isBlindCUPS() }
+
+// isBlindCUPS reports whether this is a CUPS queue that does not pass on its printer's count.
+func (c *capabilities) isBlindCUPS() bool {
 	uri := c.text("device-uri")
 	scheme, _, _ := strings.Cut(uri, ":")
 	switch scheme {
@@ -34,7 +40,7 @@ func (c *capabilities) forwardsBlindly() bool {
 // countsFiles reports whether the job's impressions may be copies of its file, whatever their pages.
 func (m *monitor) countsFiles(s *jobStatus) bool {
 	copies, _ := remaining(m.remote.Job)
-	return m.capabilities.forwardsBlindly() && s.impressions <= copies
+	return m.capabilities.isBlindCUPS() && s.impressions <= copies
 }
 
 // showsPaper reports whether a completed job is the printer's word that paper came out. It is not if the printer counts 0 pages.

@@ -36,5 +36,6 @@
 // for the whole, because it cannot tell a lost connection from the end of the document.
 //
 // What happens behind the printer: a job with the reason queued-in-device was passed on to something that does not
-// report back. It counts as completed and only sent, with that reason as its detail.
+// report back. It counts as completed and only sent, with that reason as its detail. Jobs at PAPPL servers and at most CUPS
+// queues are only sent, too.
 package ipp

@@ -21,13 +21,15 @@ type monitor struct {
 	id           int
 	delivery     *delivery
 
-	out     int    // units reported to the caller as out
-	waiting string // the printer-state-reasons keyword reported last; empty: none
+	out      int    // units reported to the caller as out
+	waiting  string // the printer-state-reasons keyword reported last; empty: none
+	hasError bool   // the printer listed an error when it was last asked, which need not stop it
 
 	last     *jobStatus
 	lastSent int64         // of the document, in bytes, at the last poll
 	begun    time.Time     // when the job was first seen processing
 	changed  time.Time     // when the job or its transfer last made progress
+	moved    time.Time     // when the job was last believed to print, even without a count
 	interval time.Duration // until the next poll
 	notFound int           // polls in a row that did not find the job
 
@@ -153,6 +155,7 @@ func (m *monitor) update(ctx context.Context, now *jobStatus) error {
 		return err
 	}
 	if sent > m.lastSent || m.prints(now) {
+		m.moved = time.Now()
 		motion.Note(ctx)
 	}
 	m.last, m.lastSent = now, sent
@@ -172,7 +175,7 @@ func (m *monitor) prints(now *jobStatus) bool {
 	if m.begun.IsZero() && now.state == processing {
 		m.begun = time.Now()
 	}
-	if now.hasOutput() && !m.capabilities.forwardsBlindly() {
+	if now.hasOutput() && !m.capabilities.isBlindCUPS() {
 		return m.last != nil && (now.impressions > m.last.impressions || now.sheets > m.last.sheets)
 	}
 	copies, units := remaining(m.remote.Job)
@@ -229,7 +232,9 @@ func (m *monitor) needsDocument(now *jobStatus) bool {
 func (m *monitor) otherKind() bool { return m.last.name != jobName(m.remote.Job) }
 
 // stalled reports whether there was no progress for d, although the printer reports no reason for it.
-func (m *monitor) stalled(d time.Duration) bool { return m.waiting == "" && time.Since(m.changed) >= d }
+func (m *monitor) stalled(d time.Duration) bool {
+	return m.waiting == "" && !m.hasError && time.Since(m.changed) >= d
+}
 
 // sleep waits until the next poll is due or the transfer has ended. It returns true if the caller no longer wants to
 // wait.

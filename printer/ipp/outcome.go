@@ -45,7 +45,7 @@ func (m *monitor) outcome(ctx context.Context, s *jobStatus, canceledByUs bool) 
 			o.End = device.Untouched
 		}
 	case nothingOut:
-		o.Known = !m.delivery.broken && m.countsImpressions(ctx)
+		o.Known = !m.delivery.broken && !m.capabilities.isPAPPL() && m.countsImpressions(ctx) // LPrint counts a file at its end
 	default:
 		o.Known = !m.delivery.broken && m.unitsAreImpressions() && !m.mayBeTorn()
 	}

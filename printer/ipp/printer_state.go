@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"time"
 
 	"printq/internal/text/clip"
 	"printq/printer/device"
@@ -27,6 +28,7 @@ func (m *monitor) reportWaiting(reason, detail string) {
 
 // Values of printer-state (RFC 8011 §5.4.11).
 const (
+	printerIdle       = 3
 	printerProcessing = 4
 	printerStopped    = 5
 )
@@ -39,6 +41,24 @@ func (p *Printer) getState(ctx context.Context) (group, error) {
 	return group(m.Printer), nil
 }
 
+// errorPatience is how long a job may make no progress before an error counts as a stop, at a printer that says that it works.
+const errorPatience = time.Minute
+
+// works reports whether a printer's state says that it prints despite any errors. Some list an empty tray as an error, and print
+// from another tray. PAPPL's state describes the server, not its printer.
+func (c *capabilities) works(g group) bool {
+	state, _ := g.integer("printer-state")
+	return (state == printerIdle || state == printerProcessing) && !c.isPAPPL()
+}
+
+// halted reports whether the job or one ahead of it is stopped, or whether none has made progress for errorPatience.
+func (m *monitor) halted() bool {
+	isStopped := func(x *monitor) bool {
+		return x.last != nil && (x.last.state == stopped || x.last.hasReason("printer-stopped"))
+	}
+	return isStopped(m) || slices.ContainsFunc(m.others, isStopped) || min(time.Since(m.changed), time.Since(m.moved)) >= errorPatience
+}
+
 // checkPrinter asks the printer why the job makes no progress.
 func (m *monitor) checkPrinter(ctx context.Context) error {
 	if m.watched {
@@ -49,6 +69,9 @@ func (m *monitor) checkPrinter(ctx context.Context) error {
 		return ctx.Err() // the printer has just answered for the job: ask again at the next poll
 	}
 	t := troubleOf(g)
+	if m.hasError = t.Reason != ""; m.capabilities.works(g) && !m.halted() {
+		t = device.Trouble{}
+	}
 	m.reportWaiting(t.Reason, t.Detail)
 	return nil
 }
@@ -65,16 +88,16 @@ func (p *Printer) checkReady(ctx context.Context) error {
 	switch t := troubleOf(g); {
 	case state != printerStopped && (accepting || !found):
 		return nil
-	case t.Reason != "":
-		return &t
 	case state == printerProcessing:
 		return &device.Trouble{Reason: connecting, Detail: "the printer is busy with another job"}
+	case t.Reason != "":
+		return &t
 	default:
 		return fmt.Errorf("%w: the printer is not accepting jobs: %s", device.ErrUnreachable, cmp.Or(t.Detail, "look at its control panel"))
 	}
 }
 
-// troubleOf returns what keeps a printer from printing. The reason is empty if nothing does.
+// troubleOf returns what may keep a printer from printing. The reason is empty if it reports nothing.
 func troubleOf(g group) device.Trouble {
 	const reasons = "printer-state-reasons"
 	t := device.Trouble{Reason: stoppingReason(g.reasons(reasons)), Detail: clip.UTF8(g.text("printer-state-message"), 255)}
