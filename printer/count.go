@@ -18,6 +18,7 @@ type inspection struct {
 	drawing *device.Drawing // also for a text that turns out to need rendering
 	formats []string
 	spools  bool
+	text    textMode
 	patient bool // if the renderer fails, the inspection is tried again
 }
 
@@ -39,6 +40,10 @@ func (r *documentReader) inspect(ctx context.Context, d *Driver, op *Operation) 
 	}
 	if op.Work.Format == document.OctetStream {
 		warnings, err := r.checkReadable(op)
+		return 0, warnings, err
+	}
+	if document.Canonical(op.Work.Format) == document.Text && op.inspection.drawing.Format == "" {
+		warnings, err := longLineWarnings(r.document)
 		return 0, warnings, err
 	}
 	pages, err := r.countPages(ctx, op)
@@ -80,7 +85,7 @@ func (r *documentReader) checkReadable(op *Operation) ([]ticket.Warning, error) 
 // countPages returns how many pages the document has, or 0 if it is to stay as it is.
 func (r *documentReader) countPages(ctx context.Context, op *Operation) (int, error) {
 	readsItself, isText := op.Drawing == nil, document.Canonical(op.Work.Format) == document.Text
-	if r.drawn == nil || readsItself && isText && printsAsIs(r.document, op.Layout, op.inspection.spools) {
+	if r.drawn == nil || readsItself && isText && printsAsIs(r.document, op.Layout, op.inspection.text) {
 		return 0, nil
 	}
 	pages, err := r.drawn.Pages(ctx)

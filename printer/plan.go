@@ -74,14 +74,16 @@ func overflows(w *queue.Work, drawing *device.Drawing) bool {
 
 func (c *Core) countOperation(w *queue.Work, drawAll bool) *Operation {
 	d := profile.Device(c.drive.URI, c.session.state)
-	i := &inspection{drawing: c.drawingFor(w), formats: d.Reads, spools: d.Spools, patient: c.retry.count < patientTries}
+	i := &inspection{drawing: c.drawingFor(w), formats: d.Reads, spools: d.Spools, text: c.textMode(), patient: c.retry.count < patientTries}
 	return &Operation{Kind: CountPages, Work: w, DrawAll: drawAll, inspection: i}
 }
 
 // inspects reports whether a document is checked before it prints, even if its pages need not be counted.
 func (c *Core) inspects(w *queue.Work) bool {
-	unknown := w.Format == document.OctetStream && len(c.session.state.Formats) > 0 && !ticket.Options(w.Options).Asks(ticket.Raw)
-	return w.Edition > 0 && (unknown || c.drawing(w) != nil)
+	unknown := w.Format == document.OctetStream && len(c.session.state.Formats) > 0
+	mayBeCut := isUnplannedText(w) && c.textMode() == textWithCRLF && c.session.state.Drawing.Format == ""
+	risky := (unknown || mayBeCut) && !ticket.Options(w.Options).Asks(ticket.Raw)
+	return w.Edition > 0 && (risky || c.drawing(w) != nil)
 }
 
 // mayCount reports whether the pages of a job may have to be counted: those of PDFs always, and others if they are drawn.

@@ -10,14 +10,33 @@ import (
 	"strings"
 	"unicode/utf8"
 
+	"printq/internal/device/uri"
 	"printq/internal/ticket"
 	"printq/printer/internal/lineprinter"
 	"printq/printer/render/text"
 )
 
-// printsAsIs reports whether a text comes out right on a printer that reads text itself. wraps says that the printer
-// breaks long lines and pages.
-func printsAsIs(d Document, layout string, wraps bool) bool {
+// A textMode is how a device prints a text that it gets unchanged.
+type textMode uint8
+
+const (
+	textWithLF   textMode = iota // printq sets the printer up so that LF and FF return the carriage
+	textWithCRLF                 // only CR returns the carriage
+	textLaidOut                  // a print server takes any line ends, and breaks long lines and pages
+)
+
+func (c *Core) textMode() textMode {
+	switch {
+	case c.session.state.Options.NeedsCRLF:
+		return textWithCRLF
+	case uri.IsIPP(uri.Scheme(c.drive.URI)):
+		return textLaidOut
+	}
+	return textWithLF
+}
+
+// printsAsIs reports whether a text comes out right on a printer that reads text itself.
+func printsAsIs(d Document, layout string, mode textMode) bool {
 	paper, err := paperOf(layout)
 	if err != nil || paper.Edition == 0 {
 		return allBytes(d, func(_, b byte) bool { return b < utf8.RuneSelf })
@@ -25,7 +44,10 @@ func printsAsIs(d Document, layout string, wraps bool) bool {
 	// PCL's defaults are 10 cpi and 6 lpi, with margins of 1/4 inch at the sides and 1/2 inch at the ends. It cuts off long lines.
 	pcl := text.Paper{Width: paper.Width, Height: paper.Height, MarginX: 18, MarginY: 36, CPI: 10, LPI: 6}
 	columns, rows := pcl.Capacity(0, false)
-	if wraps {
+	if mode == textWithCRLF && !returnsCarriage(d) {
+		return false
+	}
+	if mode == textLaidOut {
 		columns, rows = math.MaxInt, math.MaxInt
 	}
 	column, row := 0, 0
@@ -46,6 +68,30 @@ func printsAsIs(d Document, layout string, wraps bool) bool {
 		}
 		return row <= rows
 	})
+}
+
+// returnsCarriage reports whether each line of a text begins at the left margin even if LF and FF only move the paper.
+func returnsCarriage(d Document) bool {
+	atMargin := true
+	return allBytes(d, func(previous, b byte) bool {
+		if b == '\n' || b == '\f' {
+			return true
+		}
+		indented := !atMargin && (previous == '\n' || previous == '\f')
+		atMargin = b == '\r'
+		return atMargin || !indented
+	})
+}
+
+// longLineWarnings checks a text for a printer that printq cannot render for, and whose width it does not know.
+func longLineWarnings(d Document) ([]ticket.Warning, error) {
+	const usualColumns = 80
+	s, err := lineprinter.Print(d, d.Size(), lineprinter.Options{}, func(string, lineprinter.Style) {})
+	if err != nil || s.Columns <= usualColumns {
+		return nil, err
+	}
+	return []ticket.Warning{textWarning("", "lines-long",
+		"the text has lines of up to %d columns, which this printer may cut off: check the printout, or shorten the lines", s.Columns)}, nil
 }
 
 // allBytes reports whether a document can be read, and ok accepts each of its bytes.

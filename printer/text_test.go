@@ -125,10 +125,10 @@ func TestTextPrintsAsIs(t *testing.T) {
 		"a\rb": false, "a\f\x1a": false, "a\ba": false, "\x1bEa": false, "a\x00": false,
 	} {
 		d := textFile{strings.NewReader(s)}
-		if got := printsAsIs(d, layoutOf(laser, textJob("")), false); got != want {
+		if got := printsAsIs(d, layoutOf(laser, textJob("")), textWithLF); got != want {
 			t.Errorf("%.30q: got %t", s, got)
 		}
-		if !printsAsIs(d, layoutOf(laser, &queue.Work{Format: document.Text}), false) {
+		if !printsAsIs(d, layoutOf(laser, &queue.Work{Format: document.Text}), textWithLF) {
 			t.Errorf("%.30q: edition 0 must send all ASCII unchanged", s)
 		}
 	}

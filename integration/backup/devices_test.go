@@ -27,7 +27,7 @@ func TestOldBackup(t *testing.T) {
 		{press.Tray(c, 0), 920, "printed", "not-printed"},
 		{head.Press(c, press.Socket(t, "", "", emulator.Options{}, true)), 20, "unknown", "unknown"},
 		{press.Socket(t, "counted", "", emulator.Options{}, true), 20, "unknown", "unknown"},
-		{press.IPP(t, "ipp", emulator.IPPOptions{}, true), 20, "printed", "unknown"},
+		{press.IPP(t, "ipp", emulator.IPPOptions{Formats: []string{"text/plain"}}, true), 20, "printed", "unknown"},
 		{press.Socket(t, "blind", "?pjl=off", emulator.Options{PJL: emulator.PJLSkipped}, false), 20, "unknown", "unknown"},
 	}
 	for _, d := range devices {

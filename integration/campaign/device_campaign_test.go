@@ -34,8 +34,8 @@ func TestDeviceCampaign(t *testing.T) {
 		press.Socket(t, "counted", "", press.Small(emulator.Options{}, page), true),
 		press.Socket(t, "blind", "?pjl=off", press.Small(emulator.Options{PJL: emulator.PJLSkipped}, page), false),
 		press.Label(t, page),
-		press.IPP(t, "ipp", emulator.IPPOptions{PageTime: page}, true),
-		press.IPP(t, "ipp-blind", emulator.IPPOptions{PageTime: page, NoCreateJob: true}, false),
+		press.IPP(t, "ipp", emulator.IPPOptions{Formats: []string{"text/plain"}, PageTime: page}, true),
+		press.IPP(t, "ipp-blind", emulator.IPPOptions{Formats: []string{"text/plain"}, PageTime: page, NoCreateJob: true}, false),
 		head.Press(c, press.Socket(t, "", "", press.Small(emulator.Options{}, page), true)),
 	}
 	for _, p := range presses {

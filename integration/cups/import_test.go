@@ -73,7 +73,8 @@ func TestImportedQueuesPrint(t *testing.T) {
 	ctx := harness.Within(t, 3*time.Minute)
 	socket := func() *press.Press { return press.Socket(t, "", "", press.Small(emulator.Options{}, 0), true) }
 	laser, left, right := socket(), socket(), socket()
-	office, web := press.IPP(t, "", emulator.IPPOptions{}, false), press.IPP(t, "", emulator.IPPOptions{}, false)
+	textOnly := emulator.IPPOptions{Formats: []string{"text/plain"}}
+	office, web := press.IPP(t, "", textOnly, false), press.IPP(t, "", textOnly, false)
 	old := behindLPD(t, socket())
 	const info = `Küche #4, "B" #2`
 	dir := savedBy(ctx, t, [][]string{

@@ -35,6 +35,9 @@ func (d Document) Page(n int) string {
 	return fmt.Sprintf(mark+"%s, page %d ===\n%s\n--- end of %s, page %d ---\n", d.Name, n, filler, d.Name, n)
 }
 
+// crlfPage returns page n as an IPP printer gets it. That printer must list no format that printq renders.
+func (d Document) crlfPage(n int) string { return strings.ReplaceAll(d.Page(n), "\n", "\r\n") }
+
 // Text returns the whole document.
 func (d Document) Text() []byte {
 	var b bytes.Buffer
@@ -68,7 +71,7 @@ func (d Document) number(p emulator.Page) int {
 	if _, err := fmt.Sscanf(string(after[:min(len(after), 20)]), "%d", &n); err != nil || n < 1 || n > d.Pages {
 		return 0
 	}
-	if !bytes.HasSuffix(bytes.TrimRight(p.Data, "\r\f"), []byte(d.Page(n))) {
+	if text := string(bytes.TrimRight(p.Data, "\r\f")); !strings.HasSuffix(text, d.Page(n)) && !strings.HasSuffix(text, d.crlfPage(n)) {
 		return 0
 	}
 	return n
@@ -120,7 +123,8 @@ func (d Document) begins(p emulator.Page, n int) bool {
 	if at < 0 {
 		return len(p.Data) < len("\x1b&k2G"+mark) // cut before the text that identifies it
 	}
-	return strings.HasPrefix(d.Page(n), string(bytes.TrimRight(p.Data[at:], "\r\f")))
+	text := string(bytes.TrimRight(p.Data[at:], "\r\f"))
+	return strings.HasPrefix(d.Page(n), text) || strings.HasPrefix(d.crlfPage(n), text)
 }
 
 // A Tally says how the paper differs from what should have come out.

@@ -80,7 +80,7 @@ func (w *walk) newDevice(kind string) *device {
 	var err error
 	if kind == "ipp" {
 		// A printer that reuses its job ids after a restart could take a deposed leader's document for another job.
-		p := emulator.NewIPP(emulator.IPPOptions{PageTime: pageTime, IDsGoOn: true})
+		p := emulator.NewIPP(emulator.IPPOptions{Formats: []string{"text/plain", "application/vnd.zebra-zpl"}, PageTime: pageTime, IDsGoOn: true})
 		err = p.StartAt(addr)
 		d.emulated, d.uri = p, p.URI()
 	} else {

@@ -46,6 +46,8 @@ type Choices struct {
 	PJL bool
 	// RawText says that the device wants text that is passed through without a byte added or left out.
 	RawText bool
+	// NeedsCRLF says that the device reads text with its own settings: only CR returns the carriage, and long lines may be cut off.
+	NeedsCRLF bool
 }
 
 // Rendered stands for rendered pages in calls of Choices.Carries.

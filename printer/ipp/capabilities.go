@@ -11,6 +11,7 @@ import (
 
 	"github.com/OpenPrinting/goipp"
 
+	"printq/internal/device/promise"
 	"printq/internal/text/clip"
 	"printq/internal/ticket"
 	"printq/printer/device"
@@ -70,7 +71,7 @@ func (c *capabilities) state() device.State {
 	perSet, _ := c.boolean(pagesPerSet + "-supported")
 	return device.State{
 		Formats: c.formats(), Drawing: c.drawing(),
-		Options: device.Choices{Resolutions: c.resolutions(), Carries: c.carries, Finishes: c.finishes, PagesPerSet: perSet},
+		Options: device.Choices{Resolutions: c.resolutions(), Carries: c.carries, Finishes: c.finishes, PagesPerSet: perSet, NeedsCRLF: c.needsCRLF()},
 	}
 }
 
@@ -148,6 +149,8 @@ func (p *Printer) describe(c *capabilities) string {
 		return fmt.Sprintf("%s: does not support %s, so %s", model, strings.Join(missing, ", "), blind)
 	case p.address.Blind:
 		return fmt.Sprintf("%s: driven with class=blind, so %s", model, blind)
+	case c.forwardsBlindly():
+		return model + ": keeps a list of jobs, " + promise.ServerOnlySends
 	}
 	return model + ": keeps a list of jobs, in which each job is found again (Create-Job, Get-Jobs)"
 }

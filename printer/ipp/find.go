@@ -34,7 +34,7 @@ type Found struct {
 	Queue bool
 	// Model, DeviceID and Media are printer-make-and-model, printer-device-id and media-default, as they were sent.
 	Model, DeviceID, Media string
-	// State has the Class, Formats and Drawing that Open would return.
+	// State has the Class, About, Formats and Drawing that Open would return.
 	State device.State
 }
 
@@ -108,7 +108,7 @@ func (f finder) describe(ctx context.Context, path string) (found Found, err err
 		URI: p.address.printerURI(), Pinned: f.at.Pin != nil, State: c.state(),
 		Model: c.text("printer-make-and-model"), DeviceID: c.text("printer-device-id"), Media: c.text("media-default"),
 	}
-	if found.State.Class = p.class(c); found.Pinned {
+	if found.State.Class, found.State.About = p.class(c), p.describe(c); found.Pinned {
 		found.URI = uri.With(found.URI, "pin", hex.EncodeToString(f.at.Pin))
 	}
 	own := c.text("printer-uri-supported") // PAPPL does not list the operation, but names its queues so

@@ -10,7 +10,6 @@ import (
 	"printq/printer/device"
 	"printq/printer/document"
 	"printq/printer/internal/collate"
-	"printq/printer/internal/ending"
 	"printq/printer/internal/motion"
 )
 
@@ -58,7 +57,7 @@ func (p *Printer) Send(ctx context.Context, w device.Window) (device.Sent, error
 	_, units := remaining(job)
 	body, err := joinUnits(ctx, w, units)
 	if err == nil {
-		body.Reader, body.size, err = ending.Document(body.Reader, body.size, job.Format)
+		err = capabilities.prepare(body, job)
 	}
 	if err != nil {
 		return sent, fmt.Errorf("document of job %d: %w", w.Job.ID, err)

@@ -13,7 +13,6 @@ import (
 	"printq/internal/wait"
 	"printq/printer/device"
 	"printq/printer/document"
-	"printq/printer/internal/ending"
 )
 
 // A transfer is a Send-Document request under way. The monitor that started it waits until done is closed.
@@ -30,7 +29,7 @@ func (m *monitor) sendDocument(ctx context.Context) error {
 		piece, n, err := m.remote.Document(ctx)
 		body := &documentBody{Reader: piece.Body, size: piece.Size}
 		if err == nil {
-			body.Reader, body.size, err = ending.Document(body.Reader, body.size, m.remote.Job.Format)
+			err = m.capabilities.prepare(body, m.remote.Job)
 		}
 		if err != nil {
 			return fmt.Errorf("document of job %d: %w", m.remote.Job.ID, err)

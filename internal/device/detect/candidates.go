@@ -36,7 +36,7 @@ type candidate struct {
 var rasterNames = map[string]string{document.PWG: "pwg", document.URF: "urf"}
 
 func ippCandidate(f ipp.Found) candidate {
-	c := candidate{uri: f.URI, class: f.State.Class, promise: promise.Of(f.State.Class, false, false), dpi: f.State.Drawing.DPI}
+	c := candidate{uri: f.URI, class: f.State.Class, promise: promise.Of(f.State.Class, false, false).Given(f.State.About), dpi: f.State.Drawing.DPI}
 	if _, _, ok := ticket.MediaSize(f.Media); ok {
 		c.media = clean(f.Media, maxText)
 	}
@@ -50,6 +50,15 @@ func ippCandidate(f ipp.Found) candidate {
 		c.note("No known authority vouches for the printer's certificate, so the URI pins the key that it presented just now.")
 	}
 	return c
+}
+
+// keyword returns a candidate's promise for the answer. Members before 0.14 refuse an agent's answer with the keyword forwarded,
+// so an agent says that only in the note, from which vet restores the keyword.
+func (s *survey) keyword(c candidate) string {
+	if s.atSite && c.promise == promise.Forwarded {
+		return string(promise.WholeJob)
+	}
+	return string(c.promise)
 }
 
 func (c *candidate) note(text string) { c.notes = append(c.notes, text) }

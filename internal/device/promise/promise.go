@@ -3,6 +3,7 @@ package promise
 
 import (
 	"slices"
+	"strings"
 
 	"printq/queue"
 )
@@ -17,6 +18,7 @@ const (
 	WholeJob  Promise = "whole-job" // the printer's list of jobs settles it
 	Confirmed Promise = "confirmed" // the printer confirms each unit, but cannot be asked later
 	Relayed   Promise = "relayed"   // a print head whose printer is not known to confirm
+	Forwarded Promise = "forwarded" // a print server that lists its jobs, but does not wait for the paper
 	Watched   Promise = "watched"   // the printer reports its state, and confirms nothing
 	Sent      Promise = "sent"      // the printer says nothing
 )
@@ -41,6 +43,17 @@ func Of(class queue.Class, confirms, reports bool) Promise {
 	return Sent
 }
 
+// ServerOnlySends ends the description (About) of a device whose promise is Forwarded. Descriptions are stored, so it must not change.
+const ServerOnlySends = "but completes a job when it has sent it to its printer"
+
+// Given returns the promise at a device with this description, whose class and feedback alone would give p.
+func (p Promise) Given(about string) Promise {
+	if p == WholeJob && strings.Contains(about, ServerOnlySends) {
+		return Forwarded
+	}
+	return p
+}
+
 // BehindHead returns the promise at a print head, such as the agent of a site, whose printer would have p by itself.
 func (p Promise) BehindHead() Promise { return Of(queue.Fenced, p == Counted || p == Confirmed, false) }
 
@@ -50,12 +63,12 @@ func At(d *queue.Device) Promise {
 		return ""
 	}
 	f := queue.FeedbackOf(d)
-	return Of(queue.Class(d.Class), f == queue.Confirms, f == queue.ReportsState)
+	return Of(queue.Class(d.Class), f == queue.Confirms, f == queue.ReportsState).Given(d.About)
 }
 
 // Compare is negative if p is stronger than q, and positive if it is weaker. Unknown keywords are the weakest.
 func Compare(p, q Promise) int {
-	weakestFirst := []Promise{Sent, Watched, Relayed, Confirmed, WholeJob, Counted, Exact}
+	weakestFirst := []Promise{Sent, Watched, Forwarded, Relayed, Confirmed, WholeJob, Counted, Exact}
 	return slices.Index(weakestFirst, q) - slices.Index(weakestFirst, p)
 }
 
@@ -68,6 +81,7 @@ var summaries = map[Promise]string{
 	WholeJob:  "Remembers its jobs, so they are normally confirmed, and in doubt only if it cannot tell what came out.",
 	Confirmed: "Confirms each page, but a failure leaves what it was printing in doubt.",
 	Relayed:   "Its agent sends each page exactly once, but the printer confirms nothing, so jobs are only sent.",
+	Forwarded: "The print server remembers its jobs, but does not wait for the paper, so jobs are only sent.",
 	Watched:   "Says when it cannot print, but jobs are only sent, and a failure leaves what it was printing in doubt.",
 	Sent:      "Cannot say what came out, so jobs are only sent, and a failure leaves what it was printing in doubt.",
 }
@@ -98,6 +112,9 @@ func (p Promise) Sentence() string {
 	case Relayed:
 		return "Every page is sent exactly once, whichever member fails. The agent does not say that its printer confirms pages, " +
 			"so a completed job may not be on paper."
+	case Forwarded:
+		return "Every job is sent exactly once as long as the print server remembers its jobs. If it has forgotten one, that job is reported as in doubt. " +
+			"The server does not wait for the paper, so a completed job was only sent."
 	case Watched:
 		return "The printer says when it cannot print, and jobs wait. It does not confirm pages, so a completed job was only sent. " + blindDoubt + onlySent
 	case Sent:
