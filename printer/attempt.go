@@ -13,6 +13,11 @@ func (p *planner) recordProgress(w *queue.Work) {
 	r := last.command.GetPrinted()
 	// A part is proposed only once. If it gets lost, the next one says more.
 	proposed := part == 0 || r.GetAttempt() == w.Attempt && int(r.GetUnits()) == units && r.GetPart() >= part
+	var reported uint32
+	if s := p.session.paged; w.Reprints && s.attempt == w.Attempt { // likewise proposed once
+		reported = uint32(s.units)
+		proposed = proposed && r.GetAttempt() == w.Attempt && r.GetReported() >= reported
+	}
 	room := p.room(w)
 	if units <= w.Printed && sent <= w.Sent && proposed && (room == 0 || w.Room > 0) {
 		return
@@ -20,10 +25,11 @@ func (p *planner) recordProgress(w *queue.Work) {
 	pending := r.GetAttempt() == w.Attempt && (int(r.GetUnits()) > w.Printed || int(r.GetSent()) > w.Sent)
 	if pending && p.now.Before(last.again) {
 		units, sent, part, room = int(r.GetUnits()), int(r.GetSent()), r.GetPart(), r.GetRoom()
+		reported = r.GetReported()
 	}
 	p.propose(printed, &queuepb.Command{Body: &queuepb.Command_Printed{Printed: &queuepb.Printed{
 		Device: p.drive.Device, Token: p.token(), Attempt: w.Attempt, Units: uint32(units), Sent: uint32(sent), Part: part,
-		OnlySent: p.session.onlySent(w), Room: room,
+		OnlySent: p.session.onlySent(w), Room: room, Reported: reported,
 	}}})
 }
 

@@ -20,7 +20,7 @@ func deepLaser(reports string, closesAtFIN bool) emulator.Options {
 	return model
 }
 
-// Whenever a fault strikes around a change of leader, every page is out or a person is asked about it.
+// Whenever a fault strikes around a change of leader, in_doubt=reprint prints every page.
 func TestContractUncountedFaultAroundHandover(t *testing.T) {
 	t.Parallel()
 	changes := map[string]func(*route){"planned": (*route).handOver, "urgent": (*route).stepAside, "crash": (*route).lose}
@@ -39,10 +39,7 @@ func TestContractUncountedFaultAroundHandover(t *testing.T) {
 						time.AfterFunc(after, func() { x.zebra.PowerOff(); _ = x.zebra.PowerOn() })
 						change(x)
 						x.lead()
-						out, job := x.end()
-						if out != 65 && !strings.HasPrefix(job, "held, doubt") || int(queue.ProgressOf(x.firstJob()).AtLeast) > out {
-							x.t.Errorf("%d pages and %s", out, job)
-						}
+						x.wantAtLeastOnce(65)
 					})
 				})
 			}

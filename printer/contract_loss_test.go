@@ -70,6 +70,10 @@ func TestContractWarnsOfLoss(t *testing.T) {
 					x.awaitSheets(c.out)
 					c.fault(x)
 					_, state := x.end()
+					c := c
+					if name == "jam, held" && way != direct { // as in warningAfterHold
+						c.warning += " " + queue.WarningUnconfirmed
+					}
 					if got := x.warningCodes(); got != c.warning {
 						x.t.Errorf("the job is %s with the warnings %q, want %q", state, got, c.warning)
 					}
@@ -351,7 +355,10 @@ func TestContractUncountedBetweenPages(t *testing.T) {
 				x.submitSheets(1, 40, 0)
 				x.awaitSheets(7)
 				time.Sleep(300 * time.Millisecond)
-				fault(x)
+				if fault(x); policy == "reprint" {
+					x.wantAtLeastOnce(40)
+					return
+				}
 				out, job := x.end()
 				g := queue.ProgressOf(x.firstJob())
 				if policy == "skip" && !strings.HasPrefix(job, "completed, doubt") ||
@@ -388,7 +395,10 @@ func TestContractUncountedInterrupted(t *testing.T) {
 					time.Sleep(10 * time.Second)
 					x.off.Store(true)
 					x.cutPower()
-					x.off.Store(false)
+					if x.off.Store(false); name == "handover" || name == "failover" {
+						x.wantAtLeastOnce(c.pages)
+						return
+					}
 					out, job := x.end()
 					if g := queue.ProgressOf(x.firstJob()); !strings.HasPrefix(job, "held, doubt") || g.AtLeast > 0 {
 						x.t.Errorf("%d pages and %s: %+v", out, job, g)
@@ -554,6 +564,10 @@ func TestContractUncountedBlackout(t *testing.T) {
 				x.startAgent()
 			}
 			x.restart() // a short stop does not make up for the long one
+			if name != "hold" {
+				x.wantAtLeastOnce(30)
+				return
+			}
 			out, job := x.end()
 			if g := queue.ProgressOf(x.firstJob()); !strings.HasPrefix(job, "held, doubt") || int(g.AtLeast) > out || int(g.AtMost) < out {
 				x.t.Errorf("%d pages and %s: %+v", out, job, g)

@@ -30,7 +30,7 @@ var (
 	// For the same reason, only local printers can then have a run of jobs in doubt.
 	doubtsAfterFailover = difference{allMoving, ""}
 	// An agent does not tell the leader whether its laser answers, so a hold may not have waited for the pages inside.
-	warningAfterHold = difference{"", queue.WarningUnwatched}
+	warningAfterHold = difference{"", queue.WarningUnwatched + " " + queue.WarningUnconfirmed}
 )
 
 func (d difference) on(x *route) string {

@@ -210,6 +210,8 @@ func isRisk(x ticket.Warning) bool {
 
 // lossWarnings warns if a device may have dropped units that count as out, since the job last began at its first page.
 func (c *Core) lossWarnings(w *queue.Work) []ticket.Warning {
-	outdated := func(x ticket.Warning) bool { return w.Printed == 0 || !isRisk(x) }
+	outdated := func(x ticket.Warning) bool {
+		return w.Printed == 0 || !isRisk(x) && x.Code != queue.WarningUnconfirmed
+	}
 	return c.withRisk(w, slices.DeleteFunc(slices.Clone(w.Warnings), outdated))
 }

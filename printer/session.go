@@ -21,6 +21,7 @@ type session struct {
 	room    progress // device.Intake.Room
 	further progress // device.Mark.Further
 	sides   progress // device.Sent.Sides
+	paged   progress // device.Sent.Reported
 	closed  progress // of the attempt that was closed last
 	failed  failedAttempt
 	unclear uint64 // the attempt of which one unit may or may not be out

@@ -32,6 +32,14 @@ func (t *transition) inDoubt(d *device, last uint32, why string, values ...any) 
 // inDoubtNear is inDoubt with the position that the paper has probably reached.
 func (t *transition) inDoubtNear(d *device, likely, last uint32, why string, values ...any) {
 	j := d.job
+	switch {
+	case t.reprintsUnattended(j) && d.mayHaveDropped():
+		d.takeBack(t.unitsSafe(d, why))
+	case j.Stopping == stopMove && t.asksAfterMove(d):
+		d.takeBack(0)
+	case j.stopsToContinue():
+		t.warnUnconfirmed(d, j)
+	}
 	tries := t.failedTries(j) + 1
 	t.recordDoubt(j, last, why, values...)
 	policy := j.printer.Settings.GetInDoubt()
@@ -47,7 +55,7 @@ func (t *transition) inDoubtNear(d *device, likely, last uint32, why string, val
 			t.awaitRelease(j) // once the doubt is answered
 		}
 		t.holdInDoubt(d)
-	case policy == "reprint" && t.version >= PaperVersion && (j.repeatsBatch(likely) || hasWarning(&j.Job, WarningDropped)):
+	case policy == "reprint" && t.version == PaperVersion && (j.repeatsBatch(likely) || hasWarning(&j.Job, WarningDropped)):
 		t.holdInDoubt(d)
 	case policy == "reprint":
 		if t.version >= PaperVersion {
@@ -74,8 +82,11 @@ func (t *transition) doubtDropped(d *device) bool {
 	if last <= a.From || d.Remote != "" {
 		return false
 	}
-	d.noteReached()
-	j.Printed, j.PrintedPiece = a.From, a.FromPiece
+	safe := uint32(0)
+	if t.reprintsUnattended(j) {
+		safe = min(t.unitsSafe(d, "cut-off"), last-1)
+	}
+	d.takeBack(safe)
 	t.inDoubt(d, last, "cut-off")
 	return true
 }

@@ -98,7 +98,8 @@ func TestDoubtAfterALoss(t *testing.T) {
 		{"wait", "connection-lost", "pages 1 to 7 of 10"},
 		{"wait", "printer-unwatched", "pages 1 to 7 of 10"},
 		{"hold", "paper-jammed", "pages 1 to 7 of 10"},
-		{"reprint", "pages-dropped", "pages 1 to 7 of 10"},
+		{"reprint", "pages-dropped", ""},
+		{"hold", "pages-dropped", "pages 1 to 7 of 10"},
 		{"reprint", "connection-lost", ""},
 		{"skip", "pages-dropped", ""},
 	} {

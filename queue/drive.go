@@ -110,6 +110,8 @@ type Work struct {
 	Watched bool
 	// Rested is the value of Printed when a laser without a counter was last seen to finish all that it had; 0: never in this attempt.
 	Rested int
+	// Reprints reports that in_doubt=reprint would continue after the pages that such a laser has reported, so the log wants their number.
+	Reprints bool
 	// Torn reports that an earlier attempt may have left a part of a receipt on the roll.
 	Torn bool
 	// TornBytes, with Torn, is the most that an image in that receipt may lack, unless printq has rendered it.
@@ -217,6 +219,7 @@ func (s *State) Drive(id uint64) Drive {
 		drive.Others = (len(d.printer.devicesFor(j)) > 1 || !d.mayGet(j) || j.printer.host() != d.printer) && d.reserved == nil
 		w.Watched, w.Torn = s.version >= PaperVersion && !w.Check, d.Torn
 		w.TornBytes, w.Rested = int64(d.TornBytes), int(d.Rested)
+		w.Reprints = s.reprintsUnattended(j)
 		w.Expires = s.beginBy(d)
 		drive.Work = w
 	}

@@ -27,6 +27,7 @@ func (j *job) startOver() {
 	j.seek(begin)
 	j.keepProgress()
 	j.LeftOut, j.Uncertain, j.Skipped, j.Restored = begin, 0, false, nil
+	j.forgetUnconfirmed()
 }
 
 // needsCount reports whether some of a restored job is out, and the log cannot tell where its rest begins.

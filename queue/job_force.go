@@ -18,6 +18,14 @@ func (t *transition) cutOff(j *job, what uint32) (doubt bool) {
 		d.Abandoned = append(d.Abandoned, &queuepb.AbandonedJob{Job: j.Id, Attempt: d.Attempt, Remote: d.Remote})
 	}
 	switch announced := d.class().announced(); {
+	case what == stopMove && t.asksAfterMove(d):
+		last := d.lastAtDevice()
+		if announced {
+			last = max(d.Intended, j.Printed)
+		}
+		d.takeBack(0)
+		t.recordDoubt(j, last, "moved-unconfirmed")
+		doubt = true
 	case announced && d.Intended > j.Printed:
 		t.recordDoubt(j, d.Intended, why)
 		doubt = true
@@ -52,6 +60,7 @@ func (t *transition) checkNotCanceled(j *job) error {
 
 // forceHold holds a bound job at once. It reserves no device, so that the rest can print at another.
 func (t *transition) forceHold(j *job) {
+	t.warnUnconfirmed(j.device, j)
 	if t.cutOff(j, stopHold) {
 		t.awaitRelease(j)
 		t.to(j, Held, reasonInDoubt)

@@ -21,12 +21,18 @@ func (t *transition) move(m *queuepb.Move) error {
 		return err
 	}
 	p, from := t.printers[m.Printer], j.printer.Name
+	if m.Force || j.Stopping == notStopping {
+		j.Asks = m.Ask && !m.StartOver && (!m.Force || m.Rest)
+	}
 	switch {
 	case j.device != nil && m.Force && !m.Rest && !m.StartOver: // the old printer is given up with its paper, and nobody is asked
 		t.cutOff(j, stopMove)
 		j.rewind()
 		t.transfer(j, p, Pending, "")
 	case j.device != nil && m.Force:
+		if !m.Ask && !m.StartOver {
+			t.warnUnconfirmed(j.device, j)
+		}
 		t.goOnAt(j, p, m.StartOver, t.cutOff(j, stopMove))
 	case j.device != nil:
 		if j.Stopping == notStopping {

@@ -54,6 +54,7 @@ func (t *transition) reprint(m *queuepb.Reprint) (id uint64, repeated bool, err 
 	if t.version >= PaperVersion {
 		j.LeftOut = j.pieces().position(j.Start, j.StartPiece)
 		j.Warnings = slices.DeleteFunc(slices.Clone(j.Warnings), warnsOfLoss)
+		j.forgetUnconfirmed()
 	}
 	t.result.Retain = append(t.result.Retain, extentsOf(j.Document)...)
 	j.Ttl = cmp.Or(j.Ttl, p.Settings.GetTtl())

@@ -68,6 +68,9 @@ func (t *transition) takeAnswer(j *job, m *queuepb.Resolve, out, next uint32) {
 	if out > j.piecesOut() { // a person's word is not the printer's
 		t.rateOutput(j, outputSent)
 	}
+	if !j.inDoubt() || out < j.piecesOut() || ProgressOf(&j.Job).AtLeast == 0 { // otherwise only the pieces in doubt were checked
+		j.forgetUnconfirmed()
+	}
 	cameOut := j.counted(out)
 	j.LeftOut = min(j.LeftOut+max(next, out)-out, next)
 	j.seek(next)

@@ -129,11 +129,23 @@ func (t *transition) writeStop(kind string, j *job, force bool, c *queuepb.Cause
 	t.end()
 }
 
+// stopsToContinue reports whether the job is stopping, and is to continue after what is out.
+func (j *job) stopsToContinue() bool {
+	return j.Stopping == stopHold || j.Stopping == stopMove && !j.StartsOver
+}
+
 // endStopped ends the attempt of a stopping job when it is known what came out (R9).
 func (t *transition) endStopped(d *device) {
 	j := d.job
-	if (j.Stopping == stopHold || j.Stopping == stopMove && !j.StartsOver) && t.holdInsideUnit(d) {
+	switch {
+	case !j.stopsToContinue():
+	case t.holdInsideUnit(d):
 		return
+	case j.Stopping == stopMove && t.asksAfterMove(d):
+		t.inDoubt(d, j.Printed, "moved-unconfirmed")
+		return
+	default:
+		t.warnUnconfirmed(d, j)
 	}
 	t.unbind(d, stoppedAs[j.Stopping])
 	t.finishStopping(j)

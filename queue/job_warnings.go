@@ -51,14 +51,19 @@ func (t *transition) warn(m *queuepb.Warn) error {
 	j.Warnings = m.Warnings
 	t.deviceChanged(d)
 	t.jobChanged(j)
-	t.beginAttemptLine("warn", d)
-	t.num("attempt", d.Attempt)
-	t.writeWarnings(j)
-	t.end()
+	t.writeWarn(d, j)
 	return nil
 }
 
-// WarningUnwatched is the code of the one warning that the log itself gives.
+func (t *transition) writeWarn(d *device, j *job) {
+	t.begin("warn", j.Printer, j.Id)
+	t.num("device", d.Id)
+	t.num("attempt", j.attempt().Number)
+	t.writeWarnings(j)
+	t.end()
+}
+
+// WarningUnwatched is the code of a warning that both the log and drivers give.
 const WarningUnwatched = "printer-unwatched"
 
 // With these warnings, a driver says that a printer which confirms nothing may have lost units that count as out.

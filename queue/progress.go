@@ -38,6 +38,10 @@ func (t *transition) printed(m *queuepb.Printed) error {
 	if moved {
 		j.Printed, d.Pages = m.Units, 0
 	}
+	if reported := min(m.Reported, j.Printed); reported > d.Reported {
+		d.Reported = reported
+		t.deviceChanged(d)
+	}
 	if room := min(m.Room, maxTogether); room > d.Room && d.RemoteLast == 0 {
 		d.Room = room
 		t.deviceChanged(d)

@@ -35,6 +35,8 @@ func (t *transition) doubtUnits(d *device, seen *queuepb.Drain, e evidence) bool
 	from, end := j.piecesOut(), j.pieces().in(e.doubt)
 	left, likely := end-from, j.likelyOut(seen, e.doubt)
 	switch {
+	case t.reprintsUnattended(j) && d.sawBatchFinish(seen, e.doubt):
+		return false
 	case likely == unknownLabels, seen.First == 0, seen.First > left, e.doubt != j.Printed+1, !d.batchIsWhole():
 	case seen.Last == 0 && reprints: // the other policies allow for a batch of another host
 		return false
@@ -47,6 +49,7 @@ func (t *transition) doubtUnits(d *device, seen *queuepb.Drain, e evidence) bool
 
 // repeatsBatch reports whether continuing the job could repeat many labels that are out: the paper has likely got that far, their
 // batch prints only whole, or its printer cannot say how far it has come. likely is from likelyOut, or 0 if nothing was seen.
+// Only PaperVersion holds a job for that.
 func (j *job) repeatsBatch(likely uint32) bool {
 	at := j.pieces().after(j.piecesOut())
 	many := j.pieces().in(cmp.Or(j.InDoubt.Last, j.total())) > j.piecesOut()+maxSeenAgain

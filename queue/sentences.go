@@ -201,6 +201,7 @@ var sentences = map[string]sentence{
 	"moved-by-force":     {nil, "the job was moved away from the device by force"},
 	"canceled-by-force":  {nil, "the job was canceled without waiting for the device"},
 	"held-by-force":      {nil, "the job was held without waiting for the device"},
+	"moved-unconfirmed":  {nil, "the job was moved away from a printer that does not confirm what it prints"},
 	"stopped-unclear":    {nil, "printing was stopped, and the device cannot say how far it came"},
 	"cut-off":            {nil, "the device was cut off while it printed"},
 	"mark-new":           {nil, "the device has a new mark: what it printed before is forgotten"},

@@ -57,7 +57,8 @@ const (
 	// PaperVersion added edition 4 of the rules for documents, progress and answers in labels (R25), and releases that continue.
 	// It also lets a device have images=columns or pjl=listed.
 	PaperVersion = 13
-	// OwnerVersion is the cluster version of release 0.14.
+	// OwnerVersion lets in_doubt=reprint use all its tries before it asks a person (R27). It added the warning, or the question,
+	// after a hold or move at a printer that confirms nothing (R29). It also lets a device have the option jobs=N.
 	OwnerVersion = 14
 )
 
@@ -199,6 +200,9 @@ var since = map[protoreflect.FullName]uint32{
 	"printq.queue.v1.JobMark.attempt":   PaperVersion,
 	"printq.queue.v1.JobMark.out":       PaperVersion,
 	"printq.queue.v1.JobMark.only_sent": PaperVersion,
+
+	"printq.queue.v1.Move.ask":         OwnerVersion,
+	"printq.queue.v1.Printed.reported": OwnerVersion,
 }
 
 // keywords holds the values that each printer setting takes, with the version in which they were added.

@@ -88,7 +88,7 @@ var unnamed = []string{
 	"Drawing", "Layout", "layout", "ranges", "Warnings", "content", "inspection", "takeover", "Watcher", "Unwatched", "Uptime",
 	// The search has no watchdog, and its devices neither cut receipts nor discard labels.
 	"watchdog", "Torn", "TornBytes", "inherits", "discards", "discard", "Discard", "Holding", "Force", "Hold", "CalledOff", "Address", "Unfinished",
-	"foundOff", // none is a laser without a counter
+	"foundOff", "Reprints", // none is a laser without a counter
 }
 
 // The core uses only the constant fields of an operation's Work.

@@ -102,6 +102,8 @@ func (h *committedLog) observeLabels(x line, j *jobHistory) {
 		if policy := h.w.plan.InDoubt; x.State != "held" && !a.calledOff && !x.Force {
 			l.allow(policy, a.least, a.most)
 			h.w.counts.add("labels: in_doubt=" + policy)
+		} else if !a.calledOff && !x.Force {
+			h.checkGaveUp(h.job(x.Job))
 		}
 	case x.StartOver:
 		l.leftOut = l.start

@@ -107,6 +107,17 @@ func (h *committedLog) checkPolicy(job *queue.Job, before, a *attemptFacts, out 
 	}
 }
 
+// checkGaveUp checks a job that is held in doubt although nobody has stopped it. Under reprint, that takes three tries.
+func (h *committedLog) checkGaveUp(job *queue.Job) {
+	doubt := job.GetInDoubt()
+	if doubt == nil || h.state.Version() < queue.OwnerVersion || h.w.plan.InDoubt != "reprint" || h.reconfigured {
+		return
+	}
+	if h.state.Settings(job.Printer).InDoubt == "reprint" && doubt.Tries < 3 && len(doubt.Together) == 0 {
+		h.w.violated(triesInvariant, "job %d waits for a person before its third try", job.Id)
+	}
+}
+
 // formats returns what a device says that it reads; nil: anything.
 func (w *World) formats(t *tray) []string {
 	if w.plan.mixed && t.number == 0 {

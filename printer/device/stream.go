@@ -139,6 +139,8 @@ type Sent struct {
 	NoPaper bool
 	// Risk says why a printer that confirms nothing may have lost units of the attempt that count as out.
 	Risk risk.Level
+	// Reported is how many of Out a laser without a counter has reported as printed; 0: unknown.
+	Reported int
 	// Sides is how many sides each copy of a document that is one unit has made, if the printer has reported that.
 	Sides int
 	// Slides means that the device would take further units of the attempt while these print.

@@ -236,6 +236,7 @@ func (s *sending) report() {
 		now.Out = max(s.monitor.out(s), now.Out)
 	}
 	now.Whole, now.NoPaper, now.Sides, now.Slides = max(now.Whole, now.Out), s.noPaper, s.sides, s.sliding
+	now.Reported = min(s.unitsReported(), now.Out)
 	if now.Part = s.part; now.Out == s.sent.Out && time.Since(s.reported) < partInterval {
 		now.Part = s.sent.Part
 	}

@@ -973,7 +973,9 @@ type Printed struct {
 	// As in Done, which another leader may propose.
 	OnlySent bool `protobuf:"varint,7,opt,name=only_sent,json=onlySent,proto3" json:"only_sent,omitempty"`
 	// The device has the whole job, and takes further ones until it has this many (rule R36).
-	Room          uint32 `protobuf:"varint,8,opt,name=room,proto3" json:"room,omitempty"`
+	Room uint32 `protobuf:"varint,8,opt,name=room,proto3" json:"room,omitempty"`
+	// Units whose pages a laser without a counter has reported (rule R27); 0: unknown.
+	Reported      uint32 `protobuf:"varint,9,opt,name=reported,proto3" json:"reported,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -1060,6 +1062,13 @@ func (x *Printed) GetOnlySent() bool {
 func (x *Printed) GetRoom() uint32 {
 	if x != nil {
 		return x.Room
+	}
+	return 0
+}
+
+func (x *Printed) GetReported() uint32 {
+	if x != nil {
+		return x.Reported
 	}
 	return 0
 }
@@ -2243,7 +2252,7 @@ const file_decisions_proto_rawDesc = "" +
 	"\x06device\x18\x01 \x01(\x04R\x06device\x12,\n" +
 	"\x05token\x18\x02 \x01(\v2\x16.printq.queue.v1.TokenR\x05token\x12\x18\n" +
 	"\aattempt\x18\x03 \x01(\x04R\aattempt\x124\n" +
-	"\bwarnings\x18\x04 \x03(\v2\x18.printq.queue.v1.WarningR\bwarnings\"\xd8\x01\n" +
+	"\bwarnings\x18\x04 \x03(\v2\x18.printq.queue.v1.WarningR\bwarnings\"\xf4\x01\n" +
 	"\aPrinted\x12\x16\n" +
 	"\x06device\x18\x01 \x01(\x04R\x06device\x12,\n" +
 	"\x05token\x18\x02 \x01(\v2\x16.printq.queue.v1.TokenR\x05token\x12\x18\n" +
@@ -2252,7 +2261,8 @@ const file_decisions_proto_rawDesc = "" +
 	"\x04sent\x18\x05 \x01(\rR\x04sent\x12\x12\n" +
 	"\x04part\x18\x06 \x01(\rR\x04part\x12\x1b\n" +
 	"\tonly_sent\x18\a \x01(\bR\bonlySent\x12\x12\n" +
-	"\x04room\x18\b \x01(\rR\x04room\"\x8a\x03\n" +
+	"\x04room\x18\b \x01(\rR\x04room\x12\x1a\n" +
+	"\breported\x18\t \x01(\rR\breported\"\x8a\x03\n" +
 	"\x04Done\x12\x16\n" +
 	"\x06device\x18\x01 \x01(\x04R\x06device\x12,\n" +
 	"\x05token\x18\x02 \x01(\v2\x16.printq.queue.v1.TokenR\x05token\x12\x18\n" +

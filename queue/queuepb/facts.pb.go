@@ -2393,7 +2393,9 @@ type Move struct {
 	// Print the job from its beginning, even if pages are out or in doubt.
 	StartOver bool `protobuf:"varint,5,opt,name=start_over,json=startOver,proto3" json:"start_over,omitempty"`
 	// With force: print only the rest, as without force. Otherwise the job goes back to where it was last continued.
-	Rest          bool `protobuf:"varint,6,opt,name=rest,proto3" json:"rest,omitempty"`
+	Rest bool `protobuf:"varint,6,opt,name=rest,proto3" json:"rest,omitempty"`
+	// If the old printer confirms nothing, hold the job in doubt until a person has counted its paper.
+	Ask           bool `protobuf:"varint,7,opt,name=ask,proto3" json:"ask,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -2466,6 +2468,13 @@ func (x *Move) GetStartOver() bool {
 func (x *Move) GetRest() bool {
 	if x != nil {
 		return x.Rest
+	}
+	return false
+}
+
+func (x *Move) GetAsk() bool {
+	if x != nil {
+		return x.Ask
 	}
 	return false
 }
@@ -4008,7 +4017,7 @@ const file_facts_proto_rawDesc = "" +
 	"\x05cause\x18\x02 \x01(\v2\x16.printq.queue.v1.CauseR\x05cause\x12\x0e\n" +
 	"\x02at\x18\x03 \x01(\tR\x02at\x12\x1d\n" +
 	"\n" +
-	"start_over\x18\x04 \x01(\bR\tstartOver\"\xa9\x01\n" +
+	"start_over\x18\x04 \x01(\bR\tstartOver\"\xbb\x01\n" +
 	"\x04Move\x12\x10\n" +
 	"\x03job\x18\x01 \x01(\x04R\x03job\x12\x18\n" +
 	"\aprinter\x18\x02 \x01(\tR\aprinter\x12\x14\n" +
@@ -4016,7 +4025,8 @@ const file_facts_proto_rawDesc = "" +
 	"\x05cause\x18\x04 \x01(\v2\x16.printq.queue.v1.CauseR\x05cause\x12\x1d\n" +
 	"\n" +
 	"start_over\x18\x05 \x01(\bR\tstartOver\x12\x12\n" +
-	"\x04rest\x18\x06 \x01(\bR\x04rest\"\xa8\x01\n" +
+	"\x04rest\x18\x06 \x01(\bR\x04rest\x12\x10\n" +
+	"\x03ask\x18\a \x01(\bR\x03ask\"\xa8\x01\n" +
 	"\aReprint\x12\x10\n" +
 	"\x03job\x18\x01 \x01(\x04R\x03job\x12\x12\n" +
 	"\x04from\x18\x02 \x01(\rR\x04from\x12\x18\n" +

@@ -617,7 +617,9 @@ type Job struct {
 	StartsOver bool `protobuf:"varint,195,opt,name=starts_over,json=startsOver,proto3" json:"starts_over,omitempty"`
 	// A stored format that the job recalls was seen to print a batch, although the document asks for one label.
 	// Its quantities then count for nothing.
-	RecallsBatch  bool `protobuf:"varint,196,opt,name=recalls_batch,json=recallsBatch,proto3" json:"recalls_batch,omitempty"`
+	RecallsBatch bool `protobuf:"varint,196,opt,name=recalls_batch,json=recallsBatch,proto3" json:"recalls_batch,omitempty"`
+	// Move.ask. It counts only while the job is stopping for a move.
+	Asks          bool `protobuf:"varint,197,opt,name=asks,proto3" json:"asks,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -1229,6 +1231,13 @@ func (x *Job) GetStartsOver() bool {
 func (x *Job) GetRecallsBatch() bool {
 	if x != nil {
 		return x.RecallsBatch
+	}
+	return false
+}
+
+func (x *Job) GetAsks() bool {
+	if x != nil {
+		return x.Asks
 	}
 	return false
 }
@@ -2544,7 +2553,9 @@ type Device struct {
 	// As in the last Resume.
 	Address string `protobuf:"bytes,205,opt,name=address,proto3" json:"address,omitempty"`
 	// The units that were out at the last Resume of the current attempt that had rested set.
-	Rested        uint32 `protobuf:"varint,206,opt,name=rested,proto3" json:"rested,omitempty"`
+	Rested uint32 `protobuf:"varint,206,opt,name=rested,proto3" json:"rested,omitempty"`
+	// The highest Printed.reported of the current attempt.
+	Reported      uint32 `protobuf:"varint,207,opt,name=reported,proto3" json:"reported,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -3030,6 +3041,13 @@ func (x *Device) GetAddress() string {
 func (x *Device) GetRested() uint32 {
 	if x != nil {
 		return x.Rested
+	}
+	return 0
+}
+
+func (x *Device) GetReported() uint32 {
+	if x != nil {
+		return x.Reported
 	}
 	return 0
 }
@@ -4193,7 +4211,7 @@ const file_records_proto_rawDesc = "" +
 	"from_piece\x18\n" +
 	" \x01(\rR\tfromPiece\x12#\n" +
 	"\rprinted_piece\x18\v \x01(\rR\fprintedPiece\x12\x14\n" +
-	"\x05sides\x18\f \x01(\rR\x05sides\"\xc7\x14\n" +
+	"\x05sides\x18\f \x01(\rR\x05sides\"\xdc\x14\n" +
 	"\x03Job\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\x04R\x02id\x12\x18\n" +
 	"\aprinter\x18\x02 \x01(\tR\aprinter\x12\x14\n" +
@@ -4290,7 +4308,8 @@ const file_records_proto_rawDesc = "" +
 	"\facknowledged\x18\xbe\x01 \x01(\bR\facknowledged\x12 \n" +
 	"\vstarts_over\x18\xc3\x01 \x01(\bR\n" +
 	"startsOver\x12$\n" +
-	"\rrecalls_batch\x18\xc4\x01 \x01(\bR\frecallsBatchB\f\n" +
+	"\rrecalls_batch\x18\xc4\x01 \x01(\bR\frecallsBatch\x12\x13\n" +
+	"\x04asks\x18\xc5\x01 \x01(\bR\x04asksB\f\n" +
 	"\n" +
 	"_key_owner\"@\n" +
 	"\x06Sender\x12\x18\n" +
@@ -4399,7 +4418,7 @@ const file_records_proto_rawDesc = "" +
 	"\x05roles\x18\x04 \x03(\tR\x05roles\x12\x18\n" +
 	"\aexpires\x18\x05 \x01(\x03R\aexpires\x12\x0e\n" +
 	"\x02by\x18\x06 \x01(\tR\x02by\x12\x12\n" +
-	"\x04made\x18\a \x01(\x03R\x04made\"\x9e\x0f\n" +
+	"\x04made\x18\a \x01(\x03R\x04made\"\xbb\x0f\n" +
 	"\x06Device\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\x04R\x02id\x12\x10\n" +
 	"\x03uri\x18\x02 \x01(\tR\x03uri\x12\x18\n" +
@@ -4474,7 +4493,8 @@ const file_records_proto_rawDesc = "" +
 	"\btogether\x18\xcb\x01 \x03(\x04R\btogether\x12\"\n" +
 	"\fspoiled_unit\x18\xcc\x01 \x01(\rR\vspoiledUnit\x12\x19\n" +
 	"\aaddress\x18\xcd\x01 \x01(\tR\aaddress\x12\x17\n" +
-	"\x06rested\x18\xce\x01 \x01(\rR\x06rested\"\xf1\x01\n" +
+	"\x06rested\x18\xce\x01 \x01(\rR\x06rested\x12\x1b\n" +
+	"\breported\x18\xcf\x01 \x01(\rR\breported\"\xf1\x01\n" +
 	"\bJobAhead\x12\x10\n" +
 	"\x03job\x18\x01 \x01(\x04R\x03job\x12\x18\n" +
 	"\aattempt\x18\x02 \x01(\x04R\aattempt\x124\n" +
