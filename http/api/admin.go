@@ -215,6 +215,9 @@ type Move struct {
 	Rest bool `json:"rest,omitempty"`
 	// StartOver prints the job from its beginning. Without it, the job continues after what is out, or is held in doubt.
 	StartOver bool `json:"start_over,omitempty"`
+	// Ask holds a partly printed job in doubt if its old printer confirms nothing, so that a person can say how much came out.
+	// Without it, the job continues with a warning. Ask is ignored before cluster version 14.
+	Ask bool `json:"ask,omitempty"`
 	Cause
 }
 

@@ -7,7 +7,8 @@ import { t } from "./messages.js";
 import { paperOf } from "./paper.js";
 import { askPrinter } from "./printer-picker.js";
 import { destinationOf, isRedirected } from "./redirect.js";
-import { may, owns, post } from "./server.js";
+import { get, may, owns, post } from "./server.js";
+import { isUnconfirmed, moveAndAsk, releaseFromCount } from "./unconfirmed.js";
 import { printers, titleOf } from "./watch.js";
 import { clock, count, isAway, jobName, lower, outOf, printerName, total, unitOf } from "./words.js";
 
@@ -56,12 +57,13 @@ export async function hold(job) {
   if (begun(job) && !await confirmed({
     title: `Hold ${jobName(job)}?`, text: `It has begun. Other jobs go first then. When you release it, it ${continues() ? "goes on where it stopped" : `prints from ${restart(job)} again`}.`, yes: "Hold it", no: "Let it print",
   })) return;
-  await stop(job, "hold", ["Release it", () => release(job)]);
+  await stop(job, "hold", ["Release it", async () => release(await get(`/v1/jobs/${job.id}`).catch(() => job))]);
 }
 
 export const mayPrintTwice = (job) => job.restored && !["not-printed", "printed"].includes(job.restored.finding);
 
 export async function release(job) {
+  if (isUnconfirmed(job)) return releaseFromCount(job);
   const out = job.restored?.finding === "printed";
   if (mayPrintTwice(job) && !await confirmed({
     title: `${jobName(job)} may print twice`, text: findingOf(job)[1], yes: "Print it", no: "Keep it held",
@@ -130,11 +132,11 @@ export async function askMove(jobs, asked) {
 
 export async function move(job) {
   if (job.stopping === "move") return moveNow(job, { printer: job.move_to });
-  const text = continues() ? hasPaper(job) && "It has begun. There it goes on where it stopped."
+  const text = continues() ? hasPaper(job) && "It has begun. There it goes on where it stopped. If its printer does not confirm pages, the job first asks how many printed."
     : (begun(job) || job.failure && outOf(job) > 0) && `It has begun. There it prints from ${restart(job)} again.`;
   const to = await askMove([job], { title: `Move ${jobName(job)} to another printer`, text: text || "", yes: "Move it" });
   if (to && job.stopping) return moveNow(job, to); // it waits to be held, and only force ends that
-  if (!to || !await attempt("moved", async () => { job = await act(job, "move", to); })) return;
+  if (!to || !await attempt("moved", async () => { job = await moveAndAsk(job, to); })) return;
   if (!job.stopping) say(moved(job));
   else say(`${jobName(job)} moves to ${destination(to.printer)} when ${titleOf(job.printer)} has said what came out.`, job.state === "stopped" && ["Do not wait", () => moveNow(job, to)]);
 }
@@ -170,7 +172,7 @@ async function moveNow(job, { printer, start_over }) {
     title: `Move ${jobName(job)} without waiting?`, yes: "Move it now", no: "Wait", fields: startOverField(start_over),
     text: `${titleOf(job.printer)} has not said what came out. ${then}`,
   });
-  if (form) await attempt("moved", async () => say(moved(await act(job, "move", { ...moveOf(printer, form), force: true, rest: continues() && !form.has("start_over") || undefined }))));
+  if (form) await attempt("moved", async () => say(moved(await moveAndAsk(job, { ...moveOf(printer, form), force: true, rest: continues() && !form.has("start_over") || undefined }))));
 }
 
 const askReason = {

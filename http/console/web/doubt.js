@@ -2,7 +2,6 @@
 
 import { useLayoutEffect, useRef, useState } from "preact/hooks";
 import { obstacle, stepAside } from "./actions.js";
-import { chosen } from "./chosen.js";
 import { attempt, confirmed, say } from "./dialog.js";
 import { Answers, usePending } from "./doubt-answers.js";
 import { answersTo, Count, restAfter } from "./doubt-count.js";
@@ -16,6 +15,7 @@ import { languages } from "./printer-languages.js";
 import { pagesOf } from "./progress.js";
 import { senderOf } from "./sender.js";
 import { mayAnswer, me, post } from "./server.js";
+import { askPartial } from "./unconfirmed.js";
 import { Sheet, sheetLabel } from "./sheet.js";
 import { printers, titleOf } from "./watch.js";
 import { WhoAnswers } from "./who-answers.js";
@@ -72,11 +72,6 @@ function resolve(job, { came_out, partial }) {
   const isOlder = (problem) => problem.status === 400 && !problem.code && !hasQuantities(job);
   return send({ came_out, partial }).catch((problem) => (isOlder(problem) ? send({ printed: came_out }) : Promise.reject(problem)));
 }
-
-/** Asks what to do with an indivisible batch that the doubt does not list, such as an earlier one. */
-const askPartial = (job) => chosen({
-  title: t("doubt.inBatch", { job: jobName(job) }), yes: t("doubt.answer"), choices: [["reprint", t("doubt.batchAgain")], ["skip", t("doubt.batchSkip")]],
-});
 
 /** The two answers about one unit. */
 function yesOrNo(job, unit) {

@@ -14,6 +14,7 @@ import { progressOf, unitAtHand } from "./progress.js";
 import { day, Unread, useReport } from "./report.js";
 import { Sender } from "./sender.js";
 import { may, mayAnswer, me, onlyPrints, post } from "./server.js";
+import { isUnconfirmed, moveAndAsk, releaseFromCount } from "./unconfirmed.js";
 import { isolate } from "./text.js";
 import { printers, titleOf } from "./watch.js";
 import { clock, count, failure, jobName, lower, total, warningOf } from "./words.js";
@@ -137,6 +138,10 @@ const Line = ({ job, selected, cursor, toggle }) => html`<tr id=${`job-${job.id}
 async function actOn(jobs, act) {
   const [title, verb] = jobActions.find(([, , does]) => does === act), able = jobs.filter((job) => !obstacle(job, verb));
   if (!able.length && jobs.length) return say(`${obstacle(jobs[0], verb)}.`);
+  if (verb === "release" && able.some(isUnconfirmed)) {
+    for (const job of able.filter(isUnconfirmed)) if (!await releaseFromCount(job)) return;
+    return actOn(able.filter((job) => !isUnconfirmed(job)), act);
+  }
   if (able.length < 2) return able.length && act(able[0]);
   const again = (verb === "move" || verb === "hold") && !continues() && able.some(begun) ? "Those that have begun print from their first page again." : "";
   const twice = verb === "release" && able.some(mayPrintTwice) ? "Some may be printed already, and would come out twice." : "";
@@ -148,7 +153,7 @@ async function actOn(jobs, act) {
   } else if (text && !await confirmed({ title: `${title} ${able.length} jobs?`, text, yes: title })) return;
   const done = { hold: "held", release: "released", move: "moved", cancel: "canceled" }[verb];
   await attempt(done, async () => {
-    const results = await Promise.allSettled(able.map((job) => post(`/v1/jobs/${job.id}/${verb}`, to ?? {})));
+    const results = await Promise.allSettled(able.map((job) => (to ? moveAndAsk(job, to) : post(`/v1/jobs/${job.id}/${verb}`, {}))));
     const changed = results.flatMap((result) => result.value ?? []), problems = results.flatMap((result) => result.reason ?? []);
     if (!changed.length) throw problems[0];
     say(report(done, changed, problems) + (to ? afterMove(changed, to.printer) : ""));

@@ -32,6 +32,7 @@ export default {
   accident: {
     "device-cannot-tell": "Die Verbindung ging verloren, während {unit} gedruckt wurde.",
     "stopped-unclear": "Der Auftrag wurde gestoppt, während {unit} gedruckt wurde.",
+    "moved-unconfirmed": "Der Auftrag wurde von einem Drucker verschoben, der den Druck nicht bestätigt.",
     "moved-by-force": "Der Auftrag wurde verschoben, während {unit} gedruckt wurde.",
     "canceled-by-force": "Der Auftrag wurde ohne Rückmeldung des Druckers abgebrochen, während {unit} gedruckt wurde.",
     "held-by-force": "Der Auftrag wurde ohne Rückmeldung des Druckers angehalten, während {unit} gedruckt wurde.",
@@ -98,6 +99,7 @@ export default {
   "job.name": "Auftrag {id}",
   "job.noLanguage": "Für diesen Drucker ist keine Druckersprache eingestellt.",
   warning: {
+    "pages-unconfirmed": "Ein Teil kann fehlen",
     "option-ignored": "Eine Option entfällt",
     "option-unsupported": "Eine Option entfällt",
     "content-scaled": "Der Ausdruck wird verkleinert",

@@ -124,6 +124,7 @@ export default {
   accident: {
     "device-cannot-tell": "The connection was lost while {unit} was printing.",
     "stopped-unclear": "The job was stopped while {unit} was printing.",
+    "moved-unconfirmed": "The job was moved from a printer that does not confirm what it prints.",
     "moved-by-force": "The job was moved away while {unit} was printing.",
     "canceled-by-force": "The job was canceled without the printer while {unit} was printing.",
     "held-by-force": "The job was held without the printer while {unit} was printing.",
@@ -184,6 +185,7 @@ export default {
   "job.name": "Job {id}",
   "job.noLanguage": "Nobody has said which language this printer speaks.",
   warning: {
+    "pages-unconfirmed": "Some of it may be missing",
     "option-ignored": "An option is left out",
     "option-unsupported": "An option is left out",
     "content-scaled": "It comes out smaller",

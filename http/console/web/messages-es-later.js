@@ -33,6 +33,7 @@ export default {
   accident: {
     "device-cannot-tell": "Se perdió la conexión mientras se imprimía {unit}.",
     "stopped-unclear": "El trabajo se detuvo mientras se imprimía {unit}.",
+    "moved-unconfirmed": "El trabajo se movió desde una impresora que no confirma lo que imprime.",
     "moved-by-force": "El trabajo se movió mientras se imprimía {unit}.",
     "canceled-by-force": "El trabajo se canceló sin respuesta de la impresora mientras se imprimía {unit}.",
     "held-by-force": "El trabajo se retuvo sin respuesta de la impresora mientras se imprimía {unit}.",
@@ -98,6 +99,7 @@ export default {
   "job.name": "Trabajo {id}",
   "job.noLanguage": "No se ha indicado el lenguaje de impresión de esta impresora.",
   warning: {
+    "pages-unconfirmed": "Puede faltar una parte",
     "option-ignored": "Se omite una opción",
     "option-unsupported": "Se omite una opción",
     "content-scaled": "Saldrá reducido",

@@ -34,6 +34,7 @@ export default {
   accident: {
     "device-cannot-tell": "La connexion a été perdue pendant que {unit} s’imprimait.",
     "stopped-unclear": "La tâche a été arrêtée pendant que {unit} s’imprimait.",
+    "moved-unconfirmed": "La tâche a été déplacée depuis une imprimante qui ne confirme pas ce qu’elle imprime.",
     "moved-by-force": "La tâche a été déplacée pendant que {unit} s’imprimait.",
     "canceled-by-force": "La tâche a été annulée sans réponse de l’imprimante pendant que {unit} s’imprimait.",
     "held-by-force": "La tâche a été suspendue sans réponse de l’imprimante pendant que {unit} s’imprimait.",
@@ -99,6 +100,7 @@ export default {
   "job.name": "Tâche {id}",
   "job.noLanguage": "Le langage d’impression de cette imprimante n’est pas défini.",
   warning: {
+    "pages-unconfirmed": "Il peut manquer une partie",
     "option-ignored": "Une option est ignorée",
     "option-unsupported": "Une option est ignorée",
     "content-scaled": "L’impression sera réduite",

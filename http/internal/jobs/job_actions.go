@@ -87,8 +87,15 @@ func (h *Handler) move(w *call.Response, r *nethttp.Request) error {
 		if body.Rest && body.StartOver {
 			return nil, call.Invalid("rest and start_over exclude each other")
 		}
+		if body.Ask {
+			if err := h.CheckVersion(r.Context(), queue.OwnerVersion); errors.Is(err, queue.ErrState) {
+				body.Ask = false
+			} else if err != nil {
+				return nil, err
+			}
+		}
 		return &queuepb.Command{Body: &queuepb.Command_Move{
-			Move: &queuepb.Move{Job: id, Printer: h.PrinterNamed(body.Printer), Force: body.Force, StartOver: body.StartOver, Rest: body.Rest, Cause: c},
+			Move: &queuepb.Move{Job: id, Printer: h.PrinterNamed(body.Printer), Force: body.Force, StartOver: body.StartOver, Rest: body.Rest, Ask: body.Ask, Cause: c},
 		}}, call.CheckText("printer", body.Printer)
 	})
 }

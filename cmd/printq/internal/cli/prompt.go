@@ -22,6 +22,31 @@ func (a *App) Keyboard() *os.File {
 	return nil
 }
 
+// Interactive reports whether a person at a terminal can answer questions.
+func (a *App) Interactive() bool {
+	_, isFile := a.Stdin.(*os.File)
+	return a.Terminal && (!isFile || a.Keyboard() != nil)
+}
+
+// maxAnswers is how often a question is asked. It also ends the asking when the input has ended.
+const maxAnswers = 3
+
+// Ask repeats a question until take accepts the answer. otherwise says what follows if it never does.
+func (a *App) Ask(ctx context.Context, question, otherwise string, take func(answer string) error) error {
+	for range maxAnswers {
+		fmt.Fprint(a.Stderr, question)
+		answer, err := Await(ctx, a.ReadLine)
+		if err != nil {
+			return err
+		}
+		if err = take(strings.TrimSpace(answer)); err == nil {
+			return nil
+		}
+		fmt.Fprintln(a.Stderr, err)
+	}
+	return Usage("the question was not answered, so %s", otherwise)
+}
+
 // ReadSecret reads a line from standard input, without its end. A terminal shows the prompt, but not what is typed.
 func (a *App) ReadSecret(ctx context.Context, prompt string) (string, error) {
 	f := a.Keyboard()

@@ -91,6 +91,9 @@ func newJobReleaseCmd(a *cli.App) *cobra.Command {
 A partly printed job continues after the pages that are out. With --start-over, it prints them again. One that a restore
 finds partly printed needs --start-over, or a count with printq job resolve.
 
+If its printer confirms nothing, the command first asks how many pages printed. Without a terminal, the job continues after
+the pages that were sent, with a warning that names them.
+
 A job that waits for its owner at a printer needs --at, which says where it is to come out. Its owner may name any printer
 at which they may print. An operator names the job's own printer, and moves it first if necessary.
 
@@ -185,10 +188,7 @@ func act(ctx context.Context, a *cli.App, c *client.Client, x *jobAction, ids []
 	if x.all {
 		return actOnAll(ctx, a, c, x, key)
 	}
-	jobs, err := cli.ForEach(a, ids, func(id uint64) (job api.Job, err error) {
-		err = c.Call(ctx, x.request(id, key), x.body(), &job)
-		return job, err
-	})
+	jobs, err := cli.ForEach(a, ids, func(id uint64) (api.Job, error) { return x.send(ctx, a, c, id, key) })
 	if len(jobs) == 0 && err != nil {
 		return err
 	}

@@ -15,8 +15,11 @@ func newJobMoveCmd(a *cli.App) *cobra.Command {
 	c.Use += " --to PRINTER"
 	c.Long = `Move jobs to another printer. A job that is printing stops first.
 
-A partly printed job continues there after the pages that are out; if its old printer confirms nothing, after those that were
-sent. If pages are in doubt, the job waits at the new printer for printq job resolve. With --start-over, all of it prints again.
+A partly printed job continues there after the pages that are out. If pages are in doubt, the job waits at the new printer for
+printq job resolve. With --start-over, all of it prints again.
+
+If the old printer confirms nothing, the command first asks how many pages printed. Without a terminal, or with --all, the job
+continues after the pages that were sent, with a warning that names them.
 
 With --all, the jobs are those that the printer has now. Jobs in doubt stay, and without --force so do those that have begun
 to print. The command names them, and exits with 5. To let another printer stand in for a while, see printq printer redirect.

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"context"
 	"fmt"
-	"os"
 	"slices"
 	"strconv"
 	"strings"
@@ -128,7 +127,7 @@ func parsePaper(typed string) (string, error) {
 
 // askKind asks the person at the terminal what the printer is, and for the size of its labels unless that is given.
 func askKind(ctx context.Context, a *cli.App, d *api.Detection, paper string) (k *language.Kind, _ string, err error) {
-	if _, isFile := a.Stdin.(*os.File); !a.Terminal || isFile && a.Keyboard() == nil {
+	if !a.Interactive() {
 		return nil, "", cli.Usage("a printer answers at %s, but does not tell its language, so nothing was added: say what it is with --kind %s", d.Address, kindNames())
 	}
 	fmt.Fprintf(a.Stderr, "%s answers at %s, but does not tell its language. What is it?\n", cli.Printable(cmp.Or(d.Model, "A printer")), cli.Printable(d.Address))
@@ -136,7 +135,7 @@ func askKind(ctx context.Context, a *cli.App, d *api.Detection, paper string) (k
 		fmt.Fprintf(a.Stderr, "  %d  %s\n", i+1, k.Words)
 	}
 	fmt.Fprintln(a.Stderr, "Its manual or its configuration page names the language. With the wrong one, it prints nonsense.")
-	err = ask(ctx, a, "Number: ", func(answer string) error {
+	err = a.Ask(ctx, "Number: ", "nothing was added", func(answer string) error {
 		if n, _ := strconv.Atoi(answer); n >= 1 && n <= len(language.Kinds) {
 			k = &language.Kinds[n-1]
 		} else if k = findKind(answer); k == nil {
@@ -145,7 +144,7 @@ func askKind(ctx context.Context, a *cli.App, d *api.Detection, paper string) (k
 		return nil
 	})
 	if err == nil && language.Named(k.Language).Paper == language.Labels && paper == "" {
-		err = ask(ctx, a, "Width and height of a label, such as 100x50mm or 4x6in (Enter: the size of each page): ", func(answer string) (err error) {
+		err = a.Ask(ctx, "Width and height of a label, such as 100x50mm or 4x6in (Enter: the size of each page): ", "nothing was added", func(answer string) (err error) {
 			if paper = ""; answer != "" {
 				paper, err = parsePaper(answer)
 			}
@@ -153,23 +152,4 @@ func askKind(ctx context.Context, a *cli.App, d *api.Detection, paper string) (k
 		})
 	}
 	return k, paper, err
-}
-
-// maxAnswers is how often a question is asked. It also ends the asking when the input has ended.
-const maxAnswers = 3
-
-// ask repeats a question until take accepts the answer.
-func ask(ctx context.Context, a *cli.App, question string, take func(answer string) error) error {
-	for range maxAnswers {
-		fmt.Fprint(a.Stderr, question)
-		answer, err := cli.Await(ctx, a.ReadLine)
-		if err != nil {
-			return err
-		}
-		if err = take(strings.TrimSpace(answer)); err == nil {
-			return nil
-		}
-		fmt.Fprintln(a.Stderr, err)
-	}
-	return cli.Usage("the question was not answered, so nothing was added")
 }

@@ -1,0 +1,101 @@
+package jobs
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"net/http"
+	"slices"
+	"strconv"
+	"time"
+
+	"printq/cmd/printq/internal/cli"
+	"printq/http/api"
+	"printq/http/client"
+	"printq/internal/wait"
+	"printq/queue"
+)
+
+// At a terminal, a release or move first asks how much has printed at a printer that confirms nothing.
+
+// A move waits for up to stopLimit for the old printer. After that, the job keeps the question for printq job resolve.
+const stopLimit, stopInterval = 15 * time.Second, 250 * time.Millisecond
+
+// send carries out the action on one job.
+func (x *jobAction) send(ctx context.Context, a *cli.App, c *client.Client, id uint64, key string) (job api.Job, err error) {
+	switch {
+	case !a.Interactive(), a.Flags.Output != "table", x.over, x.at != "", x.restored:
+	case x.name == "release":
+		// The release itself reports errors: a sender may release a job without the right to read it.
+		if held, err := c.Job(ctx, id); err == nil && needsCount(held) {
+			return x.askCount(ctx, a, c, held, key)
+		}
+	case x.name == "move" && (!x.force || x.rest):
+		return x.moveAndAsk(ctx, a, c, id, key)
+	}
+	err = c.Call(ctx, x.request(id, key), x.body(), &job)
+	return job, err
+}
+
+// needsCount reports whether a release would continue the job after pages that may be missing.
+func needsCount(j *api.Job) bool {
+	unconfirmed := slices.ContainsFunc(j.Warnings, func(w api.Warning) bool { return w.Code == queue.WarningUnconfirmed })
+	return unconfirmed && j.State == "held" && openDoubt(j) == 0 && j.ReleaseBy.IsZero() && j.Restored == nil
+}
+
+func (x *jobAction) moveAndAsk(ctx context.Context, a *cli.App, c *client.Client, id uint64, key string) (job api.Job, err error) {
+	body := x.body().(api.Move)
+	body.Ask = true
+	err = c.Call(ctx, x.request(id, key), body, &job)
+	if p, ok := errors.AsType[*api.Problem](err); ok && p.Status == http.StatusBadRequest { // an older server does not know ask
+		err = c.Call(ctx, x.request(id, key), x.body(), &job)
+		return job, err
+	} else if err != nil {
+		return job, err
+	}
+	for began := time.Now(); job.Stopping == "move" && job.State == "processing" && time.Since(began) < stopLimit; {
+		_ = wait.Sleep(ctx, stopInterval) // the next request fails if ctx has ended
+		now, err := c.Job(ctx, id)
+		if err != nil {
+			break // the move is accepted, and the caller says that it is not done yet
+		}
+		job = *now
+	}
+	if openDoubt(&job) == 0 || job.InDoubt.Code != "moved-unconfirmed" {
+		return job, nil
+	}
+	return x.askCount(ctx, a, c, &job, key)
+}
+
+// askCount asks how much of a held job has printed, and continues the job from there.
+func (x *jobAction) askCount(ctx context.Context, a *cli.App, c *client.Client, held *api.Job, key string) (job api.Job, err error) {
+	g, answer := progressOf(held), api.Resolve{Doubt: openDoubt(held), Cause: x.cause}
+	sent := g.Out
+	if answer.Doubt != 0 {
+		sent = g.AtMost
+	}
+	a.Hint("Job %d stopped after %d of %d %s were sent. Its printer does not confirm what it prints.", held.ID, sent, g.Total, g.Units())
+	a.Hint("Wait until that printer has stopped. Then count the job's complete %s, up to the first missing one.", g.Units())
+	question := fmt.Sprintf("How many %s printed (0 to %d)? ", cli.Printable(g.Units()), sent)
+	err = a.Ask(ctx, question, fmt.Sprintf("job %d stays held", held.ID), func(text string) error {
+		n, err := strconv.ParseUint(text, 10, 32)
+		if err != nil || n > uint64(sent) {
+			return fmt.Errorf("enter a number from 0 to %d", sent)
+		}
+		answer.CameOut = new(uint32(n))
+		return nil
+	})
+	if err != nil {
+		return job, err
+	}
+	if now, err := c.Job(ctx, held.ID); err != nil {
+		return job, err
+	} else if !slices.Equal(now.Attempts, held.Attempts) {
+		return job, fmt.Errorf("somebody else has continued job %d, so your count was not used", held.ID)
+	}
+	err = c.Call(ctx, &client.Request{Method: http.MethodPost, Path: client.JobPath(held.ID) + "/resolve", Key: key, Repeatable: true}, answer, &job)
+	if p, ok := errors.AsType[*api.Problem](err); ok && p.Code == "indivisible" {
+		a.Hint("Answer with: printq job resolve %d --came-out %d --partial reprint (or skip)", held.ID, *answer.CameOut)
+	}
+	return job, err
+}
