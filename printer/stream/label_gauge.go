@@ -80,7 +80,7 @@ func (l *labelCounter) postamble() []byte {
 	if !l.gauged() {
 		command = sgd.CreateDue + command
 	}
-	return []byte(command)
+	return []byte(sgd.AfterFormat + command)
 }
 
 // isDue reports whether the printer has counted just the labels that have arrived.

@@ -32,6 +32,9 @@ const Unknown = "?"
 // MaxValue is the length of the longest answer that a Scanner reports.
 const MaxValue = 64
 
+// AfterFormat goes between a label format and a command in the same write, so that the command begins a line.
+const AfterFormat = "\r\n"
+
 // Get returns the command that asks for a variable.
 func Get(name string) string { return `! U1 getvar "` + name + "\"\r\n" }
 
