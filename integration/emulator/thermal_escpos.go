@@ -9,12 +9,14 @@ import (
 // connection ends between two commands. Its data lacks the queries. It is torn if one of its commands spans two connections.
 type escposReader struct {
 	*thermal
-	last        [2]byte // the bytes before this one, which may begin a real-time command
-	command     []byte  // as far as it has arrived
-	page        []byte
-	inked, torn bool
-	automatic   bool   // GS a has turned on the automatic status
-	reported    string // the last automatic status
+	last         [2]byte // the bytes before this one, which may begin a real-time command
+	command      []byte  // as far as it has arrived
+	page         []byte
+	inked, torn  bool
+	automatic    bool   // GS a has turned on the automatic status
+	reported     string // the last automatic status
+	deselected   bool   // ESC = has turned to another device, such as a customer display
+	afterSetting bool   // the last command has neither printed nor moved the paper
 }
 
 const (
@@ -29,6 +31,10 @@ func (e *escposReader) read(from *session, b byte) {
 	}
 	e.last = [2]byte{e.last[1], b}
 	e.command = append(e.command, b)
+	if e.deselected && !strings.HasPrefix("\x1b=", string(e.command[:min(len(e.command), 2)])) {
+		e.command = e.command[:0]
+		return
+	}
 	if len(e.command) >= escposLength(e.command) {
 		c := string(e.command)
 		e.command = e.command[:0]
@@ -79,13 +85,22 @@ func escposLength(c []byte) int {
 func (e *escposReader) obey(from *session, c string) {
 	o := e.p.options.Thermal
 	is := func(begin string) bool { return strings.HasPrefix(c, begin) }
+	inks := c[0] > ' ' || is("\x1dv") || is("\x1d(L") || is("\x1d8L") || is("\x1d(k") || is("\x1dk") || is("\x1b*")
+	cuts := is("\x1dV") || is("\x1bi") || is("\x1bm")
+	// GS ( H is about the data just before it, and waits for the paper only if that is print data.
+	early := o.ConfirmsEarly || e.afterSetting && !e.p.stopped()
+	if c != "\x00" && !is(dleEOT) && !is(processID) {
+		e.afterSetting = len(c) > 1 && !inks && !cuts && !is("\x1bJ") && !is("\x1bd")
+	}
 	switch {
+	case is("\x1b="):
+		e.deselected = c[2]&1 == 0
 	case o.PrintsQueries && (is(processID) || is(dleEOT) && e.p.options.NoStatus):
 		e.page, e.inked = append(e.page, c...), true
-	case c == "\x00", is(dleEOT), is(processID) && o.Old:
+	case c == "\x00", c == "\x1bJ\x00", is(dleEOT), is(processID) && o.Old:
 	case is(processID):
 		confirm := func() { e.answer(from, "\x37\x22"+c[len(processID):]+"\x00") }
-		if e.endPage(); o.ConfirmsEarly {
+		if e.endPage(); early {
 			confirm()
 		} else {
 			e.inTurn(func() { e.p.afterPaper(confirm) })
@@ -97,10 +112,10 @@ func (e *escposReader) obey(from *session, c string) {
 		e.inTurn(func() { e.automatic, e.reported = c[2] != 0, ""; e.changed() })
 	default:
 		e.page = append(e.page, c...)
-		e.inked = e.inked || c[0] > ' ' || is("\x1dv") || is("\x1d(L") || is("\x1d8L") || is("\x1d(k") || is("\x1dk") || is("\x1b*")
+		e.inked = e.inked || inks
 		if is("\x1b@") {
 			e.inTurn(func() { e.automatic = false })
-		} else if is("\x1dV") || is("\x1bi") || is("\x1bm") {
+		} else if cuts {
 			e.endPage()
 		}
 	}

@@ -105,7 +105,7 @@ func (c *lateConn) Read(p []byte) (int, error) {
 
 func TestSlowPrinterMakesNoBlankSlip(t *testing.T) {
 	for delay, question := range map[time.Duration]string{
-		3300 * time.Millisecond: escpos.AskStatus, 5 * time.Second: escpos.AskStatus, 4 * time.Second: escpos.AskInOrder, 10 * time.Second: escpos.AskInOrder,
+		3300 * time.Millisecond: escpos.AskStatus, 5 * time.Second: escpos.AskStatus, 4 * time.Second: selectAndAsk, 10 * time.Second: selectAndAsk,
 	} {
 		p := new(fakeReceiptPrinter)
 		withReceiptPrinter(t, p, "status=escpos", func(t *testing.T, d *Device) {

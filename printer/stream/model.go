@@ -134,7 +134,7 @@ func (p *receiptPrinter) askModel(ctx context.Context) (name string, read bool, 
 		return "", false, errAskLater
 	}
 	p.texts, p.inOrder = nil, false
-	err = p.exchange(ctx, []byte(escpos.AskModel+escpos.AskInOrder), func() bool { return p.inOrder })
+	err = p.exchange(ctx, []byte(escpos.Select+escpos.AskModel+escpos.AskInOrder), func() bool { return p.inOrder })
 	if err != nil && !errors.Is(err, errNoAnswer) {
 		return "", false, p.explain(err)
 	}

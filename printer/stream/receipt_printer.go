@@ -126,6 +126,9 @@ func (p *receiptPrinter) beforeUnit(head []byte) (commands []byte, used int) {
 		}
 		return nil, 0
 	}
+	if bytes.HasPrefix(head, []byte(escpos.Select)) {
+		used = len(escpos.Select)
+	}
 	for bytes.HasPrefix(head[used:], []byte(escpos.Reset)) {
 		used += len(escpos.Reset)
 	}
@@ -136,9 +139,12 @@ func (p *receiptPrinter) beforeUnit(head []byte) (commands []byte, used int) {
 func (p *receiptPrinter) afterUnit(s *sending, number int) error {
 	if p.confirms() || p.paced {
 		p.id, p.unit = escpos.NewID(), number
-		question := escpos.AskProcessed(p.id) + escpos.AutomaticOff
+		prefix, question := escpos.Select+escpos.Flush, escpos.AskProcessed(p.id)+escpos.AutomaticOff
 		if p.paced {
-			question = escpos.AskInOrder
+			prefix, question = escpos.Select, escpos.AskInOrder
+		}
+		if r := s.ending.Receipt; r == nil || !r.EndsWithPrinting() {
+			question = prefix + question
 		}
 		p.limit = min(confirmTime+time.Duration((p.c.written-p.unitStart)>>10)*time.Second, maxConfirmTime)
 		if r := s.ending.Receipt; r != nil {

@@ -111,7 +111,7 @@ func (p *fakeReceiptPrinter) take(data string) {
 	}
 }
 
-var fakeCommands = map[string]int{"\x1b@": 2, "\x1b!S": 3, "\x10\x04": 3, "\x1da": 3, "\x1dr": 3, "\x1dI": 3, "\x1dV": 4, "\x1bp": 5, "\x1dv0": 8, "\x1d(H": 11}
+var fakeCommands = map[string]int{"\x1b@": 2, "\x1b!S": 3, "\x1b=": 3, "\x1bJ": 3, "\x10\x04": 3, "\x1da": 3, "\x1dr": 3, "\x1dI": 3, "\x1dV": 4, "\x1bp": 5, "\x1dv0": 8, "\x1d(H": 11}
 
 // print obeys the buffer. On the paper, an image is # and a cut is |.
 func (p *fakeReceiptPrinter) print() {
@@ -247,7 +247,7 @@ func TestWhatEachURISends(t *testing.T) {
 	for query, want := range map[string]string{
 		"speaks=escpos":             receipt + receipt,
 		"speaks=tspl":               receipt + receipt,
-		"status=escpos&confirm=off": escpos.AskStatus + escpos.AskModel + escpos.AskInOrder + escpos.AskStatus + escpos.AskInOrder + strings.Repeat(escpos.AskStatus+receipt+escpos.AskInOrder, 2),
+		"status=escpos&confirm=off": escpos.AskStatus + escpos.Select + escpos.AskModel + escpos.AskInOrder + escpos.AskStatus + selectAndAsk + strings.Repeat(escpos.AskStatus+receipt+escpos.AskInOrder, 2),
 		"status=tspl":               strings.Repeat(dialect.TSPL.AskState, 3) + receipt + dialect.TSPL.AskState + receipt + dialect.TSPL.AskState,
 	} {
 		p := new(fakeReceiptPrinter)
@@ -397,7 +397,7 @@ func TestTornImageDoesNotSwallowTheNextReceipt(t *testing.T) {
 		deaf    bool
 		missing int
 	}{
-		{"status=escpos", false, 7}, // it ends inside the question
+		{"status=escpos", false, len(escpos.AskStatus+escpos.Select) + 1}, // it ends inside the question
 		{"status=escpos", false, imageSize},
 		{"status=escpos", true, imageSize},
 		{"status=escpos&confirm=off", true, imageSize},

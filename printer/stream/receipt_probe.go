@@ -3,6 +3,7 @@ package stream
 import (
 	"context"
 	"errors"
+	"slices"
 	"time"
 
 	"printq/internal/device/escpos"
@@ -23,14 +24,16 @@ const (
 	maxImage = 8 << 20
 	// retestTime is how long a printer that has ignored GS ( H is not asked again. It may print the question.
 	retestTime = time.Hour
+	// selectAndAsk is the first question before a job. An earlier connection may have left the customer display selected.
+	selectAndAsk = escpos.Select + escpos.AskInOrder
 )
 
-// probe makes sure that the printer answers DLE EOT. Some do not inside an image.
+// probe makes sure that the printer answers DLE EOT. Some do not inside an image, or while they are not selected.
 func (p *receiptPrinter) probe(ctx context.Context) error {
 	before := p.realTimes
 	err := p.exchange(ctx, p.ask(), p.answered)
 	if errors.Is(err, errNoAnswer) { // one block only: silence has more likely causes
-		err = p.exchange(ctx, append(make([]byte, blindPadding), p.ask()...), p.answered)
+		err = p.exchange(ctx, slices.Concat(make([]byte, blindPadding), []byte(escpos.Select), p.ask()), p.answered)
 		if err == nil {
 			err = p.cutOff(ctx, func() bool { return p.realTimes >= before+4 }) // two answers to each question
 		}
@@ -70,7 +73,7 @@ func (p *receiptPrinter) checkInOrder(ctx context.Context) error {
 		return nil
 	}
 	ignored := !p.d.ignoredID.IsZero() && time.Since(p.d.ignoredID) < retestTime
-	err := p.exchange(ctx, []byte(escpos.AskInOrder), func() bool { return ignored || p.inOrders > 0 })
+	err := p.exchange(ctx, []byte(selectAndAsk), func() bool { return ignored || p.inOrders > 0 })
 	if errors.Is(err, errNoAnswer) {
 		p.d.ignoredID, err = time.Now(), nil
 	}
@@ -82,14 +85,14 @@ func (p *receiptPrinter) finishImage(ctx context.Context) error {
 	inOrder := func() bool { return p.inOrder }
 	p.inOrder = false
 	due := p.inOrders + 1
-	err := p.exchange(ctx, []byte(escpos.AskInOrder), inOrder)
+	err := p.exchange(ctx, []byte(selectAndAsk), inOrder)
 	for size := minPadding; errors.Is(err, errNoAnswer); size *= 2 {
 		if size > maxPadding || p.c.unsent() {
 			return p.stalled(ctx)
 		}
 		p.padded = true
 		due++
-		err = p.exchange(ctx, append(make([]byte, size), escpos.AskInOrder...), inOrder)
+		err = p.exchange(ctx, append(make([]byte, size), selectAndAsk...), inOrder)
 	}
 	if err == nil && p.padded {
 		err = p.cutOff(ctx, func() bool { return p.inOrders >= due })

@@ -15,11 +15,16 @@ const (
 	AutomaticOn, AutomaticOff = "\x1da\x0e", "\x1da\x00"
 	// Reset is ESC @. It drops an unfinished line and may turn automatic status off.
 	Reset = "\x1b@"
+	// Select is ESC = 1. A printer ignores all but real-time commands while only its customer display is selected, even on a new connection.
+	Select = "\x1b=\x01"
+	// Flush is ESC J 0. It prints the current line, if there is one, and feeds no paper.
+	Flush = "\x1bJ\x00"
 	// Cut is GS V. It feeds the paper to the cutter, and cuts if there is one.
 	Cut = "\x1dVB\x00"
 )
 
 // AskProcessed returns GS ( H, function 48. It gets a Processed answer with the same ID once the data before it is printed.
+// That holds only right after print data, such as Flush. After any other command, the answer does not wait for the paper.
 // The ID is four characters from 0x20 to 0x7E.
 func AskProcessed(id string) string { return "\x1d(H\x06\x0000" + id }
 

@@ -15,6 +15,10 @@ type Scanner struct {
 	inked   bool // since the last cut
 	lines   int
 	inLine  bool // text waits for the end of its line
+
+	printedLast bool // the last command ends a line, feeds or cuts
+	deselected  bool // ESC = has turned the printer off
+	shared      bool // ESC = has selected anything but the printer alone
 }
 
 // Write never fails.
@@ -28,8 +32,10 @@ func (s *Scanner) Write(p []byte) (int, error) {
 		case s.skip > 0:
 			n := min(s.skip, int64(len(p)))
 			s.skip, p = s.skip-n, p[n:]
+		case s.deselected && !strings.HasPrefix(Select, string(p[:min(len(p), 2)])):
+			p = p[1:]
 		case p[0] >= ' ' || strings.IndexByte(Prefixes, p[0]) < 0:
-			if p[0] == '\n' {
+			if s.printedLast = p[0] == '\n'; s.printedLast {
 				s.lines++
 			}
 			s.inLine = p[0] > ' ' || s.inLine && p[0] != '\n' && p[0] != '\f'
@@ -66,15 +72,17 @@ func (s *Scanner) begin(p []byte) bool {
 	}
 	s.skip, s.unknown = n, s.unknown || !known
 	c := string(p[:min(n, header)])
-	s.image = isRaster(c)
+	s.image, s.printedLast = isRaster(c), false
 	switch c[:2] {
+	case "\x1b=": // after an unknown command, these bytes may be part of an image
+		s.deselected, s.shared = c[2]&1 == 0 && !s.unknown, c != Select
 	case "\x1dV", "\x1bi", "\x1bm":
 		if s.inked {
 			s.cuts++
 		}
-		s.inked, s.inLine = false, false
+		s.inked, s.inLine, s.printedLast = false, false, true
 	case "\x1bd", "\x1be", "\x1bJ", "\x1bK", "\x1b\f", "\x1b@":
-		s.inLine, s.lines = false, s.lines+1
+		s.inLine, s.lines, s.printedLast = false, s.lines+1, c != Reset
 	case "\x1d:", "\x1d^": // a macro may print and cut any number of times
 		s.unknown = true
 	default:
@@ -106,6 +114,9 @@ func (s *Scanner) InImage() bool { return s.image && s.skip > 0 }
 
 // Known reports whether all commands were understood. If not, the other results are guesses.
 func (s *Scanner) Known() bool { return !s.unknown }
+
+// EndsWithPrinting reports whether AskProcessed can follow the document without Select and Flush.
+func (s *Scanner) EndsWithPrinting() bool { return s.printedLast && !s.shared && !s.unknown }
 
 // Receipts returns the number of cuts with content before them. Content after the last cut is one more.
 func (s *Scanner) Receipts() int {

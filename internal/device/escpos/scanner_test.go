@@ -22,6 +22,9 @@ var documents = []struct {
 	{text: "\x1dv0\x00\x02\x00\x02\x00a", receipts: 1, rest: "\x00\x00\x00\n" + Cut},
 	{text: "a\n\x1dk\x04123", receipts: 1, rest: "\x00\n" + Cut},
 	{text: "\x1b=", rest: "\x01"},
+	{text: "a\n" + Cut + "\x1b=\x02\f\x1bQATOTAL 4.50", receipts: 1},
+	{text: "\x1b=\x02TOTAL\x1b\x1b=\x01a\n" + Cut, receipts: 1},
+	{text: "\x1b=\x02TOTAL"},
 	{text: "\x1b\x1d", unknown: true},
 	{text: "\x1d^\x02\x00\x00", unknown: true},
 }

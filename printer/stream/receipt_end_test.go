@@ -1,0 +1,78 @@
+package stream
+
+import (
+	"io"
+	"strings"
+	"testing"
+	"time"
+
+	"printq/integration/emulator"
+	"printq/internal/device/escpos"
+	"printq/printer/device"
+	"printq/printer/document"
+)
+
+const soup, toDisplay = "\x1b@1 x soup\n" + escpos.Cut, "\x1b=\x02\fTOTAL 4.50"
+
+func TestReceiptIsOutWhateverEndsIt(t *testing.T) {
+	for name, end := range map[string]string{
+		"cut": "", "reset": escpos.Reset, "drawer": "\x1bp\x00\x19\xfa", "style": "\x1bE\x00", "unknown command": "\x1b\x07",
+		"display": toDisplay, "display and back": toDisplay + "\n\x1b=\x01",
+	} {
+		for _, query := range []string{"status=escpos", "status=escpos&confirm=off"} {
+			withEmulator(t, emulator.EpsonTMT88V, query, func(x *labelRig) {
+				if _, err := x.d.Open(x.t.Context(), device.Opening{}); err != nil {
+					x.t.Fatal(err)
+				}
+				for n := 1; n <= 2; n++ {
+					x.LoadRoll(2 - n) // the second receipt finds no paper
+					began, refill := time.Now(), time.AfterFunc(10*time.Second, x.PaperIn)
+					sent, err := x.print(document.ESCPOS, soup+end)
+					refill.Stop()
+					if out, took := len(x.Pages()), time.Since(began); err != nil || sent.Out != 1 || sent.NoPaper || out != n || took > 15*time.Second {
+						t.Errorf("%s, %s: %+v, %v, with %d of %d receipts after %v", name, query, sent, err, out, n, took)
+						return
+					}
+				}
+			})
+		}
+	}
+}
+
+// Another program, or a leader that died, may have left the customer display selected.
+func TestDeselectedPrinterPrints(t *testing.T) {
+	for _, query := range []string{"status=escpos", "status=escpos&confirm=off"} {
+		withEmulator(t, emulator.EpsonTMT88V, query, func(x *labelRig) {
+			deselect := func() {
+				conn, _ := x.d.dial(x.t.Context())
+				io.WriteString(conn, toDisplay)
+				conn.Close()
+				time.Sleep(time.Second)
+			}
+			deselect()
+			if _, err := x.d.Open(x.t.Context(), device.Opening{}); err != nil {
+				x.t.Fatal(err)
+			}
+			deselect()
+			_, err := x.print(document.ESCPOS, soup)
+			if pages := x.Pages(); err != nil || len(pages) != 1 || strings.Contains(string(pages[0].Data), "TOTAL") {
+				x.t.Errorf("%s: %v, %+v", query, err, pages)
+			}
+		})
+	}
+}
+
+// An image that ends inside the first queries goes unnoticed by them. The log knows of the torn receipt, so it is still cut off.
+func TestImageEndsBeforeTheQuestion(t *testing.T) {
+	for missing := range len(escpos.AskStatus + selectAndAsk) {
+		p := &fakeReceiptPrinter{image: missing + 1}
+		withReceiptPrinter(t, p, "status=escpos", func(t *testing.T, d *Device) {
+			w, _ := receipts(t, d, 1, receipt)
+			w.Job.Torn = true
+			wantOut(t, d, w)
+		})
+		if !strings.HasSuffix(p.paper, "|tea|") || strings.Count(p.paper, "|") != 2 {
+			t.Errorf("%d bytes were missing, and the paper has %q", missing+1, p.paper)
+		}
+	}
+}
