@@ -25,7 +25,7 @@ func (c *checker) timed() {
 func (c *checker) batch() {
 	c.begin(stepBatch)
 	c.tell("Now two {sheet}s are printed.")
-	c.print(dialect.Job{Sheets: c.numbers(2)})
+	c.print(dialect.Job{Sheets: c.numbers(2), Variables: c.count != nil})
 	c.compare()
 }
 

@@ -359,6 +359,7 @@ func TestChangesNoSetting(t *testing.T) {
 			time.Sleep(time.Second)
 		})
 		sent := strings.ReplaceAll(received.String(), `setvar "device.user_vars.create"`, "")
+		sent = strings.ReplaceAll(sent, `setvar "device.user_vars.printq_due" "0"`, "") // printq's own, and volatile
 		for _, command := range []string{"DEFAULT", "INITIALIZE", "setvar", "^J", "~J", "^M", "^L", "^PW", "^PR", "~RO", "SIZE", "GAP", "\nSET ", "\x1d(E"} {
 			if strings.Contains(sent, command) {
 				t.Errorf("%s got %q", uri, command)

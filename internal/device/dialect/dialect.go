@@ -113,6 +113,8 @@ type Job struct {
 	// Receipts says that the printer has given a receipt before, so it will not print the request.
 	Receipts   bool
 	PostScript bool
+	// Variables sets a volatile variable before and after each ZPL label, as count=on does.
+	Variables bool
 }
 
 // sheetTitle stands on every sheet, above its number.

@@ -18,7 +18,7 @@ var escposText = regexp.MustCompile("_([ -~]*)\x00")
 var ESCPOS = &Dialect{
 	Name: "escpos", Printers: "a receipt printer", Paper: receipts, Maker: "EPSON", Series: "TM-",
 	AskState: escpos.AskStatus, Query: "DLE EOT", Read: readESCPOS, Job: escposJob,
-	Greeting: escposIdentify + escposReceipt(0) + escpos.AskInOrder, Identity: escposIdentity,
+	Greeting: escpos.Select + escposIdentify + escposReceipt(0) + escpos.AskInOrder, Identity: escposIdentity,
 	RealTime:   regexp.MustCompile(`^(\x10\x14\x01[\x00\x01][\x01-\x08])+$`), // DLE DC4 opens a cash drawer
 	Confirming: map[string]string{"confirm": ""}, Watching: map[string]string{"confirm": "off"},
 }
@@ -72,11 +72,12 @@ func escposIdentity(said string) (model, firmware string) {
 }
 
 // escposJob begins with a line feed, which prints what a printer has taken for text. ESC @ would hide that.
+// A receipt that is to be confirmed ends with ESC @, as those of many programs do. That tests whether Flush makes the answer wait for the paper.
 func escposJob(j Job) (data string) {
 	for _, n := range j.Sheets {
 		sheet := fmt.Sprintf("\n%s: number %d\n\n\n\n", sheetTitle, n) + escpos.Cut
 		if j.Receipts {
-			sheet = escpos.AutomaticOn + sheet + escposReceipt(n) + escpos.AutomaticOff
+			sheet = escpos.AutomaticOn + sheet + escpos.Reset + escpos.Select + escpos.Flush + escposReceipt(n) + escpos.AutomaticOff
 		}
 		data += sheet
 	}

@@ -53,14 +53,18 @@ func zplIdentity(said string) (model, firmware string) {
 	return "", ""
 }
 
-// zplJob has only commands that end with their format.
+// zplJob changes no setting of the printer.
 func zplJob(j Job) (data string) {
 	sheets, quantity := j.Sheets, ""
 	if j.Double {
 		sheets, quantity = sheets[:1], "^PQ2"
 	}
+	set := ""
+	if j.Variables {
+		data, set = sgd.CreateDue, sgd.SetDue(0)
+	}
 	for _, n := range sheets {
-		data += fmt.Sprintf("^XA^FO24,24^A0N,32,32^FD%s^FS^FO24,64^A0N,48,48^FDnumber %d^FS%s^XZ\r\n", sheetTitle, n, quantity)
+		data += set + fmt.Sprintf("^XA^FO24,24^A0N,32,32^FD%s^FS^FO24,64^A0N,48,48^FDnumber %d^FS%s^XZ\r\n", sheetTitle, n, quantity) + set
 	}
 	return data
 }
