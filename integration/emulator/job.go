@@ -25,6 +25,9 @@ type job struct {
 	died bool
 	// canceled means that pages are dropped until EOJ.
 	canceled bool
+	// kept are the pages of the job, and copies is how often it asks for them.
+	kept   [][]byte
+	copies int
 }
 
 // begin carries out the JOB command, which names the job and resets the counts. Within a job, it only has to be matched
@@ -43,8 +46,8 @@ func (j *job) begin(c command) {
 	j.s.report("JOB", named("START", c)...)
 }
 
-// end carries out the EOJ command. When it reports the end of the job, all pages have come out. Without a JOB command
-// it does nothing.
+// end carries out the EOJ command. When it reports the end of the job, all pages have come out, except with
+// EndsAfterFirstCopy. Without a JOB command it does nothing.
 func (j *job) end(c command) {
 	j.eject()
 	if j.depth == 0 || j.died {
@@ -53,7 +56,16 @@ func (j *job) end(c command) {
 	if j.depth--; j.depth > 0 {
 		return
 	}
+	if j.s.p.options.Copying == EndsAfterLastCopy {
+		if j.printCopies(); j.died {
+			return
+		}
+	}
 	j.s.reportAfterPaper("JOB", slices.Concat(named("END", c), []string{fmt.Sprintf("PAGES=%d", j.printed)}, j.result())...)
+	if j.s.p.options.Copying == EndsAfterFirstCopy {
+		j.count = 0
+		j.printCopies()
+	}
 	j.canceled = false
 	j.name, j.id, j.count, j.printed, j.from, j.to = "", 0, 0, 0, 0, 0
 }
@@ -96,6 +108,7 @@ func (j *job) page(data []byte) {
 	if j.died || j.s.p.options.SkipsBlank && len(bytes.TrimSpace(data)) == 0 {
 		return
 	}
+	j.keep(data)
 	p := j.s.p.page(data)
 	p.Name = j.name
 	switch {

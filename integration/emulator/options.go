@@ -65,6 +65,8 @@ type Options struct {
 	NoPageStatus, NoStatus bool
 	// NoResult says that the printer ignores SET JOBID=ON, and NoCanceled that it does not report CANCELED.
 	NoResult, NoCanceled bool
+	// Copying says whether the printer makes the copies that a PJL job asks for, and how it reports them.
+	Copying Copying
 	// CounterLag is the time until the page counter shows a page that has come out.
 	CounterLag time.Duration
 	// SavesEvery saves the page counter only at multiples of this, as older LaserJets do at 10. The rest is lost with the power.

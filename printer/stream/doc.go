@@ -13,7 +13,8 @@
 // what an older connection sent. Most printers serve one connection at a time, so an answer also says that the older
 // connection is over. A page is out when the printer says so: by a page status, at the end of the job or by its counter.
 // A document with an unknown number of pages is out when at least one is, and the printer reports the end of its job or
-// is idle again. If the job is canceled at the printer, or its pages do not add up, Send returns device.ErrUnclear and
+// is idle again. A document that asks for copies of its own also waits until the printer is at rest.
+// If the job is canceled at the printer, or its pages do not add up, Send returns device.ErrUnclear and
 // Open reports no counter until the next Ready, so the rest of the window is in doubt. A counter may lose
 // pages when its printer restarts. So Open says whether the printer was ever silent for long enough, and then asks its SNMP
 // agent for the uptime.

@@ -35,6 +35,9 @@ func (s *sending) sendsReceipts() bool {
 func (s *sending) follow(number int, p []byte, left int64) error {
 	_, _ = s.ending.Write(p) // it never fails
 	s.noteOwnPJL(p)
+	if s.answers {
+		s.job.copies.scan(s.w.Job, p)
+	}
 	switch {
 	case !s.ending.Endless(left):
 		return nil

@@ -191,7 +191,7 @@ func (p *pjlPrinter) runShortfall() error {
 func (p *pjlPrinter) runGoesOn() bool {
 	d, c, r := p.d, &p.d.counting, &p.run
 	exact := d.counts && !c.shared && !c.inexact && d.traits&queue.CountsShort == 0 && !p.s.job.early
-	runs := !r.closed && !p.jammed && !d.status.Stopped() && len(r.jobs) < longestPageRun
+	runs := !r.closed && !p.s.job.copies.asked && !p.jammed && !d.status.Stopped() && len(r.jobs) < longestPageRun
 	return exact && runs && !c.unnamed && !d.o.Start && r.own != nil && r.own.started && !r.own.blank
 }
 

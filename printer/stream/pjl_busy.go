@@ -70,7 +70,7 @@ func (p *pjlPrinter) earlyUnitsCounted() int {
 // pagesNamed returns the pages of that window that the printer has reported under the job's name, if it has.
 func (p *pjlPrinter) pagesNamed() (pages int, ok bool) {
 	job := &p.s.job
-	return job.named + p.s.w.Pages, job.early && job.ended() && job.namesPages
+	return job.named + job.copies.later() + p.s.w.Pages, job.early && job.ended() && job.namesPages
 }
 
 // noteRest is called when a window is out or canceled.

@@ -53,6 +53,8 @@ type pjlJob struct {
 	namesPages bool // the end of a PJL job had a number of pages
 	named      int  // their sum
 	emptyEnds  int  // how many of them were 0
+
+	copies ownCopies
 }
 
 // beginWindow is called before the first byte of a window.
@@ -186,6 +188,7 @@ func (p *pjlJob) pageStatus(n int, w *device.Window) {
 	}
 	p.reportsPages = true
 	p.statuses++
+	p.copies.pageStatus(n, p.ended())
 	p.pages = max(p.pages, n-p.foreign, p.statuses)
 }
 
@@ -204,6 +207,7 @@ func (p *pjlJob) jobStatus(m pjl.Message, w *device.Window) {
 		p.endsDue, p.succeeded = max(p.endsDue-1, 0), m.JobSucceeded()
 		pages, known := m.JobPages()
 		p.named, p.namesPages = p.named+pages, p.namesPages || known
+		p.copies.named += pages
 		if known && pages == 0 {
 			p.emptyEnds++
 		}

@@ -126,8 +126,10 @@ func (p *pjlPrinter) receiveInWindow(m pjl.Message) {
 	if p.d.status.Reason() == queue.Jammed && p.s.begun > p.s.w.Job.Start {
 		p.s.job.jammed = true
 	}
+	copies := &p.s.job.copies
+	copies.halted = copies.halted || p.d.status.Stopped()
 	// Not all printers report the job as canceled. In a run, the end of each job shows which one it was.
-	if status, ok := m.Status(); ok && status.Code == cancelingJob && !p.s.job.ended() && !p.run.joined {
+	if status, ok := m.Status(); ok && status.Code == cancelingJob && (!p.s.job.ended() || copies.asked) && !p.run.joined {
 		p.s.job.canceled = true
 	}
 	if n, ok := m.PageCount(); ok {
@@ -138,6 +140,7 @@ func (p *pjlPrinter) receiveInWindow(m pjl.Message) {
 			if !p.idleSince.IsZero() {
 				p.d.traits |= queue.CountsLate | queue.CountsShort
 			}
+			copies.halted = false
 			p.advance()
 		}
 		p.count, p.counted = n, true
@@ -213,9 +216,9 @@ func (p *pjlPrinter) confirms() bool { return p.d.counts }
 
 func (p *pjlPrinter) out(s *sending) int {
 	if r := &p.run; r.joined && r.own != nil && r.own.out {
-		s.noPaper = s.noPaper || r.own.onlySent
+		s.noPaper = s.noPaper || r.own.onlySent || s.job.copies.asked // in a run, the printer is not awaited
 		return s.mayHaveArrived()
-	} else if r.joined {
+	} else if r.joined || p.d.counts && p.makesCopies() {
 		return s.w.From
 	}
 	if s.job.early {

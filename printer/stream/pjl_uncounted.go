@@ -24,7 +24,9 @@ func (p *pjlPrinter) unitsUncounted() int {
 }
 
 // finished reports whether the printer will print no more of what was sent.
-func (p *pjlPrinter) finished() bool { return p.s.job.ended() || p.idleEnough() }
+func (p *pjlPrinter) finished() bool {
+	return (p.s.job.ended() || p.idleEnough()) && !p.makesCopies()
+}
 
 // neverRests reports whether a printer without job reports has answered "printing" after busyLimit. Some do for minutes after a job.
 func (p *pjlPrinter) neverRests() bool {

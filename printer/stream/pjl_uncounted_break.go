@@ -61,8 +61,11 @@ func (s *sending) noteBreak(level risk.Level) {
 }
 
 // allReported reports whether the printer has said that the earlier windows are out. If their number of pages is unknown,
-// only the ends of their PJL jobs say so.
+// only the ends of their PJL jobs say so. No report covers the copies that a document asks for.
 func (p *pjlJob) allReported() bool {
+	if p.copies.asked {
+		return p.done
+	}
 	return p.done || p.ended() || !p.unsized && p.allPages() >= max(1, p.earlier.pages-p.earlier.blanks)
 }
 

@@ -120,8 +120,9 @@ func (p *pjlPrinter) unitsCounted() int {
 			s.d.traits |= queue.CountsShort
 			s.noPaper = s.noPaper || !job.succeeded // it may as well have lost half of the pages
 		}
-		if copies := s.begun - units; copies > 0 && perUnit == 0 && s.w.Job.Units == 1 {
-			s.sides = p.pagesReported() / copies
+		s.noPaper = s.noPaper || p.copiesUnproven()
+		if copies := s.begun - units; copies > 0 && (perUnit == 0 || job.copies.asked) && s.w.Job.Units == 1 {
+			s.sides = p.pagesUsed() / copies
 		}
 		return s.begun
 	case p.jammed && p.pagesOut() < p.pagesSent() && perUnit > 0 && !jobPerUnit(s.w.Job): // the printer may go on without that sheet
@@ -197,6 +198,7 @@ func (p *pjlPrinter) deniesPages() bool {
 	job := &p.s.job
 	none := (p.d.counting.namesPages || p.d.counting.reports) && job.named == 0
 	believed := job.reportsPages || job.named > 0 && p.d.traits.MayCountOthers()
+	believed = believed && !job.copies.asked // its reports may cover only one copy
 	return job.ended() && job.namesPages && (none || believed && sheetSides(p.s.w.Job) == 1)
 }
 
@@ -225,7 +227,7 @@ func (p *pjlPrinter) pagesReported() int {
 	if ended > 0 {
 		ended += p.s.w.Pages
 	}
-	return max(job.pages-job.pagesBefore, ended)
+	return max(job.pages-job.pagesBefore, ended+job.copies.later())
 }
 
 // addsUp reports whether a printer that has finished the window has printed all of it. Fewer pages than were sent need
@@ -299,6 +301,8 @@ func (p *pjlPrinter) shortfall() error {
 	switch pages, named := p.pagesNamed(); {
 	case p.run.joined:
 		return p.runShortfall()
+	case s.job.copies.short() && p.idleEnough() && p.idleFor >= lagTime:
+		return s.job.copies.loss()
 	case !s.d.counts:
 		return p.uncountedShortfall()
 	case named && s.begun > s.w.From && !p.addsUp(): // the printer may say "printing" for minutes more

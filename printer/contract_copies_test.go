@@ -1,0 +1,137 @@
+package printer
+
+import (
+	"strings"
+	"testing"
+	"time"
+
+	"printq/integration/emulator"
+	"printq/internal/testsize"
+	"printq/printer/document"
+	"printq/printer/pjl"
+	"printq/queue"
+	"printq/queue/queuepb"
+)
+
+// threeByThree is a driver's job with three pages and three copies.
+const threeByThree = pjl.UEL + "@PJL SET QTY=3\r\n@PJL ENTER LANGUAGE=PCL\r\n\x1bEa\fb\fc\f" + pjl.UEL
+
+// onCopier runs a scenario in each way, at a laser that reports the end of a job after its first copy. change may be nil.
+func onCopier(t *testing.T, name string, change func(*emulator.Options), scenario func(*route)) {
+	model := emulator.Options{Copying: emulator.EndsAfterFirstCopy, OtherPages: 3, PageTime: time.Second}
+	if change != nil {
+		change(&model)
+	}
+	for i, way := range []string{direct, behindHead, atShop} {
+		t.Run(name+"/"+way, func(t *testing.T) {
+			testsize.Sample(t, name, i, 3)
+			onWay(t, way, model, withPJL, scenario)
+		})
+	}
+}
+
+func (x *route) submitFromDriver(format, data string, copies uint32) {
+	x.submitDocument(&queuepb.Submit{
+		Printer: "p", Format: format, Units: 1, Copies: copies, Intake: &queuepb.Intake{Edition: queue.Edition(queue.Version)},
+	}, data)
+}
+
+// wantUsage checks the sides of each unit that usage is computed from.
+func (x *route) wantUsage(sides uint32) {
+	x.t.Helper()
+	if a := x.firstJob().Attempts; a[len(a)-1].Sides != sides {
+		x.t.Errorf("usage has %d sides, want %d", a[len(a)-1].Sides, sides)
+	}
+}
+
+// runEmptyAfter lets the paper end, checks that the job waits, and refills the tray.
+func (x *route) runEmptyAfter(pages int) {
+	x.t.Helper()
+	x.zebra.AfterPages(pages, x.zebra.PaperOut)
+	x.shows("stopped, ALARM printer-stopped media-empty")
+	x.zebra.PaperIn()
+}
+
+func TestContractOwnCopies(t *testing.T) {
+	t.Parallel()
+	for name, c := range map[string]struct{ format, data string }{
+		"QTY":        {document.PCL, threeByThree},
+		"COPIES":     {document.OctetStream, strings.Replace(threeByThree, "QTY=", "copies = ", 1)},
+		"PCL":        {document.PCL, "\x1bE\x1b&l3Xa\fb\fc\f"},
+		"PCL XL":     {document.PCLXL, ") HP-PCL XL;2;0\n\x41" + strings.Repeat("\x43\xc1\x03\x00\xf8\x31\x44", 3) + "\x42"},
+		"PostScript": {document.PostScript, "%!PS\n<</NumCopies 3>> setpagedevice\nshowpage\nshowpage\nshowpage\n"},
+	} {
+		onCopier(t, name, nil, func(x *route) {
+			x.submitFromDriver(c.format, c.data, 1)
+			x.runEmptyAfter(5)
+			x.shows("confirmed")
+			x.want(9, "completed")
+			x.wantUsage(9)
+		})
+	}
+	for name, c := range map[string]struct {
+		model  func(*emulator.Options)
+		output string
+		sides  uint32
+	}{
+		"late end":        {func(o *emulator.Options) { o.Copying = emulator.EndsAfterLastCopy }, "confirmed", 9},
+		"paper path":      {func(o *emulator.Options) { o.Mechanics.PathTime = 3 * time.Second }, "confirmed", 9},
+		"duplex":          {func(o *emulator.Options) { o.Duplex = true }, "confirmed", 12},
+		"no page reports": {func(o *emulator.Options) { o.NoPageStatus = true }, "confirmed", 9},
+		"no counter":      {func(o *emulator.Options) { o.NoPageCount = true }, "sent", 0},
+	} {
+		onCopier(t, name, c.model, func(x *route) {
+			x.submitFromDriver(document.PCL, threeByThree, 2)
+			x.runEmptyAfter(13)
+			x.shows(c.output)
+			x.submitSheets(1, 2, 0) // the copies must not pass for another host's pages
+			x.shows(c.output)
+			x.want(20, "completed")
+			x.wantUsage(c.sides)
+		})
+	}
+}
+
+func TestContractOwnCopiesAreLost(t *testing.T) {
+	t.Parallel()
+	for printer, counts := range map[string]bool{"counted": true, "uncounted": false} {
+		for name, fault := range map[string]func(*route){
+			"power cut":     (*route).cutPower,
+			"silent cancel": func(x *route) { x.zebra.CancelJob() },
+			"failover":      func(x *route) { x.lead(); x.cutPower() },
+		} {
+			onCopier(t, printer+", "+name, func(o *emulator.Options) { o.NoPageCount, o.NoCanceled = !counts, true }, func(x *route) {
+				x.submitFromDriver(document.PCL, threeByThree, 1)
+				x.awaitSheets(5)
+				fault(x)
+				x.wantDoubtFromStart()
+				x.atMost(8)
+			})
+		}
+	}
+	onCopier(t, "failover without a loss", nil, func(x *route) {
+		x.submitFromDriver(document.PCL, threeByThree, 1)
+		x.awaitSheets(5)
+		x.lead()
+		x.shows(afterFailover.on(x))
+		x.atMost(9)
+	})
+}
+
+// If the reports leave open whether all copies are out, the job ends, but is not confirmed.
+func TestContractOwnCopiesUnproven(t *testing.T) {
+	t.Parallel()
+	onCopier(t, "ignored", func(o *emulator.Options) { o.Copying = emulator.OneCopy }, func(x *route) {
+		x.submitFromDriver(document.PCL, strings.Replace(threeByThree, "QTY=3", "QTY=2", 1), 1)
+		x.shows("sent")
+	})
+	for output, copying := range map[string]emulator.Copying{"confirmed": emulator.EndsAfterFirstCopy, "sent": emulator.EndsAfterLastCopy} {
+		onCopier(t, "stays busy, "+output, func(o *emulator.Options) { o.Copying = copying }, func(x *route) {
+			x.submitFromDriver(document.PCL, threeByThree, 1)
+			x.awaitSheets(1)
+			x.zebra.Show(emulator.Status{Code: 10023, Display: "PRINTING", Online: true})
+			time.Sleep(time.Minute)
+			x.shows(output)
+		})
+	}
+}
