@@ -29,6 +29,7 @@ var examples = []struct{ name, speaks, want string }{
 	{"EPSON TM-T88V Receipt", "escpos", "dpi=180"},
 	{"EPSON TM-T70II", "escpos", "dpi=180"},
 	{"EPSON TM-T70II(203dpi) Receipt", "escpos", "dpi=203"},
+	{"EPSON TM-T20II", "escpos", "dpi=203"},
 	{"EPSON TM-T20III", "escpos", "dpi=203"},
 	{"EPSON TM-m10", "escpos", "dpi=203&media=58mm"},
 	{"CITIZEN CT-S651", "escpos", "dpi=203"},
@@ -66,6 +67,14 @@ func TestKnownOptionsStay(t *testing.T) {
 	const device = "socket://h?dpi=203"
 	if got, notes := Apply(device, "Acme 300dpi", "escpos"); got != device || notes != nil {
 		t.Errorf("got %s and %q", got, notes)
+	}
+}
+
+func TestNarrowModeIsMentioned(t *testing.T) {
+	for _, name := range []string{"EPSON TM-T20II", "EPSON TM-P80"} {
+		if _, notes := Apply("socket://h", name, "escpos"); len(notes) != 1 || !strings.Contains(notes[0], "media=68mm") {
+			t.Errorf("%s: %q", name, notes)
+		}
 	}
 }
 

@@ -95,9 +95,16 @@ var table = []row{
 		source: printerDB,
 	},
 	{
+		models: "Epson TM-T20II, TM-P80", match: named(`Epson.*\bTM-(T20II|P80)\b`), speaks: receipts, options: []string{"dpi=203"},
+		note:     "If it is set to 42 columns, write media=68mm, or the right edge of rendered receipts is cut off.",
+		handling: "and the advice to write `media=68mm` in that mode, which printq does not detect",
+		fact:     "203 dpi and 576 dots, but only 546 dots in the mode with 42 columns",
+		source:   printerDB,
+	},
+	{
 		models: "Epson TM-T20, TM-T82, TM-L90, TM-P80, TM-m30", match: named(`Epson.*\bTM-(T20|T82|L90|P80|m30)`), speaks: receipts, options: []string{"dpi=203"},
 		fact:   "203 dpi",
-		source: printerDB + "; LPrint, `lprint-escpos.c`, for the TM-T82",
+		source: printerDB + ". It is assumed for the TM-T82",
 	},
 	{
 		models: "Epson TM-m10", match: named(`Epson.*\bTM-m10`), speaks: receipts, options: []string{"dpi=203", "media=58mm"},
@@ -131,7 +138,7 @@ var table = []row{
 		models: "Epson TM-T20, T70, T81 to T83, T88IV and later, T90, T100, L90, L100, m10, m30, m50",
 		match:  named(`Epson.*\bTM-(T20|T70|T8[123]|T88(IV|V)|T90|T100|L90|L100|m[135]0)`), speaks: receipts, confirms: true,
 		handling: "detection gives other TM models `confirm=off`. The command is tried before a job is sent",
-		fact:     "`GS ( H` is answered when a receipt is out",
+		fact:     "`GS ( H` right after print data is answered when that is printed",
 		source:   "Epson, TM-T81 Specification, sheet 81, and TM-L90 Specification, sheet 145. It is assumed for the others",
 	},
 }
