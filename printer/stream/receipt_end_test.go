@@ -68,7 +68,7 @@ func TestImageEndsBeforeTheQuestion(t *testing.T) {
 		p := &fakeReceiptPrinter{image: missing + 1}
 		withReceiptPrinter(t, p, "status=escpos", func(t *testing.T, d *Device) {
 			w, _ := receipts(t, d, 1, receipt)
-			w.Job.Torn = true
+			w.Job.Format, w.Job.Torn = document.ESCPOS, true
 			wantOut(t, d, w)
 		})
 		if !strings.HasSuffix(p.paper, "|tea|") || strings.Count(p.paper, "|") != 2 {
