@@ -74,9 +74,10 @@ func TestReceiptResolutions(t *testing.T) {
 	}
 	compared := 0
 	for model, p := range db.Profiles {
-		device, notes := quirk.Apply("socket://h", p.Vendor+" "+model, "escpos")
+		device, _ := quirk.Apply("socket://h", p.Vendor+" "+model, "escpos")
+		known, _ := quirk.Needs(p.Vendor+" "+model, "escpos")
 		want(t, model+" in columns", uri.Has(device, "images"), p.Features.BitImageColumn && !p.Features.BitImageRaster)
-		if listed, ok := p.Media.DPI.(float64); ok && notes == nil { // a guess has a note
+		if listed, ok := p.Media.DPI.(float64); ok && known != nil { // other models get a guess
 			want(t, model, uri.Get(device, "dpi"), fmt.Sprint(listed))
 			compared++
 		}
