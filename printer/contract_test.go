@@ -21,8 +21,6 @@ type difference struct{ local, agent string }
 
 // These are all the differences.
 var (
-	// Units go to an agent unannounced, so the log knows that a job is unsent only once it is back in the queue (R17).
-	whileOff = difference{"stopped", "pending"}
 	// Only the agent knows that an empty printer got nothing, so its job must be held before the device can be replaced.
 	replacedWhileEmpty = difference{"done", "stopped, ALARM printer-stopped media-empty"}
 	// The agent goes on sending a document while the cluster has no leader. A leader's own connection ends with it.
@@ -89,7 +87,7 @@ func TestContractUnsent(t *testing.T) {
 	} {
 		for fault, printers := range map[string]string{"off": "blind zebra", "off, restart": "zebra", "empty": "PJL zebra", "empty, restart": "zebra"} {
 			onAllWays(t, name+", "+fault, printers, func(x *route) {
-				c, down := c, whileOff.on(x)+", ALARM printer-stopped "+queue.Offline
+				c, down := c, "stopped, ALARM printer-stopped "+queue.Offline
 				if x.off.Store(strings.HasPrefix(fault, "off")); !x.off.Load() {
 					x.zebra.PaperOut()
 					if down = "stopped, ALARM printer-stopped media-empty"; name == "new address" {
@@ -238,7 +236,7 @@ func TestContractTrouble(t *testing.T) {
 	onAllWays(t, "silent address", "PJL blind", func(x *route) {
 		x.silent.Store(true)
 		staysOffline(x)
-		x.shows(whileOff.on(x) + ", ALARM printer-stopped " + queue.Offline)
+		x.shows("stopped, ALARM printer-stopped " + queue.Offline)
 		x.mu.Lock()
 		why := x.state.Device(1).Detail
 		x.mu.Unlock()

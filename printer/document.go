@@ -104,7 +104,8 @@ func (r *documentReader) part(op *Operation, number int, ended bool) (piece devi
 		}
 		r.token, r.units.rawText = op.Token, op.rawText
 	}
-	return r.units.unit(number, ended)
+	piece, err = r.units.unit(number, ended)
+	return op.onBlankLabel(number, piece), err
 }
 
 // fill sets the format, size and body of the operation's unit.
@@ -128,7 +129,7 @@ func (r *documentReader) fill(ctx context.Context, d *Driver, op *Operation, u *
 	if err == nil && op.Drawing != nil {
 		var f *device.Frame
 		if f, err = frame(op.Drawing, w, 1); err == nil {
-			piece = piece.Within(f, true, true)
+			piece = op.onBlankLabel((u.Copy-1)*w.Units+u.Page, piece).Within(f, true, true)
 		}
 	}
 	u.Size, u.Body = piece.Size, piece.Body
@@ -143,7 +144,7 @@ func (r *documentReader) piece(ctx context.Context, d *Driver, op *Operation, nu
 	}
 	if op.makesUnits() {
 		piece, err := r.makeUnit(ctx, d, op, number)
-		return piece, cmp.Or(err, d.checkLeads(ctx, op))
+		return op.onBlankLabel(number, piece), cmp.Or(err, d.checkLeads(ctx, op))
 	}
 	piece, err := r.part(op, number, true)
 	return piece, cmp.Or(err, d.checkLeads(ctx, op))

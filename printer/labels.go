@@ -65,6 +65,9 @@ func (c *Core) drained() *queuepb.Drain {
 	if i := c.interruption; i != nil && w != nil && i.attempt == w.Attempt && i.units == w.Printed {
 		d.Part = uint32(i.part) // the log is up to a second behind
 	}
+	if w != nil && w.CutsGroups && w.Omit > 0 && w.Printed == w.Start {
+		d.First, d.Last = 0, 0 // the unit may have been sent as two formats, and the printer counts down only one at a time
+	}
 	if d == (device.Drain{}) {
 		return nil
 	}
@@ -92,6 +95,14 @@ func (c *Core) checkLateLabel() {
 	if s.awaited.attempt == s.ready.attempt && s.awaited.units > s.ready.base && s.ready.Counter > s.state.Counter {
 		s.unclear, s.failed = s.ready.attempt, failedAttempt{attempt: s.ready.attempt, reason: lateLabel}
 	}
+}
+
+// onBlankLabel returns a unit, numbered from 1 over all copies, that does not print on the background of an interrupted job.
+func (op *Operation) onBlankLabel(number int, unit device.Piece) device.Piece {
+	if w := op.Work; !w.ClearsBackground || number != w.Start+1 || document.Canonical(op.format()) != document.ZPL {
+		return unit
+	}
+	return unit.Within(&device.Frame{Begin: []byte("^XA^MCY^XZ\n")}, true, false)
 }
 
 // quantities reads a ZPL document and returns Result.Quantity and Result.Alone. It returns nil for any other.

@@ -42,7 +42,9 @@ func (t *transition) beginTerm() {
 		revoked++
 		t.revokeClaim(d, Token{})
 		for _, j := range d.boundJobs() {
-			recovering = append(recovering, j.Id)
+			if !d.parked() {
+				recovering = append(recovering, j.Id)
+			}
 		}
 	}
 	if revoked > 0 {
@@ -57,7 +59,7 @@ func (t *transition) beginTerm() {
 func (t *transition) revokeClaim(d *device, next Token) {
 	t.interruptCheck(d.job)
 	d.Token, d.Resumed, d.Closing = next.message(), false, 0
-	d.Recovering, d.Room = d.job != nil, 0
+	d.Recovering, d.Room = d.job != nil && !d.parked(), 0
 	t.deviceChanged(d)
 	t.updateJobState(d)
 }
@@ -134,6 +136,7 @@ func (t *transition) resume(m *queuepb.Resume) error {
 	if before != Fenced { // the counter of another device says nothing about this one
 		amnesia = d.Known && m.Identity != d.Identity
 	}
+	t.unpark(d)
 	t.recordAnswer(d, m)
 	d.CalledOff = false
 	t.recoverAhead(d, m, amnesia, before)

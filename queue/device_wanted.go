@@ -3,7 +3,7 @@ package queue
 // wanted reports whether a job waits for the device to be claimed, or to answer its claim. It only tells the leader what to try first
 // and how often: no rule depends on it.
 func (d *device) wanted() bool {
-	return (d.Token == nil || d.offAtClaim()) && !d.printer.Paused && d.next() != nil
+	return (d.Token == nil || d.offAtClaim()) && !d.printer.Paused && (d.parked() || d.next() != nil)
 }
 
 func (d *device) offAtClaim() bool { return !d.Resumed && d.Reason == Offline }

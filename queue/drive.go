@@ -122,6 +122,10 @@ type Work struct {
 	Stopping bool
 	// Withdrawn, with Stopping, reports that nobody has called the job off: what has begun to print is still wanted.
 	Withdrawn bool
+	// CutsGroups reports that a ZPL format of the job may cut or pause after groups of labels.
+	CutsGroups bool
+	// ClearsBackground reports that an interrupted job may have left its background (^MCN) in the printer.
+	ClearsBackground bool
 	// Returnable reports that Yield withdraws the attempt from a fenced device that cannot be reached (R17).
 	Returnable bool
 	// Holding, with Stopping, reports that the job is to be held, and will continue after what came out.
@@ -200,7 +204,7 @@ func (s *State) Drive(id uint64) Drive {
 	if r := d.Recall; r != nil {
 		drive.Recall, drive.Adopt = &Recall{Cluster: r.Cluster, Attempt: r.Attempt, Job: r.Job, Epoch: d.Epoch}, false
 	}
-	if j := d.job; j != nil {
+	if j := d.job; j != nil && !d.parked() {
 		w := j.work()
 		w.Attempt, w.Stopping, w.Start = d.Attempt, j.Stopping != notStopping || d.Withdrawn, int(j.attempt().From)
 		w.Intended, w.Sent, w.PagesOut, w.Remote = int(d.Intended), int(d.Sent), int(d.Pages), d.Remote
@@ -221,6 +225,7 @@ func (s *State) Drive(id uint64) Drive {
 		w.TornBytes, w.Rested = int64(d.TornBytes), int(d.Rested)
 		w.Reprints = s.reprintsUnattended(j)
 		w.Expires = s.beginBy(d)
+		w.CutsGroups, w.ClearsBackground = j.mayCutGroups(), d.Background && len(d.Ahead) == 0
 		drive.Work = w
 	}
 	return drive

@@ -18,6 +18,7 @@ func (t *transition) cutOff(j *job, what uint32) (doubt bool) {
 		d.Abandoned = append(d.Abandoned, &queuepb.AbandonedJob{Job: j.Id, Attempt: d.Attempt, Remote: d.Remote})
 	}
 	switch announced := d.class().announced(); {
+	case d.parked():
 	case what == stopMove && t.asksAfterMove(d):
 		last := d.lastAtDevice()
 		if announced {

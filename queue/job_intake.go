@@ -10,6 +10,8 @@ import (
 // A job keeps its edition, so all members find the same pages in it, before and after an upgrade.
 func Edition(version uint32) uint32 {
 	switch {
+	case version >= OwnerVersion:
+		return 5
 	case version >= PaperVersion:
 		return 4
 	case version >= UsageVersion:
@@ -41,5 +43,6 @@ func (t *transition) takeIn(j *job, m *queuepb.Intake) error {
 	j.Edition, j.Selects, j.Warnings = m.Edition, m.Selects, m.Warnings
 	j.Format, j.Copies = cmp.Or(m.Format, j.Format), cmp.Or(m.Copies, j.Copies)
 	j.Options, j.Moot, j.Quantities = mergeOptions(j.Options, m.Options), m.Moot, m.Quantities
+	j.Layered, j.CutsGroups = m.Layered, m.CutsGroups
 	return cmp.Or(j.checkDocument(), j.checkTicket(), checkOptions(m.Moot), checkQuantities(m.Quantities))
 }

@@ -16,7 +16,7 @@ func (t *transition) reprint(m *queuepb.Reprint) (id uint64, repeated bool, err 
 	j := &job{Job: Job{
 		Printer: cmp.Or(m.Printer, old.Printer), Key: m.Key, Name: old.Name, User: old.User, Format: old.Format, Sha256: old.Sha256,
 		Bytes: old.Bytes, Pages: old.Pages, Units: old.Units, Copies: old.Copies, Priority: old.Priority, Options: old.Options, Planned: old.Planned, Layout: old.Layout,
-		Document: old.Document, Of: old.Id, Start: max(m.From, 1) - 1, Owner: old.Owner, Quantities: old.Quantities,
+		Document: old.Document, Of: old.Id, Start: max(m.From, 1) - 1, Owner: old.Owner, Quantities: old.Quantities, Layered: old.Layered, CutsGroups: old.CutsGroups,
 		Unplanned: old.Unplanned, Edition: old.Edition, Selects: old.Selects, Warnings: old.Warnings, HoldForRelease: old.HoldForRelease, Moot: old.Moot,
 	}}
 	if SheetsOf(&j.Job).Uncollated() { // all copies of the sheets before are left out
@@ -54,6 +54,7 @@ func (t *transition) reprint(m *queuepb.Reprint) (id uint64, repeated bool, err 
 	if t.version >= PaperVersion {
 		j.LeftOut = j.pieces().position(j.Start, j.StartPiece)
 		j.Warnings = slices.DeleteFunc(slices.Clone(j.Warnings), warnsOfLoss)
+		j.Warnings = slices.DeleteFunc(j.Warnings, warnsOfLateCancel)
 		j.forgetUnconfirmed()
 	}
 	t.result.Retain = append(t.result.Retain, extentsOf(j.Document)...)

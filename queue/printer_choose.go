@@ -47,6 +47,7 @@ func (t *transition) choose() {
 	for _, p := range t.consider {
 		if !p.halted() {
 			t.chooseFollowers(p)
+			t.park(p)
 		}
 	}
 	for _, p := range t.consider {
@@ -61,7 +62,7 @@ func (t *transition) start(d *device, j *job) {
 	inside := j.noteInside(d)
 	t.bind(d, j)
 	t.beginAttemptLine("start", d)
-	t.token(d.token())
+	t.token(tokenOf(j.attempt().Token))
 	t.num("attempt", d.Attempt)
 	t.num("from", uint64(j.Start))
 	t.writeOut(j, j.Printed, j.PrintedPiece)
@@ -112,8 +113,12 @@ func (t *transition) bind(d *device, j *job) {
 	if len(j.Attempts) >= MaxAttempts {
 		j.Attempts = slices.Delete(j.Attempts, 0, 1)
 	}
+	token := d.Token
+	if d.parked() { // the device may have no live claim
+		token = d.Last
+	}
 	j.Attempts = append(j.Attempts, &queuepb.Attempt{
-		Token: d.Token, Number: d.Attempt, Device: d.Id, From: j.Printed, Printed: j.Printed, FromPiece: j.firstPiece(),
+		Token: token, Number: d.Attempt, Device: d.Id, From: j.Printed, Printed: j.Printed, FromPiece: j.firstPiece(),
 	})
 	if t.version >= PaperVersion {
 		j.Stock = d.stock()
@@ -135,6 +140,7 @@ func (t *transition) unbind(d *device, outcome string) {
 	}
 	t.countAttempt(d, a)
 	t.noteTorn(d, a)
+	d.noteBackground(a)
 	stalled := d.Stalled
 	d.Stalled = stalled && d.OutOfOrder // the job that it gives back may return, again and again
 	if t.version >= WaitVersion && leftPaper(a) {
@@ -189,7 +195,7 @@ func (d *device) stateOf(j *job) (state JobState, reason string) {
 	switch {
 	case d.recovers(j):
 		return Stopped, reasonRecovering
-	case Blocking(d.Reason), d.away(), d.Stalled:
+	case Blocking(d.Reason), d.away(), d.Stalled, d.parked():
 		return Stopped, reasonStopped
 	case j.Stopping != notStopping:
 		return Processing, reasonStopping

@@ -160,6 +160,7 @@ func (t *transition) writeDone(d *device, j *job, attempt uint64, printer string
 // complete ends a job when everything is out.
 func (t *transition) complete(d *device) {
 	j := d.job
+	t.noteLateCancel(d)
 	t.unbind(d, "completed")
 	t.to(j, Completed, t.completedAs(j))
 }

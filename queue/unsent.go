@@ -18,9 +18,12 @@ const (
 // or it has printed one copy and the next copy needs a job of its own at the device.
 const outcomeContinued = "continued"
 
-// sentNothing reports whether the log proves that nothing of the current attempt has reached the device. It never does for a
-// fenced device or a check, which send without an announcement.
+// sentNothing reports whether the log proves that nothing of the current attempt has reached the device. Fenced devices
+// and checks send without an announcement, so there it does only for a parked attempt.
 func (d *device) sentNothing() bool {
+	if d.parked() {
+		return true
+	}
 	from := d.job.attempt().GetFrom()
 	return !d.job.isCheck() && d.job.Printed == from && (d.class().announced() && d.Intended <= from || d.class() == WholeJob && d.Remote == "")
 }
@@ -79,7 +82,7 @@ func (t *transition) withdrawStuck() {
 	}
 	for _, p := range t.consider {
 		for _, d := range p.devices {
-			if d.job == nil || d.class() != Fenced || d.Withdrawn || d.canPrint() || d.job.begunAtDevice() {
+			if d.job == nil || d.class() != Fenced || d.Withdrawn || d.parked() || d.canPrint() || d.job.begunAtDevice() {
 				continue
 			}
 			if cause := d.causeToLeave(); cause != "" {

@@ -242,7 +242,7 @@ func TestWithdrawal(t *testing.T) {
 }
 
 func TestUnreachedFencedDeviceGivesItsJobBack(t *testing.T) {
-	w := trays(t)
+	w := traysAt(t, PaperVersion)
 	id := w.submit("p", 2, 1)
 	yield := func(reason string) *queuepb.Command {
 		d := w.devices[1]

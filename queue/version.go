@@ -170,6 +170,9 @@ var since = map[protoreflect.FullName]uint32{
 	"printq.queue.v1.Command.doubt_clock":    PaperVersion,
 	"printq.queue.v1.Command.set_clock_back": PaperVersion,
 
+	"printq.queue.v1.Intake.layered":     OwnerVersion,
+	"printq.queue.v1.Intake.cuts_groups": OwnerVersion,
+
 	"printq.queue.v1.Intake.quantities": PaperVersion,
 	"printq.queue.v1.Resume.drain":      PaperVersion,
 	"printq.queue.v1.Printed.part":      PaperVersion,

@@ -170,6 +170,8 @@ func (h *committedLog) siteTroubled(d *queue.Drive) bool {
 func (h *committedLog) checkSiteStart(l line) {
 	if d := h.drive(l.Device); h.siteAway(d) {
 		h.w.violated(absenceInvariant, "job %d begins at %s, whose site is away", l.Job, d.URI)
+	} else if d.Work == nil {
+		h.w.counts.add("job is parked")
 	}
 }
 

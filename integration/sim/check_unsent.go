@@ -21,6 +21,9 @@ func (j *jobHistory) unsent() bool {
 
 // unsentAt reports whether a device has an attempt of the job of which nothing was sent.
 func (h *committedLog) unsentAt(d *queue.Drive, j *queue.Job) bool {
+	if d.Oldest() == nil { // the job is parked, and no driver knows of it
+		return true
+	}
 	return d.Work != nil && d.Work.Job == j.Id && !d.Work.Check && d.Work.PagesOut == 0 && h.attempts[attemptKey{d.Work.Job, d.Work.Attempt}].unsent()
 }
 

@@ -310,7 +310,11 @@ type Intake struct {
 	// The sender's options that the job does not get, because they ask nothing of this document on this printer. Sorted by name.
 	Moot []*Option `protobuf:"bytes,110,rep,name=moot,proto3" json:"moot,omitempty"`
 	// The pieces of all units of one copy. Empty: each unit is one piece, or the numbers are not known.
-	Quantities    []*Quantity `protobuf:"bytes,7,rep,name=quantities,proto3" json:"quantities,omitempty"`
+	Quantities []*Quantity `protobuf:"bytes,7,rep,name=quantities,proto3" json:"quantities,omitempty"`
+	// Labels in ZPL use the image of an earlier one as their background (^MCN).
+	Layered bool `protobuf:"varint,220,opt,name=layered,proto3" json:"layered,omitempty"`
+	// A ZPL format cuts or pauses after groups of labels (^PQ).
+	CutsGroups    bool `protobuf:"varint,221,opt,name=cuts_groups,json=cutsGroups,proto3" json:"cuts_groups,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -399,6 +403,20 @@ func (x *Intake) GetQuantities() []*Quantity {
 		return x.Quantities
 	}
 	return nil
+}
+
+func (x *Intake) GetLayered() bool {
+	if x != nil {
+		return x.Layered
+	}
+	return false
+}
+
+func (x *Intake) GetCutsGroups() bool {
+	if x != nil {
+		return x.CutsGroups
+	}
+	return false
 }
 
 // Quantity says how many pieces each of some consecutive units makes. A piece is what a person counts: a label or a receipt.
@@ -3839,7 +3857,7 @@ const file_facts_proto_rawDesc = "" +
 	"hold_until\x18d \x01(\x03R\tholdUntil\x12\x1d\n" +
 	"\n" +
 	"unseen_for\x18\x13 \x01(\x03R\tunseenFor\x12\x16\n" +
-	"\x06streak\x18\x14 \x01(\x06R\x06streak\"\xbd\x02\n" +
+	"\x06streak\x18\x14 \x01(\x06R\x06streak\"\xfa\x02\n" +
 	"\x06Intake\x12\x18\n" +
 	"\aedition\x18\x01 \x01(\rR\aedition\x12\x16\n" +
 	"\x06format\x18\x02 \x01(\tR\x06format\x12\x16\n" +
@@ -3850,7 +3868,10 @@ const file_facts_proto_rawDesc = "" +
 	"\x04moot\x18n \x03(\v2\x17.printq.queue.v1.OptionR\x04moot\x129\n" +
 	"\n" +
 	"quantities\x18\a \x03(\v2\x19.printq.queue.v1.QuantityR\n" +
-	"quantities\"T\n" +
+	"quantities\x12\x19\n" +
+	"\alayered\x18\xdc\x01 \x01(\bR\alayered\x12 \n" +
+	"\vcuts_groups\x18\xdd\x01 \x01(\bR\n" +
+	"cutsGroups\"T\n" +
 	"\bQuantity\x12\x14\n" +
 	"\x05units\x18\x01 \x01(\rR\x05units\x12\x16\n" +
 	"\x06pieces\x18\x02 \x01(\rR\x06pieces\x12\x1a\n" +

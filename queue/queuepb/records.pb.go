@@ -597,6 +597,8 @@ type Job struct {
 	RefusedBy []uint64 `protobuf:"varint,180,rep,packed,name=refused_by,json=refusedBy,proto3" json:"refused_by,omitempty"`
 	// From the Intake.
 	Quantities []*Quantity `protobuf:"bytes,160,rep,name=quantities,proto3" json:"quantities,omitempty"`
+	Layered    bool        `protobuf:"varint,220,opt,name=layered,proto3" json:"layered,omitempty"`
+	CutsGroups bool        `protobuf:"varint,221,opt,name=cuts_groups,json=cutsGroups,proto3" json:"cuts_groups,omitempty"`
 	// The last piece that is out, and the one after which the next attempt begins, over all copies. Each counts only if it lies
 	// inside the unit after printed or start.
 	PrintedPiece uint32 `protobuf:"varint,161,opt,name=printed_piece,json=printedPiece,proto3" json:"printed_piece,omitempty"`
@@ -1163,6 +1165,20 @@ func (x *Job) GetQuantities() []*Quantity {
 		return x.Quantities
 	}
 	return nil
+}
+
+func (x *Job) GetLayered() bool {
+	if x != nil {
+		return x.Layered
+	}
+	return false
+}
+
+func (x *Job) GetCutsGroups() bool {
+	if x != nil {
+		return x.CutsGroups
+	}
+	return false
 }
 
 func (x *Job) GetPrintedPiece() uint32 {
@@ -2554,6 +2570,8 @@ type Device struct {
 	Address string `protobuf:"bytes,205,opt,name=address,proto3" json:"address,omitempty"`
 	// The units that were out at the last Resume of the current attempt that had rested set.
 	Rested uint32 `protobuf:"varint,206,opt,name=rested,proto3" json:"rested,omitempty"`
+	// An interrupted job may have left its background (^MCN) in the printer.
+	Background bool `protobuf:"varint,220,opt,name=background,proto3" json:"background,omitempty"`
 	// The highest Printed.reported of the current attempt.
 	Reported      uint32 `protobuf:"varint,207,opt,name=reported,proto3" json:"reported,omitempty"`
 	unknownFields protoimpl.UnknownFields
@@ -3043,6 +3061,13 @@ func (x *Device) GetRested() uint32 {
 		return x.Rested
 	}
 	return 0
+}
+
+func (x *Device) GetBackground() bool {
+	if x != nil {
+		return x.Background
+	}
+	return false
 }
 
 func (x *Device) GetReported() uint32 {
@@ -4211,7 +4236,7 @@ const file_records_proto_rawDesc = "" +
 	"from_piece\x18\n" +
 	" \x01(\rR\tfromPiece\x12#\n" +
 	"\rprinted_piece\x18\v \x01(\rR\fprintedPiece\x12\x14\n" +
-	"\x05sides\x18\f \x01(\rR\x05sides\"\xdc\x14\n" +
+	"\x05sides\x18\f \x01(\rR\x05sides\"\x99\x15\n" +
 	"\x03Job\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\x04R\x02id\x12\x18\n" +
 	"\aprinter\x18\x02 \x01(\tR\aprinter\x12\x14\n" +
@@ -4296,7 +4321,10 @@ const file_records_proto_rawDesc = "" +
 	"refused_by\x18\xb4\x01 \x03(\x04R\trefusedBy\x12:\n" +
 	"\n" +
 	"quantities\x18\xa0\x01 \x03(\v2\x19.printq.queue.v1.QuantityR\n" +
-	"quantities\x12$\n" +
+	"quantities\x12\x19\n" +
+	"\alayered\x18\xdc\x01 \x01(\bR\alayered\x12 \n" +
+	"\vcuts_groups\x18\xdd\x01 \x01(\bR\n" +
+	"cutsGroups\x12$\n" +
 	"\rprinted_piece\x18\xa1\x01 \x01(\rR\fprintedPiece\x12 \n" +
 	"\vstart_piece\x18\xa2\x01 \x01(\rR\n" +
 	"startPiece\x12\x15\n" +
@@ -4418,7 +4446,7 @@ const file_records_proto_rawDesc = "" +
 	"\x05roles\x18\x04 \x03(\tR\x05roles\x12\x18\n" +
 	"\aexpires\x18\x05 \x01(\x03R\aexpires\x12\x0e\n" +
 	"\x02by\x18\x06 \x01(\tR\x02by\x12\x12\n" +
-	"\x04made\x18\a \x01(\x03R\x04made\"\xbb\x0f\n" +
+	"\x04made\x18\a \x01(\x03R\x04made\"\xdc\x0f\n" +
 	"\x06Device\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\x04R\x02id\x12\x10\n" +
 	"\x03uri\x18\x02 \x01(\tR\x03uri\x12\x18\n" +
@@ -4493,7 +4521,10 @@ const file_records_proto_rawDesc = "" +
 	"\btogether\x18\xcb\x01 \x03(\x04R\btogether\x12\"\n" +
 	"\fspoiled_unit\x18\xcc\x01 \x01(\rR\vspoiledUnit\x12\x19\n" +
 	"\aaddress\x18\xcd\x01 \x01(\tR\aaddress\x12\x17\n" +
-	"\x06rested\x18\xce\x01 \x01(\rR\x06rested\x12\x1b\n" +
+	"\x06rested\x18\xce\x01 \x01(\rR\x06rested\x12\x1f\n" +
+	"\n" +
+	"background\x18\xdc\x01 \x01(\bR\n" +
+	"background\x12\x1b\n" +
 	"\breported\x18\xcf\x01 \x01(\rR\breported\"\xf1\x01\n" +
 	"\bJobAhead\x12\x10\n" +
 	"\x03job\x18\x01 \x01(\x04R\x03job\x12\x18\n" +

@@ -50,7 +50,7 @@ func (j *Job) intake(options ticket.Options, copies uint32) *queuepb.Intake {
 	if j.printer.Edition >= queue.Edition(queue.ClientVersion) {
 		m.Moot = j.moot()
 	}
-	m.Quantities = j.quantities()
+	m.Quantities, m.Layered, m.CutsGroups = j.quantities(), j.document.Layered, j.document.CutsGroups
 	if j.Format != j.document.Original {
 		m.Format = j.Format
 	}

@@ -159,6 +159,9 @@ func (s *sweep) succeeded(j api.Job) {
 	s.done = append(s.done, j)
 	if j.Stopping != "" {
 		s.note(&j, "stopping", "not "+stoppedAs[s.name]+" until the printer has said what came out; if it is gone, add --force")
+		if j.Stopping == "cancel" {
+			s.note(&j, "late", "the cancel may be too late for pages that the printer already has")
+		}
 	} else if j.InDoubt != nil {
 		s.note(&j, "doubt", "pages are in doubt: look at the paper, and switch the printer off and on before you refill it")
 	}

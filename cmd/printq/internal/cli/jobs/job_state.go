@@ -22,6 +22,9 @@ func warnStopping(a *cli.App, jobs ...api.Job) {
 			}
 			fmt.Fprintf(a.Stderr, "printq: job %d is not %s yet: it waits until its printer has said what came out; if the printer is gone, add %s\n", j.ID, done, force)
 		}
+		if j.Stopping == "cancel" {
+			fmt.Fprintf(a.Stderr, "printq: the cancel may be too late for pages that the printer already has; printq job show %d shows the result\n", j.ID)
+		}
 	}
 }
 

@@ -1,0 +1,20 @@
+package queue
+
+import "printq/queue/queuepb"
+
+// noteBackground records whether the attempt that is ending may leave its background in the printer, where it would appear on the
+// labels of the next job. The driver clears it before the next attempt in ZPL.
+func (d *device) noteBackground(a *queuepb.Attempt) {
+	switch j := d.job; {
+	case a.Outcome == "yielded", d.sentNothing():
+	case j.Layered && j.Printed < j.total():
+		d.Background = true
+	case a.Printed > a.From && (j.Format == formatZPL || j.Planned):
+		d.Background = false
+	}
+}
+
+// mayCutGroups returns Work.CutsGroups. Earlier editions did not record it.
+func (j *job) mayCutGroups() bool {
+	return j.CutsGroups || j.Format == formatZPL && j.Edition < Edition(OwnerVersion)
+}
