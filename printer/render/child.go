@@ -35,7 +35,7 @@ const startTimeout = 5 * time.Minute
 // start returns a child that is ready. It is killed when life ends.
 func start(life context.Context, command []string) (*child, error) {
 	c := &child{command: exec.CommandContext(life, command[0], command[1:]...), started: time.Now()}
-	c.command.Env = []string{} // nil would be that of this process
+	c.command.Env = []string{childEnvironment}
 	c.command.Stderr = &c.said
 	in, err := c.command.StdinPipe()
 	if err != nil {
@@ -113,26 +113,6 @@ func (c *child) take(size int, w *output) error {
 		return cmp.Or(w.err, error(failure.Broken))
 	}
 	return nil
-}
-
-// An output is where the result of a request goes.
-type output struct {
-	io.Writer
-	written, limit int64
-	err            error // of the Writer
-	// begin is called before the first byte is written. Its error stops the write. It may be nil.
-	begin func() error
-}
-
-func (o *output) Write(p []byte) (n int, err error) {
-	if o.begin != nil && o.written == 0 {
-		if o.err = o.begin(); o.err != nil {
-			return 0, o.err
-		}
-	}
-	n, o.err = o.Writer.Write(p)
-	o.written += int64(n)
-	return n, o.err
 }
 
 // give sends a part of the document, if one is needed.

@@ -2,7 +2,7 @@
 //
 // PDF is a language in which strangers write, and its readers have had many bugs. So PDFium runs as WebAssembly in a
 // sandbox, and the sandbox in a child process: the program itself, started again to do nothing but [Serve]. The child has
-// no environment and no files but fonts. It reads the document from its parent, piece by piece. If a page takes too much
+// none of its parent's environment, and no files but fonts. It reads the document from its parent, piece by piece. If a page takes too much
 // time or memory, the child is killed, and the next page gets a new one. Nothing in a document can end the parent.
 //
 // A [Renderer] is the parent's side. It keeps a few children, and makes a [Document] of whatever can be read.

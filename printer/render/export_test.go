@@ -98,3 +98,12 @@ func Believe(said []byte, l Look) image.Image {
 
 // MoveProgram acts as if the program's file were no longer at its path.
 func (r *Renderer) MoveProgram() { r.pool.options.Command[0] += ".moved" }
+
+// ResetAge keeps the used children from being replaced for their age on a slow machine.
+func (r *Renderer) ResetAge() {
+	r.pool.mu.Lock()
+	defer r.pool.mu.Unlock()
+	for _, c := range r.pool.idle {
+		c.firstUse = time.Now()
+	}
+}

@@ -88,7 +88,6 @@ func (d *pdf) fillFields(numbers []int) error {
 		} else if letter != 0 {
 			return failure.NoFont{Letter: letter, Page: number}
 		}
-		tidy(i + 1)
 	}
 	return nil
 }

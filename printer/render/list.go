@@ -3,7 +3,6 @@ package render
 import (
 	"image"
 	"io"
-	"runtime"
 
 	"printq/printer/document"
 	"printq/printer/render/encode"
@@ -36,11 +35,7 @@ func (e *engine) list(s Sheet, pages []int, a arrangement, encoder *encode.Encod
 		if p.clip = p.clip.Intersect(p.page); page == 0 || p.clip.Empty() {
 			continue
 		}
-		before := allocated()
 		items, ok := source.list(page, p, s)
-		if allocated()-before > maxGarbage {
-			runtime.GC() // the collector is off, and a sheet may have many pages
-		}
 		all = append(all, items...)
 		if pixels, marks := sizeOf(all); !ok || pixels > display.MaxPixels || marks > maxMarks {
 			return nil, false

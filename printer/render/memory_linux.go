@@ -9,8 +9,8 @@ import (
 	"github.com/tetratelabs/wazero/experimental"
 )
 
-// limitMemory makes the system refuse to give this process more than maxGrowth from now on. PDFium then cannot draw the page,
-// or the process ends. Without /proc there is no limit.
+// limitMemory makes the system refuse to give this process more than maxGrowth from now on. The process ends if it needs more.
+// Without /proc there is no limit.
 func limitMemory() error {
 	var total, resident, shared, code, libraries, data uint64 // in pages
 	statm, _ := os.ReadFile("/proc/self/statm")
@@ -33,7 +33,7 @@ func allocate(uint64, uint64) experimental.LinearMemory {
 
 func (m memory) Reallocate(size uint64) []byte {
 	if size > uint64(len(m)) || syscall.Mprotect(m[:size], syscall.PROT_READ|syscall.PROT_WRITE) != nil {
-		return nil
+		outOfMemory(size)
 	}
 	return m[:size]
 }

@@ -14,7 +14,7 @@ func allocate(uint64, uint64) experimental.LinearMemory { return make(memory, ma
 
 func (m memory) Reallocate(size uint64) []byte {
 	if size > uint64(len(m)) {
-		return nil
+		outOfMemory(size)
 	}
 	return m[:size]
 }

@@ -4,7 +4,6 @@ import (
 	"bytes"
 	"errors"
 	"image"
-	"runtime"
 	"time"
 
 	"printq/printer/render/failure"
@@ -15,6 +14,8 @@ import (
 const (
 	// maxBand is how much of a picture PDFium holds at a time, in bytes. Each band interprets the page again.
 	maxBand = 48 << 20
+	// minBuffered is the number of dots above which a page's bands leave room for PDFium's temporary bitmaps.
+	minBuffered = 4 << 20
 	// lightBand is the size of a band on a page that is cheap to render in many parts. It fits in the processor's cache.
 	lightBand = 512 << 10
 	// A page whose clipping masks would fill it more than maxMasks times is rendered in many bands, each with the masks of its own
@@ -55,16 +56,8 @@ func (d *pdf) findMissing(limit time.Duration) (failure.NoFont, error) {
 		if d.incomplete == 0 && d.content.Omits() {
 			d.incomplete = page
 		}
-		tidy(page)
 	}
 	return failure.NoFont{}, nil
-}
-
-// tidy collects garbage now and then in a loop over pages. The collector is off while PDFium may run.
-func tidy(page int) {
-	if page%32 == 0 {
-		runtime.GC()
-	}
 }
 
 func (d *pdf) draw(page int, l Look, put sink) error {
@@ -103,10 +96,20 @@ func (d *pdf) draw(page int, l Look, put sink) error {
 
 // bandSize returns how many bytes of the loaded page are rendered at a time.
 func (d *pdf) bandSize(size image.Point, depth int) int {
-	if masks := d.content.Masks(); masks > maxMasks {
-		return min(maxBand, max(lightBand/4, int(float64(size.X*size.Y*depth)/masks)))
+	limit := maxBand
+	if size.X*size.Y > minBuffered {
+		if n := d.content.Buffers(); n > 0 {
+			room := maxBand
+			if depth == 1 { // the canvas is smaller
+				room *= 2
+			}
+			limit = room / (n * fpdf.BufferDepth) * depth
+		}
 	}
-	return maxBand
+	if masks := d.content.Masks(); masks > maxMasks {
+		return min(limit, max(lightBand/4, int(float64(size.X*size.Y*depth)/masks)))
+	}
+	return limit
 }
 
 // drawBands draws the loaded page, so many lines at a time.

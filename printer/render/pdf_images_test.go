@@ -63,3 +63,19 @@ func TestPDFUnreadableImages(t *testing.T) {
 		}
 	}
 }
+
+// The mask of a scan holds its text.
+func TestPDFUnreadableMasks(t *testing.T) {
+	t.Parallel()
+	const image, gray = "/Subtype /Image /Width 1 /Height 1 ", "/BitsPerComponent 8 /ColorSpace /DeviceGray "
+	r := rendertest.New(t, render.Options{Children: 1})
+	for key, entries := range map[string]string{"/Mask": "/ImageMask true ", "/SMask": gray} {
+		for filter, want := range map[string]int{"": 0, "/Filter /FlateDecode": 1, "/Filter /DCTDecode": 1} {
+			objects := []string{pdfStream(image+gray+key+" 8 0 R", "a"), pdfStream(image+entries+filter, "mask")}
+			d := open(r, sample{content: "50 0 0 50 9 9 cm /X Do", objects: objects}.pdf())
+			if _, got, err := d.Inspect(t.Context()); got != want || err != nil {
+				t.Errorf("%s %s: the incomplete page is %d, want %d: %v", key, filter, got, want, err)
+			}
+		}
+	}
+}

@@ -15,6 +15,7 @@ import (
 	"github.com/tetratelabs/wazero/api"
 	"github.com/tetratelabs/wazero/experimental"
 
+	"printq/printer/render/internal/fpdf"
 	"printq/printer/render/text"
 )
 
@@ -51,7 +52,17 @@ func startEngine(compiled wazero.CompilationCache) (_ *engine, err error) {
 		return nil, err
 	}
 	instance, err := pool.GetInstance(time.Minute)
-	return &engine{pdfium: instance}, err
+	if err != nil {
+		return nil, err
+	}
+	return &engine{pdfium: instance}, fpdf.SolidBlack(instance.GetImplementation())
+}
+
+// outOfMemory ends the process as the Go runtime does, so that the parent tries a new child. PDFium must never see a failed
+// allocation: it would skip an image or a group, and report success.
+func outOfMemory(size uint64) {
+	fmt.Fprintf(os.Stderr, "out of memory: PDFium needs %d MiB\n", size>>20)
+	os.Exit(2)
 }
 
 // maxMemory is how much memory PDFium may have, and maxGrowth how much the whole process may take for documents, in bytes. When
@@ -62,7 +73,7 @@ const (
 )
 
 // revision counts the changes to how this package draws, and to its substitute fonts.
-const revision = "3"
+const revision = "4"
 
 // Version names the PDFium and the fonts that draw. Others may draw the same page differently.
 func Version() string { return pdfiumVersion() + "-" + revision + "-" + text.Version() }

@@ -71,9 +71,9 @@ func (r *Renderer) Prepare(ctx context.Context) error { return r.pool.prepare(ct
 // child for labels stay free. If grow is set and only children are lacking, one more is started for later.
 func (r *Renderer) Available(grow bool) int { return r.pool.available(r.slots.free(), grow) }
 
-// ask has a child answer a request about a document, and writes the result to w. If the child dies before it has sent any of
-// the result, another one gets the request: the system may have killed an idle child because memory was short. If a child has
-// crashed, the page needs more memory than a child may have. To try it forever would stop the printer.
+// ask has a child answer a request about a document, and writes the result to w. If the child dies or runs out of memory, a new one
+// gets the request, and supplies the rest of the result. If that one crashes, too, the page needs more memory than a child may have.
+// To try it forever would stop the printer.
 func (r *Renderer) ask(ctx context.Context, d *Document, q request, w io.Writer) (answer, error) {
 	out := &output{Writer: w, limit: 2*d.size + maxMemory}
 	a, err := r.askOne(ctx, d, q, out, false)
@@ -81,9 +81,13 @@ func (r *Renderer) ask(ctx context.Context, d *Document, q request, w io.Writer)
 		d.slow.Store(true)
 		a, err = r.askOne(ctx, d, q, out, false)
 	}
-	if (errors.Is(err, failure.Broken) || errors.Is(err, failure.TooLarge)) && out.written == 0 {
+	if (errors.Is(err, failure.Broken) || errors.Is(err, failure.TooLarge)) && out.err == nil {
 		// A child keeps the memory that earlier documents took, so only a new one can tell that a page is too large.
-		a, err = r.askOne(ctx, d, q, out, true)
+		first := err
+		out.rewind()
+		if a, err = r.askOne(ctx, d, q, out, true); !out.caughtUp() {
+			err = cmp.Or(ctx.Err(), first)
+		}
 	}
 	if errors.Is(err, errCrashed) {
 		err = failure.TooLarge

@@ -7,9 +7,8 @@ import (
 	"io"
 	"io/fs"
 	"os"
-	"runtime"
 	"runtime/debug"
-	"runtime/metrics"
+	"time"
 
 	"printq/printer/render/failure"
 )
@@ -19,7 +18,7 @@ import (
 // code in this process.
 //
 // Serve returns when in ends, which happens when the parent has died. PDFium may still be running then, and cannot be
-// interrupted: the caller has to end the process.
+// interrupted: the caller has to end the process. If memory is refused, the process exits with status 2, like any Go program.
 func Serve(in io.Reader, out io.Writer, cache string) error {
 	requests, copied := io.Pipe()
 	ended := make(chan error, 2)
@@ -38,41 +37,25 @@ func serve(p pipe, cache string) error {
 		return err
 	}
 	e.warmUp()
-	// PDFium cannot be interrupted, and all goroutines would wait for it as soon as the garbage collector starts. So it
-	// runs only between requests.
 	debug.FreeOSMemory()
-	debug.SetGCPercent(-1)
 	if err := limitMemory(); err != nil {
 		return fmt.Errorf("limit the renderer's memory: %w", err)
 	}
 	if err := p.send(answer{Compiled: cached(cache) != before}); err != nil {
 		return err
 	}
-	collected := allocated()
+	garbage := collector{allocated(), time.Now()}
 	for {
 		q, err := p.receiveRequest()
 		if err != nil {
 			return err
 		}
+		garbage.collectIfDue() // after a long wait
 		if err := e.serve(p, q); err != nil {
 			return err
 		}
-		if now := allocated(); now-collected > maxGarbage {
-			runtime.GC()
-			collected = now
-		}
+		garbage.collectIfDue()
 	}
-}
-
-// maxGarbage is how many bytes are allocated before the garbage is collected. A collection takes 3 ms, and a label takes four requests: one
-// after each would double its time.
-const maxGarbage = 8 << 20
-
-// allocated returns how many bytes have been allocated on the heap so far.
-func allocated() uint64 {
-	sample := []metrics.Sample{{Name: "/gc/heap/allocs:bytes"}}
-	metrics.Read(sample)
-	return sample[0].Value.Uint64()
 }
 
 // cached returns the number of compiled programs in a cache.

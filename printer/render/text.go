@@ -4,7 +4,6 @@ import (
 	"image"
 	"image/draw"
 	"runtime"
-	"runtime/debug"
 
 	"printq/printer/render/failure"
 	"printq/printer/render/internal/display"
@@ -22,12 +21,6 @@ func openText(s *source, paper text.Paper) (textDocument, error) {
 	}
 	d, err := text.Read(s, paper)
 	return textDocument{d}, err
-}
-
-// collectGarbage lets the garbage collector run until the returned function is called. Nothing waits for PDFium meanwhile.
-func collectGarbage() (stop func()) {
-	before := debug.SetGCPercent(25)
-	return func() { debug.SetGCPercent(before) }
 }
 
 func (d textDocument) count() int { return d.Pages() }

@@ -77,7 +77,7 @@ func (l *postScript) page(w *bufio.Writer, p *picture, back bool) {
 	_, _ = w.WriteString("grestore showpage\n")
 }
 
-// A psPage writes the content of a page. It reuses its compressor, because a renderer collects no garbage within a sheet.
+// A psPage writes the content of a page. It reuses its compressor for all images.
 type psPage struct {
 	w *bufio.Writer
 	psState

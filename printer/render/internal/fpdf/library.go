@@ -48,10 +48,14 @@ const outSize = 256
 // closed before that document. The implementation's type is internal to go-pdfium, so Open and function use reflection.
 func Open(implementation, reference any) *Document {
 	l := &library{instance: reflect.ValueOf(implementation), functions: map[string]function{}, setter: substitute.NewSetter()}
-	l.memory = l.instance.Elem().FieldByName("Module").MethodByName("Memory").Call(nil)[0].Interface().(memory)
+	l.memory = memoryOf(implementation)
 	l.out = l.allocate(outSize)
 	opened := l.instance.Elem().FieldByName("documentRefs").MapIndex(reflect.ValueOf(reference))
 	return &Document{library: l, document: handle(opened.Elem().FieldByName("handle").Elem().Uint()), byPage: map[int]*notes{}}
+}
+
+func memoryOf(implementation any) memory {
+	return reflect.ValueOf(implementation).Elem().FieldByName("Module").MethodByName("Memory").Call(nil)[0].Interface().(memory)
 }
 
 func (l *library) function(name string) function {

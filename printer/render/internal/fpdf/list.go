@@ -189,10 +189,15 @@ func (l *lister) clipOf(o object, c clipping) clipping {
 
 // paint is like solid, but an object without a color has that of its form XObject.
 func (l *lister) paint(o *object, which handle) ([3]byte, bool) {
-	for o.parent != nil && l.colorKind(o.handle, which) == noColor {
+	return l.solid(l.colorOwner(o, which), which)
+}
+
+// colorOwner returns an object, or the form XObject whose color it inherits.
+func (l *library) colorOwner(o *object, paint handle) handle {
+	for o.parent != nil && l.colorKind(o.handle, paint) == noColor {
 		o = o.parent
 	}
-	return l.solid(o.handle, which)
+	return o.handle
 }
 
 func (l *lister) text(o object, c display.Clip) bool {

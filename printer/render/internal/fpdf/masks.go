@@ -31,3 +31,47 @@ func (d *Document) Masks() (pages float64) {
 	})
 	return pages
 }
+
+// Buffers estimates how many temporary bitmaps PDFium holds at once for the large objects of the loaded page. Each is as large as the
+// band being rendered, and takes about BufferDepth bytes for a dot, even in gray.
+func (d *Document) Buffers() (most int) {
+	const large = 1.0 / 16 // of the page
+	page := d.clip(nil)
+	d.walk(anyObject, func(o object) {
+		if !d.buffered(o.handle) {
+			return
+		}
+		if b := d.bounds(o.handle).transform(o.toPage); b.width()*b.height() < large*page.width()*page.height() {
+			return
+		}
+		n := 0
+		for at := &o; at != nil; at = at.parent {
+			if d.buffered(at.handle) {
+				n++
+			}
+			if d.mask(at.handle) != 0 {
+				n++
+			}
+		}
+		most = max(most, n)
+	})
+	return most
+}
+
+// BufferDepth is four bytes of color and one of a mask.
+const BufferDepth = 5
+
+// buffered reports whether PDFium may render an object into a bitmap of its own.
+func (d *Document) buffered(o handle) bool {
+	switch d.kindOf(o) {
+	case shadingObject:
+		return true
+	case formObject:
+		return d.call("FPDFPageObj_HasTransparency", o) != 0
+	case imageObject:
+		if image := d.imageStream(o); image.has("Mask") || image.has("SMask") || image.has("SMaskInData") {
+			return true
+		}
+	}
+	return !d.opaque(o) || d.pattern(o, fillAt) != 0
+}

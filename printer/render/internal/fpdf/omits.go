@@ -14,9 +14,9 @@ const (
 
 // Omits reports whether Render leaves out something of the completed page: the style of a line annotation, a shape or text in an
 // invalid color, an unreadable image, a band in a gradient, or all text in a Type 3 font.
-// A far path that could not be shortened counts, too, as does a stamp without an appearance.
+// A far path that could not be shortened counts, too, as do a stamp without an appearance and text below an overprinting object.
 func (d *Document) Omits() bool {
-	return d.flawed || d.omitsPath() || d.omitsText() || d.omitsImage() || d.omitsPaint()
+	return d.flawed || d.omitsPath() || d.omitsText() || d.omitsImage() || d.omitsPaint() || d.overprintHidesText()
 }
 
 func (d *Document) omitsPath() (omits bool) {

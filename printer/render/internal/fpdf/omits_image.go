@@ -19,7 +19,7 @@ func (d *Document) omitsImage() (omits bool) {
 			return
 		}
 		if b := d.bounds(o.handle).transform(o.toPage).intersect(d.clip(&o)); b.width() > 0 && b.height() > 0 {
-			seen[stream], omits = true, d.unreadable(o)
+			seen[stream], omits = true, d.unreadable(o) || d.unreadableMask(o, "Mask") || d.unreadableMask(o, "SMask")
 		}
 	})
 	return omits
@@ -30,15 +30,34 @@ func (d *Document) unreadable(o object) bool {
 	const raw, unwrapped = "FPDFImageObj_GetImageDataRaw", "FPDFImageObj_GetImageDataDecoded"
 	switch filter, alone := d.lastFilter(o.handle); filter {
 	case "JPXDecode": // to open it, PDFium would decode all of it
-		return d.checkData(unwrapped, o.handle, lacksCodestream)
+		return d.oversized(o) || d.checkData(unwrapped, o.handle, lacksCodestream)
 	case "LZWDecode": // likewise
 		return false
 	case "DCTDecode":
-		return !d.opens(o) || d.checkData(unwrapped, o.handle, baseline.BrokenTables)
+		return d.oversized(o) || !d.opens(o) || d.checkData(unwrapped, o.handle, baseline.BrokenTables)
 	case "FlateDecode":
 		return !d.opens(o) || alone && d.checkData(raw, o.handle, lacksZlibHeader)
 	}
 	return !d.opens(o)
+}
+
+// unreadableMask checks the headers of an image's mask, which briefly takes the place of the image.
+func (d *Document) unreadableMask(o object, key string) bool {
+	mask, at := d.imageStream(o.handle).get(key), d.peek(o.handle+imageAt)+streamAt
+	if mask.kind != streamEntry {
+		return false
+	}
+	defer d.poke(at, d.peek(at))
+	d.poke(at, mask.at)
+	return d.unreadable(o)
+}
+
+// oversized reports whether a decoder may ask for more than the module's address space of 2 GiB. Such a request fails before it reaches
+// the renderer's allocator, which would refuse the page.
+func (d *Document) oversized(o object) bool {
+	const maxPixels = 400 << 20
+	image := d.imageStream(o.handle)
+	return image.get("Width").number()*image.get("Height").number() > maxPixels
 }
 
 // lacksCodestream looks for the markers SOC and SIZ of JPEG 2000.

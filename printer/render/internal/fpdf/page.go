@@ -38,6 +38,8 @@ type notes struct {
 	compact   bool // no path has to be shortened
 	painted   bool // it has a pattern, a shading or a soft mask
 	flawed    bool // a line lost its border style, a stamp has no appearance, or a path or a grid stays distorted
+
+	plainBlack bool // correctBlack has nothing to do
 }
 
 // Load loads a page, numbered from 1, without changes to its content that were made before.
@@ -76,6 +78,7 @@ func (d *Document) discard() {
 // Complete adds to the page what Render would leave out. It returns the first letter that no font has, or 0. The document must
 // not be saved afterwards.
 func (d *Document) Complete() (missing rune, err error) {
+	d.correctBlack()
 	d.supplyLetters()
 	d.shortenPaths()
 	if !d.annotated {
