@@ -30,8 +30,8 @@ var table = []row{
 		source: pdfToPS,
 	},
 	{
-		models: "Brother", speaks: postScript, handling: "`jpeg=on` is not the default, and is not proposed",
-		fact:   "CUPS sends them no compressed images, because of a fault in their interpreter",
+		models: "Brother", speaks: postScript, handling: "`jpeg=on` is not the default, and is not proposed. Images are still compressed with run lengths and LZW",
+		fact:   "With Ghostscript, CUPS leaves 1-bit and color images uncompressed, because of a fault in their interpreter. Its hybrid mode uses Poppler for them, without that exception",
 		source: pdfToPS,
 	},
 	{
