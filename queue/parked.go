@@ -11,7 +11,7 @@ func (d *device) parked() bool { return d.job != nil && d.class() == Fenced && d
 func (d *device) mayPark() bool {
 	off := d.class() == Fenced && d.OutOfOrder && unreached(d.Reason)
 	free := d.oldest() == nil && d.reserved == nil && d.Recall == nil
-	return off && free && !d.Stopped && !d.printer.Paused && !d.away()
+	return off && free && !d.Stopped && !d.away() && !d.printer.Paused
 }
 
 // park gives each such device of a printer its next job, unless another device can print that job.

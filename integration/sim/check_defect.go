@@ -123,7 +123,7 @@ func (t *tray) starting() bool { return t.down || t.plain != nil && t.plain.boot
 // hasWork reports whether a device has a job or should get one. The wait for the answer to a submit counts.
 func (h *committedLog) hasWork(d *queue.Drive, jobs []*queue.Job) bool {
 	return d.Oldest() != nil || !reserved(d, jobs) && h.takesTurns(d.Device) && (slices.ContainsFunc(jobs, func(j *queue.Job) bool {
-		return h.free(j) && j.Device == 0 && h.routes.host(j.Printer) == d.Printer && h.mayGet(d, j)
+		return h.free(j) && (j.Device == 0 || j.Device == d.Device && d.Oldest() == nil) && h.routes.host(j.Printer) == d.Printer && h.mayGet(d, j)
 	}) || slices.ContainsFunc(h.w.clients.submissions, func(s *submission) bool { return s.job == 0 && s.printer == d.Printer }))
 }
 

@@ -1,6 +1,10 @@
 package sim
 
-import "time"
+import (
+	"time"
+
+	"printq/queue"
+)
 
 // watchStalls checks rule R26 every second: under one leader, no bound job stands for four minutes without an alarm, and none is
 // called stalled before it has stood for three.
@@ -27,16 +31,20 @@ func (w *World) watchStalls() {
 				continue
 			}
 			d, s := h.state.Drive(j.Device), stays[j.Device]
-			if d.Oldest().Job != j.Id { // it waits for that one
+			first := d.Oldest()
+			if first == nil { // the job is parked
+				first = &queue.Work{Job: j.Id, Printed: int(j.Printed), Watched: true}
+			}
+			if first.Job != j.Id { // it waits for that one
 				continue
 			}
-			if now := (place{j.Id, d.Oldest().Printed}); now != s.place {
+			if now := (place{j.Id, first.Printed}); now != s.place {
 				if d.Stalled && w.now-s.arrived >= 170*time.Second {
 					continue // the report that ends the alarm is on its way
 				}
 				s = stay{place: now, arrived: w.now, silent: w.now}
 			}
-			if w.now-s.seen > time.Second || !d.Oldest().Watched || d.Token.Term != s.term || h.state.NeedsPerson(j.Id) || h.siteAlarm(j) {
+			if w.now-s.seen > time.Second || !first.Watched || d.Token.Term != s.term || h.state.NeedsPerson(j.Id) || h.siteAlarm(j) {
 				s.term, s.silent = d.Token.Term, w.now
 			}
 			s.seen = w.now
