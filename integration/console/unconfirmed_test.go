@@ -13,10 +13,10 @@ import (
 func TestConsoleAsksHowManyPrinted(t *testing.T) {
 	t.Parallel()
 	ctx, b, h := atConsole(t)
-	h.payslips.DuringPage(4, h.payslips.PaperOut)
+	h.payslips.PaperOut()
 	id := h.submitAs(ctx, "payslips", "Cheques", "Ana", cheques(40).Text())
 	stalls := func(after uint32) {
-		harness.Until(ctx, t, "the printer takes no more", func() bool { j := h.job(ctx, id); return j.Printed > after && j.State == "stopped" })
+		harness.Until(ctx, t, "the empty printer has a page", func() bool { return h.job(ctx, id).Printed > after })
 	}
 	continuesAfter := func(attempt int, page uint32) {
 		t.Helper()
@@ -25,7 +25,7 @@ func TestConsoleAsksHowManyPrinted(t *testing.T) {
 			t.Errorf("the job has %+v and %v, want it to continue after page %d", j.Attempts, j.Warnings, page)
 		}
 	}
-	stalls(2)
+	stalls(0)
 	h.must(ctx, http.MethodPost, fmt.Sprintf("/v1/jobs/%d/hold", id), api.Cause{}, nil)
 	h.payslips.PaperIn()
 	b.open(fmt.Sprintf("#/jobs/%d", id))
@@ -33,14 +33,14 @@ func TestConsoleAsksHowManyPrinted(t *testing.T) {
 	b.choose("Release")
 	b.reads("How many pages of Cheques printed?")
 	b.usableAtAnyWidth("release-count")
-	b.retype("dialog [name=came_out]", "2")
+	b.retype("dialog [name=came_out]", "1")
 	harness.Until(ctx, t, "the printer is idle", func() bool { return len(h.payslips.Pages()) == int(h.job(ctx, id).Printed) })
-	h.payslips.DuringPage(4, h.payslips.PaperOut)
+	h.payslips.PaperOut()
 	b.choose("Print the rest")
-	b.reads("Cheques continues with page 3.")
-	continuesAfter(1, 2)
+	b.reads("Cheques continues with page 2.")
+	continuesAfter(1, 1)
 
-	stalls(4)
+	stalls(1)
 	b.choose("Move")
 	b.sees("dialog[open]")
 	b.pickPrinter("Kitchen")
@@ -53,5 +53,5 @@ func TestConsoleAsksHowManyPrinted(t *testing.T) {
 	b.usableAtAnyWidth("move-count")
 	b.choose("None")
 	b.choose("None of them is complete")
-	continuesAfter(2, 2)
+	continuesAfter(2, 0)
 }

@@ -32,7 +32,7 @@ export default {
   accident: {
     "device-cannot-tell": "Die Verbindung ging verloren, während {unit} gedruckt wurde.",
     "stopped-unclear": "Der Auftrag wurde gestoppt, während {unit} gedruckt wurde.",
-    "moved-unconfirmed": "Der Auftrag wurde von einem Drucker verschoben, der den Druck nicht bestätigt.",
+    "moved-unconfirmed": "Der Auftrag wurde verschoben.",
     "moved-by-force": "Der Auftrag wurde verschoben, während {unit} gedruckt wurde.",
     "canceled-by-force": "Der Auftrag wurde ohne Rückmeldung des Druckers abgebrochen, während {unit} gedruckt wurde.",
     "held-by-force": "Der Auftrag wurde ohne Rückmeldung des Druckers angehalten, während {unit} gedruckt wurde.",

@@ -124,7 +124,7 @@ export default {
   accident: {
     "device-cannot-tell": "The connection was lost while {unit} was printing.",
     "stopped-unclear": "The job was stopped while {unit} was printing.",
-    "moved-unconfirmed": "The job was moved from a printer that does not confirm what it prints.",
+    "moved-unconfirmed": "The job was moved.",
     "moved-by-force": "The job was moved away while {unit} was printing.",
     "canceled-by-force": "The job was canceled without the printer while {unit} was printing.",
     "held-by-force": "The job was held without the printer while {unit} was printing.",

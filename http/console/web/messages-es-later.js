@@ -33,7 +33,7 @@ export default {
   accident: {
     "device-cannot-tell": "Se perdió la conexión mientras se imprimía {unit}.",
     "stopped-unclear": "El trabajo se detuvo mientras se imprimía {unit}.",
-    "moved-unconfirmed": "El trabajo se movió desde una impresora que no confirma lo que imprime.",
+    "moved-unconfirmed": "El trabajo se movió.",
     "moved-by-force": "El trabajo se movió mientras se imprimía {unit}.",
     "canceled-by-force": "El trabajo se canceló sin respuesta de la impresora mientras se imprimía {unit}.",
     "held-by-force": "El trabajo se retuvo sin respuesta de la impresora mientras se imprimía {unit}.",

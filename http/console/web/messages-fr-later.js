@@ -34,7 +34,7 @@ export default {
   accident: {
     "device-cannot-tell": "La connexion a été perdue pendant que {unit} s’imprimait.",
     "stopped-unclear": "La tâche a été arrêtée pendant que {unit} s’imprimait.",
-    "moved-unconfirmed": "La tâche a été déplacée depuis une imprimante qui ne confirme pas ce qu’elle imprime.",
+    "moved-unconfirmed": "La tâche a été déplacée.",
     "moved-by-force": "La tâche a été déplacée pendant que {unit} s’imprimait.",
     "canceled-by-force": "La tâche a été annulée sans réponse de l’imprimante pendant que {unit} s’imprimait.",
     "held-by-force": "La tâche a été suspendue sans réponse de l’imprimante pendant que {unit} s’imprimait.",

@@ -2,6 +2,7 @@
 
 import { causeOf, findingOf, holdUp, resumption, stopOf, stoppedAs } from "./job-words.js";
 import { nextStepOf } from "./next-step.js";
+import { isUnconfirmed } from "./unconfirmed.js";
 import { printers, titleOf } from "./watch.js";
 import { clock, failureOf, lower, outOf, sentence } from "./words.js";
 
@@ -36,6 +37,7 @@ function held(job) {
       return { is: "ahead", what: `It is held until ${clock(job.hold_until)}.`, note: "Then it prints by itself. Release prints it now." };
     case "held":
     case "owner":
+      if (isUnconfirmed(job)) return { is: "ahead", what: "It is held", note: "Release first asks how much has printed." };
       return { is: "ahead", what: "It is held", note: outOf(job) > 0 && `Release prints it from ${resumption(job)}.` };
   }
   return { is: "ahead", what, more: sentence(causeOf(job)), note: nextStepOf(job) };
