@@ -26,6 +26,7 @@
 
 const settled = ["completed", "canceled", "aborted", "held"];
 const retry = [408, 502, 503, 504, 507];
+const piece = 16 << 10; // bytes of a request that are sent at a time, and that a slow line carries in a second
 
 /** An error that a retry does not cure. */
 export class Refused extends Error {
@@ -120,8 +121,7 @@ export class Client {
       const limit = Math.floor(3 + (now() - began) / 2); // short for a member that hangs, then longer for a slow network
       request.headers.set("Prefer", `wait=${limit - 1}`);
       try {
-        const response = await this.#open(member, path, { ...request, signal: AbortSignal.timeout(1000 * (limit + wait)) });
-        return JSON.parse((await response.text()) || "null");
+        return JSON.parse((await this.#send(member, path, request, limit + wait)) || "null");
       } catch (error) {
         if (error instanceof Refused && !retry.includes(error.status)) throw error;
         await this.#leave(member, error);
@@ -154,6 +154,41 @@ export class Client {
         if (error instanceof Refused && error.status < 500) throw error;
         await this.#leave(member, error);
       }
+    }
+  }
+
+  /**
+   * Limits the time for each piece of the body, not for the whole upload. Earlier pieces may still be in network buffers, and extend the limit.
+   * @param {number} member
+   * @param {string} path
+   * @param {{method: string, body: string, headers: Headers}} request
+   * @param {number} seconds
+   */
+  async #send(member, path, request, seconds) {
+    const data = new TextEncoder().encode(request.body);
+    const connection = new AbortController();
+    const expire = () => connection.abort(new Error("timed out"));
+    let timer = setTimeout(expire, 1000 * seconds);
+    let sent = 0;
+    /** @param {ReadableStreamDefaultController<Uint8Array>} stream */
+    const pull = (stream) => {
+      if (sent >= data.length || connection.signal.aborted) return stream.close();
+      clearTimeout(timer);
+      timer = setTimeout(expire, 1000 * (seconds + Math.min(sent / piece, this.#timeout / 2)));
+      stream.enqueue(data.subarray(sent, sent + piece));
+      sent += piece;
+    };
+    const options = { ...request, signal: connection.signal };
+    if (data.length > piece) {
+      request.headers.set("Content-Length", String(data.length));
+      // With credentials, fetch may try to repeat the request after a 401, which fails for a stream.
+      Object.assign(options, { body: new ReadableStream({ pull }), duplex: "half", credentials: "omit" });
+    }
+    try {
+      return await (await this.#open(member, path, options)).text();
+    } finally {
+      clearTimeout(timer);
+      connection.abort();
     }
   }
 

@@ -21,6 +21,7 @@ from typing import Any, Literal, TypedDict, cast
 _SETTLED = ("completed", "canceled", "aborted", "held")
 _RETRY = (408, 502, 503, 504, 507)
 _BROKEN = (OSError, http.client.HTTPException, json.JSONDecodeError, UnicodeDecodeError)  # the last two: an answer that broke off
+_PIECE = 16 << 10  # bytes of a request that are sent at a time, and that a slow line carries in a second
 
 
 class Doubt(TypedDict, total=False):
@@ -143,9 +144,11 @@ class Client:
         connect = http.client.HTTPConnection if url.scheme == "http" else http.client.HTTPSConnection
         with contextlib.closing(connect(url.netloc, timeout=seconds)) as connection:
             connection.connect()
+            body = self._pieces(data, connection, seconds) if data and len(data) > _PIECE else data
+            length = {"Content-Length": str(len(data))} if data else {}
             # A member may refuse a large document, and hang up, before all of it is sent.
             with contextlib.suppress(ConnectionError, ssl.SSLEOFError):
-                connection.request(method, url.path + path, data, {**self._headers, **headers})
+                connection.request(method, url.path + path, body, {**self._headers, **headers, **length})
             with connection.getresponse() as response:
                 if response.status >= 300:
                     text = response.read().decode(errors="replace")
@@ -153,6 +156,12 @@ class Client:
                     raise Refused(response.status, json.loads(text) if ours else {"detail": text.strip()[:200]})
                 self._failures.pop(member, None)
                 yield response
+
+    def _pieces(self, data: bytes, connection: http.client.HTTPConnection, seconds: float) -> Iterator[bytes]:
+        """Limits the time for each piece, not for the whole upload. Earlier pieces may still be in network buffers, and extend the limit."""
+        for sent in range(0, len(data), _PIECE):
+            connection.sock.settimeout(seconds + min(sent / _PIECE, self._timeout / 2))
+            yield data[sent : sent + _PIECE]
 
     def _leave(self, member: int, why: object) -> None:
         failure = f"{self._members[member]}: {why}"
