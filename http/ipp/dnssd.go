@@ -36,7 +36,7 @@ func (h *Handler) TXT(p *node.PrinterStatus, host string, secure, signIn bool) [
 	}
 	record := []string{
 		"txtvers=1", "qtotal=1",
-		"rp=" + path, "ty=" + text("printer-make-and-model"), "product=(" + text("printer-make-and-model") + ")",
+		"rp=" + path, "ty=printq", "product=(printq)",
 		"note=" + text("printer-location"), "pdl=" + text("document-format-supported"), "adminurl=" + text("printer-more-info"),
 		"priority=50", "UUID=" + strings.TrimPrefix(text("printer-uuid"), "urn:uuid:"),
 		"Color=" + flag(text("color-supported") == "true"), "Duplex=" + flag(slices.Contains(values("sides-supported"), "two-sided-long-edge")),

@@ -18,6 +18,9 @@ import (
 // jobGroup returns the requested attributes of a job.
 func (h *Handler) jobGroup(q *request, r requested, j *node.JobStatus) goipp.Group {
 	attrs := r.of(attributeGroup{"job-description", h.jobDescription(q.base, j)}, attributeGroup{"job-template", jobTemplate(j)})
+	if r["printer-uri"] {
+		attrs = asFromCUPS(q.base, j.Job, attrs)
+	}
 	return goipp.Group{Tag: goipp.TagJobGroup, Attrs: q.withoutSecrets(j, attrs)}
 }
 

@@ -10,6 +10,7 @@ import (
 	"github.com/OpenPrinting/goipp"
 
 	"printq/http/fetch"
+	"printq/internal/text/clip"
 	"printq/node"
 	"printq/queue"
 )
@@ -95,7 +96,7 @@ func (h *Handler) printerIdentity(b base, p *node.PrinterStatus, c *capabilities
 	}
 	attrs := []goipp.Attribute{
 		names("printer-name", p.Name), texts("printer-info", cmp.Or(p.Description.GetInfo(), p.Name)), texts("printer-location", p.Description.GetLocation()),
-		texts("printer-make-and-model", "printq"), names("printer-dns-sd-name", DNSSDName(p)),
+		texts("printer-make-and-model", makeAndModel(p)), names("printer-dns-sd-name", DNSSDName(p)),
 		texts("printer-organization", p.Description.GetOrganization()),
 		texts("printer-organizational-unit", p.Description.GetOrganizationalUnit()),
 		texts("printer-message-from-operator", p.Description.GetMessage()), location,
@@ -112,6 +113,11 @@ func (h *Handler) printerIdentity(b base, p *node.PrinterStatus, c *capabilities
 		attrs = append(attrs, uris("device-uri", deviceURI(p.Devices[0].Uri)))
 	}
 	return attrs
+}
+
+// makeAndModel includes the description, because ERPNext shows nothing else in its list of printers. The attribute is a text(127).
+func makeAndModel(p *node.PrinterStatus) string {
+	return clip.UTF8("printq - "+cmp.Or(p.Description.GetInfo(), p.Name), 127)
 }
 
 // deviceURI returns a URI as CUPS's library takes it: not with a question mark after the port.

@@ -93,6 +93,11 @@ func (s *survey) learnFromIPP(err error) {
 		s.noteConnection("IPP", s.ports.IPP, dial)
 		return
 	}
+	for i := range s.queues {
+		if strings.HasPrefix(s.queues[i].Model, "printq - ") { // a description follows, which must not match a quirk
+			s.queues[i].Model = "printq"
+		}
+	}
 	what := fmt.Sprintf("IPP on port %d", s.ports.IPP)
 	s.alive, s.contacted = true, true
 	switch {
