@@ -217,14 +217,20 @@ func TestBatchFields(t *testing.T) {
 		"around":      {[]part{field("copies", "2"), file, file, field("job-account-id", "a")}, 200, "f 2 pending a;f 2 pending a;"},
 		"between":     {[]part{field("job-account-id", "a"), file, field("job-account-id", "b"), field("copies", "2"), file}, 200, "f 1 pending a;f 2 pending b;"},
 		"after each":  {[]part{file, field("copies", "2"), file, field("copies", "3")}, 400, ""},
-		"wait before": {[]part{field("wait", "1s"), file}, 400, ""},
-		"wait after":  {[]part{file, field("wait", "1s")}, 400, ""},
+		"wait before": {[]part{field("wait", "1s"), file}, 200, "f 1 pending wait;"},
+		"wait after":  {[]part{file, field("wait", "1s")}, 200, "f 1 pending wait;"},
+		"wait last":   {[]part{file, field("copies", "2"), file, field("wait", "1s")}, 200, "f 1 pending wait;f 2 pending wait;"},
+		"until":       {[]part{field("until", "settled"), file}, 200, "f 1 pending until;"},
 	} {
 		s := newServer(t, nodetest.New("p"))
 		body, header := form(t, c.parts...)
 		w, got := ask(s, "POST", "/v1/printers/p/jobs:batch", body, header), ""
 		for _, j := range decodeAs[api.Jobs](t, ask(s, "GET", "/v1/jobs", "")).Jobs {
-			got = fmt.Sprintf("%s %d %s %s;", j.Name, j.Copies, j.State, j.Options["job-account-id"]) + got
+			ignored := ""
+			for _, warning := range j.Warnings {
+				ignored += warning.Option
+			}
+			got = fmt.Sprintf("%s %d %s %s%s;", j.Name, j.Copies, j.State, j.Options["job-account-id"], ignored) + got
 		}
 		if w.Code != c.status || got != c.want {
 			t.Errorf("%s: %d with the jobs %q, want %d with %q", name, w.Code, got, c.status, c.want)

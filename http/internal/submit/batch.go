@@ -3,11 +3,13 @@ package submit
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"io"
 	"maps"
 	"mime/multipart"
 	nethttp "net/http"
+	"slices"
 
 	"printq/http/api"
 	"printq/http/internal/call"
@@ -42,8 +44,8 @@ func (h *Handler) submitBatch(w *call.Response, r *nethttp.Request) error {
 	if err != nil {
 		return err
 	}
-	if err := t.checkNoWait(); err != nil {
-		return err
+	if t.wait.Longest > 0 || t.wait.Until != nil {
+		return call.Invalid("%v", errBatchWait)
 	}
 	if err := h.findPrinter(r.Context(), t); err != nil {
 		return err
@@ -68,12 +70,7 @@ func (h *Handler) submitBatch(w *call.Response, r *nethttp.Request) error {
 	return w.JSON(nethttp.StatusOK, results)
 }
 
-func (t *submission) checkNoWait() error {
-	if t.wait.Longest > 0 || t.wait.Until != nil {
-		return call.Invalid("a batch does not support wait: poll its jobs instead")
-	}
-	return nil
-}
+var errBatchWait = errors.New("a batch does not support wait: poll its jobs instead")
 
 // unavailable returns the error for a batch of which nothing was accepted, if a retry may help. An unknown outcome of one
 // document is that of the batch.
@@ -138,7 +135,7 @@ func (h *Handler) readBatch(body io.Reader, contentType string, t *submission) (
 			if err := t.setField(p); err != nil {
 				return nil, err
 			}
-			if len(parts) > 0 {
+			if len(parts) > 0 && p.FormName() != "wait" && p.FormName() != "until" {
 				after = p.FormName()
 			}
 			continue
@@ -165,9 +162,21 @@ func (h *Handler) readBatch(body io.Reader, contentType string, t *submission) (
 		if after != "" {
 			p.before = *t
 		}
+		p.before.ignoreWait(t.wait)
 		items[i] = newBatchItem(p.before, p.header, p.document, i+1)
 	}
-	return items, t.checkNoWait()
+	return items, nil
+}
+
+// ignoreWait warns of the form fields wait and until. Unlike the query parameters, they do not keep a batch from printing.
+func (t *submission) ignoreWait(w jobs.Wait) {
+	t.Warnings = slices.Clip(t.Warnings) // the documents share them
+	if w.Longest > 0 {
+		t.Ignore("wait", errBatchWait)
+	}
+	if w.Until != nil {
+		t.Ignore("until", errBatchWait)
+	}
 }
 
 // readDocument reads the n-th document of a batch, and adds its size to the total of the batch.
