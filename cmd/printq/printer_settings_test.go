@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"io"
 	"net/http"
+	"regexp"
 	"strings"
 	"testing"
 
@@ -104,7 +105,8 @@ func everyWay(t *testing.T, s *printersetting.Setting, text string) {
 	if queue.TagOf(want) == before {
 		t.Fatal("the value changes nothing")
 	}
-	if now := first.must("printer show p", ""); now == shown && s.Name != "pool" { // which needs two devices
+	etag := regexp.MustCompile(`(?m)^etag .*`)                                                                                           // changes with every setting
+	if now := first.must("printer show p", ""); etag.ReplaceAllString(now, "") == etag.ReplaceAllString(shown, "") && s.Name != "pool" { // which needs two devices
 		t.Errorf("printer show does not show it:\n%s", now)
 	}
 

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"io"
 	"slices"
+	"strings"
 
 	"github.com/spf13/cobra"
 
@@ -50,6 +51,7 @@ func printerFacts(w io.Writer, p *api.Printer) {
 	}
 	settingFacts(w, p)
 	cli.Fact(w, "message", p.OperatorMessage)
+	cli.Fact(w, "etag", strings.Trim(p.ETag, `"`))
 	for _, warning := range p.Warnings {
 		cli.Fact(w, "warning", warning.Message)
 	}
@@ -100,6 +102,7 @@ func deviceFacts(w io.Writer, d *api.Device) {
 	}
 	conditionFacts(w, d.Condition)
 	cli.Fact(w, "about", d.About)
+	cli.Fact(w, "class", d.Class)
 	cli.Fact(w, "promise", cmp.Or(promise.Promise(d.PromiseKeyword).Summary(), d.Promise))
 	cli.Fact(w, "identity", d.Identity)
 }
