@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"printq/http/internal/call"
+	"printq/internal/wait/turn"
 )
 
 // isIPP reports whether r is an IPP request, which the content type identifies on any path (RFC 8010 §3.4.1). Below
@@ -16,10 +17,22 @@ func isIPP(r *nethttp.Request) bool {
 }
 
 func (s *Server) serveIPP(w *call.Response, r *nethttp.Request) error {
-	r.Body = struct {
-		io.Reader
-		io.Closer
-	}{s.member.OpenBody(w, r), r.Body}
+	r.Body = ippBody{s.member.OpenBody(w, r), r.Body, turn.From(r.Context())}
 	s.options.IPP.ServeHTTP(w, r)
 	return nil
+}
+
+// An ippBody reports its end to the connection's place. net/http keeps reading after that, which would look like an idle client.
+type ippBody struct {
+	io.Reader
+	io.Closer
+	place *turn.Place
+}
+
+func (b ippBody) Read(p []byte) (int, error) {
+	n, err := b.Reader.Read(p)
+	if err == io.EOF {
+		b.place.Complete()
+	}
+	return n, err
 }

@@ -29,11 +29,16 @@ func (n *Node) Propose(ctx context.Context, cmd *queuepb.Command, payload []byte
 
 // ProposeAll is Propose for many commands at once. It returns one answer and one error for each.
 func (n *Node) ProposeAll(ctx context.Context, cmds []*queuepb.Command, payloads [][]byte) ([]Answer, []error) {
-	answers, errs := make([]Answer, len(cmds)), make([]error, len(cmds))
-	proposed := make([]*proposal, len(cmds))
+	proposed, errs := make([]*proposal, len(cmds)), make([]error, len(cmds))
 	for i, cmd := range cmds {
 		proposed[i], errs[i] = n.propose(cmd, payloads[i])
 	}
+	return n.awaitAll(ctx, proposed, errs)
+}
+
+// awaitAll waits for the proposals that have no error yet.
+func (n *Node) awaitAll(ctx context.Context, proposed []*proposal, errs []error) ([]Answer, []error) {
+	answers := make([]Answer, len(proposed))
 	ctx, cancel := n.withTimeout(ctx)
 	defer cancel()
 	for i, p := range proposed {

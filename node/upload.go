@@ -165,7 +165,7 @@ func (u *upload) awaitOldest(ctx context.Context) error {
 	if u.claim.Via != queue.ViaRaw {
 		return err
 	}
-	return ration.Await(ctx, nil, err, func() error {
+	return ration.Await(ctx, err, func() error {
 		u.keepAlive(ctx)
 		p, err := u.n.propose(u.command(oldest.number), oldest.data)
 		if err == nil {

@@ -19,6 +19,7 @@ import (
 
 	"printq/http/access"
 	"printq/http/fetch"
+	"printq/internal/wait/turn"
 	"printq/node"
 	"printq/queue"
 	"printq/queue/queuepb"
@@ -139,6 +140,9 @@ type unguarded struct{ Node }
 // ServeHTTP implements [nethttp.Handler].
 func (h *Handler) ServeHTTP(w nethttp.ResponseWriter, r *nethttp.Request) {
 	q, err := readRequest(r.Body)
+	if q.op != goipp.OpPrintJob {
+		turn.From(r.Context()).Leave()
+	}
 	q.base = baseOf(r)
 	q.forwardedHost, _, _ = strings.Cut(r.Header.Get("X-Forwarded-Host"), ",")
 	if w, ok := w.(interface{ WhenSeen(func()) }); ok {
@@ -160,6 +164,7 @@ func (h *Handler) ServeHTTP(w nethttp.ResponseWriter, r *nethttp.Request) {
 		a, err = h.serve(r, q)
 	}
 	if err != nil {
+		turn.From(r.Context()).Leave()
 		a = errorResponse(err)
 		q.signIn = a.status == goipp.StatusErrorNotAuthenticated
 		if a.status == goipp.StatusErrorInternal {

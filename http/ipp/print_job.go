@@ -17,6 +17,7 @@ func (h *Handler) printJob(ctx context.Context, q *request, t target) (*response
 	if err != nil {
 		return nil, err
 	}
+	h.lineUp(ctx, job.printer)
 	doc, err := h.receive(ctx, q, c, h.uploadFor(0), &job.Request)
 	if err != nil {
 		return nil, err
@@ -34,7 +35,7 @@ func (h *Handler) printJob(ctx context.Context, q *request, t target) (*response
 	if q.followsDelivery(c) && h.options.DuplicateWindow > 0 {
 		m.UnseenFor, m.Streak = int64(h.options.DuplicateWindow), h.seen.streak.Load()
 	}
-	a, err := h.commitDocument(ctx, &queuepb.Command{Body: &queuepb.Command_Submit{Submit: m}}, doc.Inline)
+	a, err := h.commitInTurn(ctx, &queuepb.Command{Body: &queuepb.Command_Submit{Submit: m}}, doc.Inline)
 	if err != nil {
 		h.seen.endStreak() // the job may exist all the same
 		return nil, err

@@ -13,6 +13,8 @@
 //  5. lpq and lprm work, with printq's job numbers. Nobody can prove over this protocol who they are, so lprm removes
 //     only jobs without an owner that came from the same address and for the same user. lpq shows the names of these if it
 //     is asked for that user, and no others. The name root gives no rights.
+//  6. The jobs of one host for one printer are committed in the order of their connections. A connection that is idle does not
+//     hold up later ones.
 //
 // # Repeated jobs
 //

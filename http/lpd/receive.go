@@ -10,9 +10,12 @@ import (
 	"printq/http/internal/wire"
 	"printq/http/tcpserver"
 	"printq/internal/disk/ration"
+	"printq/internal/wait/turn"
 	"printq/node"
 	"printq/printer/document"
 )
+
+var errNoTurn = errors.New("this member no longer accepts jobs: try again, or ask another member")
 
 // A job is what has arrived of an LPD job.
 type job struct {
@@ -53,11 +56,15 @@ func (n *session) receive(ctx context.Context) error {
 		}
 		// More data or an orderly end shows that the client has received the acknowledgement.
 		n.Busy(false)
+		turn.From(ctx).Rest()
 		if _, err = n.r.Peek(1); err != nil && err != io.EOF {
 			return nil
 		}
 		n.Busy(true)
 		n.sent.confirm(submitted.identity, n.options.RepeatWindow)
+		if err == io.EOF {
+			turn.From(ctx).Leave()
+		}
 		if err == nil || wire.Acknowledged(n.Conn.Conn) { // a client that had closed before may have given up, to try another member
 			n.recordReceipt(ctx, submitted.first)
 		}
@@ -119,6 +126,10 @@ func (n *session) receiveFile(ctx context.Context, j *job, f file) error {
 	}
 	if f.size == 0 && j.control == nil {
 		return refuse("data file %s ends with the connection: send its control file before it", f.name)
+	}
+	// The job waits before its data, while the client would still notice a refusal.
+	if turn.From(ctx).Await(ctx) != nil {
+		return refuse("%w", errNoTurn)
 	}
 	if err := n.acknowledge(); err != nil {
 		return err

@@ -9,6 +9,7 @@ import (
 	"sync/atomic"
 
 	"printq/http/tcpserver"
+	"printq/internal/wait/turn"
 	"printq/queue"
 )
 
@@ -19,6 +20,7 @@ type Server struct {
 	waiting atomic.Int64 // bytes of documents in memory that wait for the rest of their jobs
 	sent    acknowledged
 	refused refusals
+	lines   turn.Lines // keep each host's jobs for a printer in order
 }
 
 // New returns a server that is not serving yet.
@@ -34,7 +36,7 @@ func New(o Options) (*Server, error) {
 // caller closes l, they are refused at once, so that their clients try another member, and Serve returns net.ErrClosed.
 func (s *Server) Serve(ctx context.Context, l net.Listener) error {
 	o := &s.options
-	return tcpserver.Serve(ctx, l, tcpserver.Options{
+	return tcpserver.Serve(turn.WithLines(ctx, &s.lines), l, tcpserver.Options{
 		Name: "lpd", Limiter: o.Limiter, Idle: o.IdleTimeout, Drain: o.DrainTimeout, Logger: o.Logger,
 	}, s.serve)
 }
@@ -105,6 +107,11 @@ func (n *session) serveCommand(ctx context.Context) error {
 		return refuse("%w", err)
 	}
 	n.printer = tcpserver.Text([]byte(c.queue))
+	if place := turn.From(ctx); c.code != receiveJob {
+		place.Leave()
+	} else if place.Branch(ctx, n.printer) != nil {
+		return refuse("%w", errNoTurn)
+	}
 	switch err := tcpserver.CheckPrinter(ctx, n.options.Node, c.queue, n.options.CommitTimeout); {
 	case errors.Is(err, queue.ErrNoPrinter):
 		return refuse("%w", err)

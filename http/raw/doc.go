@@ -18,6 +18,7 @@
 //     Neither does one that begins with a PROXY protocol header.
 //  6. A job also ends before the connection does in two cases: at each cut or label if [Options.End] says so, and where a
 //     status question follows a cut or a label. It is committed before the next answer, and a later reset does not undo it.
+//  7. The jobs of one host are committed in the order of their connections. A connection that is idle does not hold up later ones.
 //
 // # Label and receipt printers
 //
@@ -77,8 +78,8 @@ type Options struct {
 	Limiter *admission.Limiter
 	// IdleTimeout is how long a connection may send nothing before it is reset. 0: 60 s.
 	IdleTimeout time.Duration
-	// CommitTimeout is how long a job may take to be committed. 0: 30 s. After that its outcome is unknown, and the
-	// connection is reset.
+	// CommitTimeout is how long a job may take to be committed, once the host's earlier jobs are done. 0: 30 s. After that its
+	// outcome is unknown, and the connection is reset.
 	CommitTimeout time.Duration
 	// DrainTimeout is how long jobs in progress may go on after the context of Serve has ended. 0: 10 s.
 	DrainTimeout time.Duration

@@ -7,13 +7,13 @@ import (
 	"errors"
 	"io"
 	"net"
+	"sync/atomic"
 	"time"
-
-	"golang.org/x/sync/semaphore"
 
 	"printq/http/access"
 	"printq/http/tcpserver"
 	"printq/internal/disk/ration"
+	"printq/internal/wait/turn"
 	"printq/queue"
 )
 
@@ -22,17 +22,21 @@ type Server struct {
 	options  Options
 	finder   jobFinder
 	refusals refusals
-	// turn is held by the oldest job that waits for disk space, so that such jobs keep their order.
-	turn *semaphore.Weighted
+	node     tcpserver.Node // Options.Node without its guard
+	// lines keep each host's jobs in order, also when the port closes and opens again.
+	lines turn.Lines
+	// spaceRetries counts the retries of jobs that wait for disk space.
+	spaceRetries atomic.Uint64
 }
 
 // New returns a server that is not serving yet.
 func New(o Options) (*Server, error) {
-	finder, _ := o.Node.(jobFinder) // before the node is guarded
+	unguarded := o.Node
+	finder, _ := unguarded.(jobFinder)
 	if err := o.fill(); err != nil {
 		return nil, err
 	}
-	return &Server{options: o, finder: finder, turn: semaphore.NewWeighted(1)}, nil
+	return &Server{options: o, finder: finder, node: unguarded}, nil
 }
 
 // Serve takes jobs on l until ctx ends, and closes l. Idle connections are then reset. Jobs in progress have
@@ -40,7 +44,7 @@ func New(o Options) (*Server, error) {
 // returns net.ErrClosed.
 func (s *Server) Serve(ctx context.Context, l net.Listener) error {
 	o := &s.options
-	return tcpserver.Serve(ctx, l, tcpserver.Options{
+	return tcpserver.Serve(turn.WithLines(ctx, &s.lines), l, tcpserver.Options{
 		Name: "raw", Limiter: o.Limiter, Idle: o.IdleTimeout, Drain: o.DrainTimeout, Persist: true, Logger: o.Logger,
 	}, s.serve)
 }
@@ -70,6 +74,9 @@ func (s *Server) receive(ctx context.Context, c *tcpserver.Conn) error {
 	denied = cmp.Or(c.Refused(), denied)
 	n.idle = func(idle bool) {
 		c.Busy(!idle)
+		if idle && n.answered && n.r.Buffered() == 0 { // a client that polls the status holds up no job
+			turn.From(ctx).Rest()
+		}
 		if c.SetIdle(o.IdleTimeout); idle && o.End != "" && denied == nil {
 			c.SetIdle(BetweenJobs)
 		}
@@ -96,7 +103,7 @@ func (s *Server) receive(ctx context.Context, c *tcpserver.Conn) error {
 		if err != nil {
 			return ignoreEOF(err)
 		}
-		id, err := s.submit(ctx, tcpserver.Job{Printer: printer, Name: cmp.Or(name, "raw from "+c.Host()), User: c.Host()}, body)
+		id, err := s.submit(ctx, n, tcpserver.Job{Printer: printer, Name: cmp.Or(name, "raw from "+c.Host()), User: c.Host()}, body)
 		if err != nil {
 			return s.refuse(c, err)
 		}
@@ -117,20 +124,22 @@ func (s *Server) refuse(c *tcpserver.Conn, cause error) error {
 	return s.refusals.add(c, cause)
 }
 
-func (s *Server) submit(ctx context.Context, j tcpserver.Job, body io.Reader) (id uint64, err error) {
+func (s *Server) submit(ctx context.Context, from *session, j tcpserver.Job, body io.Reader) (id uint64, err error) {
 	done := s.track(j.User)
 	defer func() { done(err) }()
-	ctx = ration.Unless(ctx, s.stillWanted(&j))
-	doc, err := tcpserver.ReceiveFor(ctx, s.options.Node, j.Printer, body, s.options.MaxDocument)
+	job := s.newUnstoredJob(j.Printer, j.User)
+	ctx = ration.Unless(ctx, job.stillWanted)
+	n := tcpserver.Guard(orderedNode{Node: s.node, ctx: ctx, session: from, job: job, timeout: s.options.CommitTimeout}, s.options.Access)
+	doc, err := tcpserver.ReceiveFor(ctx, n, j.Printer, body, s.options.MaxDocument)
 	if err != nil {
 		return 0, err
 	}
 	try := func() error {
-		a, err := tcpserver.Submit(ctx, s.options.Node, j, doc, s.options.CommitTimeout)
+		a, err := tcpserver.Submit(ctx, n, j, doc, s.options.CommitTimeout)
 		id = a.Job
 		return err
 	}
-	if err = ration.Await(ctx, s.turn, try(), try); err == nil {
+	if err = ration.Await(ctx, try(), try); err == nil {
 		s.options.Logger.Debug("submitted a job over raw TCP", "printer", j.Printer, "host", j.User, "job", id)
 	}
 	return id, err

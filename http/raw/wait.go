@@ -3,39 +3,74 @@ package raw
 import (
 	"context"
 	"errors"
+	"fmt"
 	"time"
 
 	"printq/http/internal/unstored"
-	"printq/http/tcpserver"
 	"printq/internal/disk/ration"
 	"printq/node"
+	"printq/queue/queuepb"
 )
 
 var errExpired = errors.New("the printer's ttl passed while it waited for disk space")
 
-// stillWanted returns the check for a job that begins now, in case it has to wait for disk space. The check fails once the job is
-// canceled or has expired, and while this member cannot tell. It deducts the wait from the job's ttl.
-func (s *Server) stillWanted(j *tcpserver.Job) func(context.Context) error {
-	o, began, lastCancel := &s.options, time.Now(), uint64(0)
-	if p, err := o.Node.Printer(j.Printer); err == nil {
-		lastCancel = unstored.LastCancel(p, j.User)
+// An unstoredJob is a job that may have to wait for disk space, or behind a job that does.
+type unstoredJob struct {
+	server        *Server
+	printer, host string
+	// When the job began, and the printer's last cancel and Server.spaceRetries at that time.
+	began                    time.Time
+	lastCancel, spaceRetries uint64
+}
+
+func (s *Server) newUnstoredJob(printer, host string) *unstoredJob {
+	j := &unstoredJob{server: s, printer: printer, host: host, began: time.Now(), spaceRetries: s.spaceRetries.Load()}
+	if p, err := s.node.Printer(printer); err == nil {
+		j.lastCancel = unstored.LastCancel(p, host)
 	}
-	return func(ctx context.Context) error {
-		ctx, cancel := context.WithTimeout(ctx, o.CommitTimeout)
-		defer cancel()
-		if _, err := o.Node.Barrier(ctx); err != nil {
-			return node.ErrNoQuorum
-		}
-		switch p, err := o.Node.Printer(j.Printer); {
-		case err != nil:
-			return err
-		case unstored.LastCancel(p, j.User) > lastCancel:
-			return ration.ErrCanceled
-		case p.Settings.TTL > 0:
-			if j.TTL = p.Settings.TTL - time.Since(began); j.TTL <= 0 {
-				return errExpired
-			}
-		}
+	return j
+}
+
+// stillWanted is the check before each retry. It fails once the job is canceled or has expired, and while this member cannot tell.
+func (j *unstoredJob) stillWanted(ctx context.Context) error {
+	defer j.server.spaceRetries.Add(1)
+	ctx, cancel := context.WithTimeout(ctx, j.server.options.CommitTimeout)
+	defer cancel()
+	if _, err := j.server.node.Barrier(ctx); err != nil {
+		return node.ErrNoQuorum
+	}
+	_, err := j.timeToLive()
+	return err
+}
+
+// prepare is called right before the job is proposed. If jobs have waited for space meanwhile, it checks that this one is still
+// wanted, and deducts the wait from its ttl. The retry of the job ahead has brought this member up to date.
+func (j *unstoredJob) prepare(m *queuepb.Submit) error {
+	if j.server.spaceRetries.Load() == j.spaceRetries {
 		return nil
+	}
+	ttl, err := j.timeToLive()
+	if ttl > 0 {
+		m.Ttl = int64(ttl)
+	}
+	return err
+}
+
+// timeToLive returns what is left of the printer's ttl, or 0 if it has none. It fails if the job is no longer wanted.
+func (j *unstoredJob) timeToLive() (time.Duration, error) {
+	waited := time.Since(j.began)
+	switch p, err := j.server.node.Printer(j.printer); {
+	case err != nil:
+		return 0, err
+	case unstored.LastCancel(p, j.host) > j.lastCancel:
+		return 0, ration.ErrCanceled
+	case waited >= ration.MaxWait:
+		return 0, fmt.Errorf("%v for a day", node.ErrDiskFull) // not wrapped, or it would be retried
+	case p.Settings.TTL == 0:
+		return 0, nil
+	case waited >= p.Settings.TTL:
+		return 0, errExpired
+	default:
+		return p.Settings.TTL - waited, nil
 	}
 }

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"printq/http/admission"
+	"printq/internal/wait/turn"
 )
 
 // ErrStopping ends a read on an idle connection when the server stops.
@@ -19,6 +20,7 @@ type Conn struct {
 	net.Conn
 	idle  time.Duration
 	guest *admission.Guest
+	place *turn.Place
 	// readErr is the first error of Read, which returns it from then on: a socket reports a reset only once and then an
 	// orderly end.
 	readErr error
@@ -42,7 +44,7 @@ func (c *Conn) read(p []byte) (int, error) {
 		return 0, err
 	}
 	c.guest.Waits(true)
-	n, err := c.Conn.Read(p)
+	n, err := c.place.Read(c.Conn, p)
 	c.guest.Waits(false)
 	if n == 0 && errors.Is(err, os.ErrDeadlineExceeded) && c.stopped() {
 		err = ErrStopping
@@ -62,7 +64,7 @@ func (c *Conn) Write(p []byte) (int, error) {
 	if err := c.SetWriteDeadline(time.Now().Add(c.idle)); err != nil {
 		return 0, err
 	}
-	return c.Conn.Write(p)
+	return c.place.Write(c.Conn, p)
 }
 
 // extendRead sets the next read deadline.

@@ -11,6 +11,7 @@ import (
 
 	"printq/http/admission"
 	"printq/internal/wait"
+	"printq/internal/wait/turn"
 )
 
 // Options of [Serve]. All fields but Persist are required.
@@ -113,15 +114,17 @@ func (s *server) start(work context.Context, c *Conn) {
 	s.mu.Lock()
 	s.conns[c] = true
 	s.mu.Unlock()
+	c.place = turn.LinesOf(work).Join(c.Host(), c.Conn) // here, because goroutines start in any order
 	s.open.Go(func() {
 		defer func() {
+			c.place.Leave()
 			_ = c.Close()
 			c.guest.Leave()
 			s.mu.Lock()
 			delete(s.conns, c)
 			s.mu.Unlock()
 		}()
-		s.handle(work, c)
+		s.handle(turn.With(work, c.place), c)
 	})
 }
 

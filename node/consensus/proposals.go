@@ -71,8 +71,8 @@ func (c *Core) propose() {
 }
 
 // choose decides what is proposed now. Labels overtake documents, and documents go a limited number of bytes at a time,
-// so that a label never waits for a large upload. No client relies on the order: one that needs it waits for each answer
-// before it sends the next request.
+// so that a label never waits for a large upload. Labels keep their order among themselves, and so do documents:
+// ProposeInOrder relies on that.
 func (q *proposals) choose() (now, later []proposal) {
 	room, bulk := maxUnapplied-q.unapplied, maxBulk
 	if q.bytes <= min(room, bulk) {

@@ -42,6 +42,8 @@ type Request struct {
 	durability queue.Durability
 
 	seq uint64
+	// It is forwarded in the same frame as the request before it; see ProposeInOrder.
+	follows bool
 	// How often it was sent, when last, and how long to wait before it is sent again, in ticks.
 	sends, sentAt, patience uint64
 }

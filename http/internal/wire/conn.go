@@ -16,6 +16,7 @@ import (
 	"time"
 
 	"printq/http/admission"
+	"printq/internal/wait/turn"
 )
 
 // A Conn is a client's connection that finds out whether the client has read the responses written to it. There are two
@@ -28,6 +29,7 @@ type Conn struct {
 	encrypted bool
 	tls       *tls.ConnectionState // nil: the client does not use TLS
 	guest     *admission.Guest
+	place     *turn.Place // until its first request is known not to be a Print-Job, or is committed
 	// Values that the requests of this connection share.
 	values sync.Map
 
@@ -52,6 +54,7 @@ type Listener struct {
 	Limiter *admission.Limiter
 	TLS     *tls.Config // nil: TLS is not served
 	Logger  *slog.Logger
+	lines   turn.Lines
 	warned  atomic.Int64 // when last of a PROXY header, in Unix nanoseconds
 }
 
@@ -67,7 +70,8 @@ func (l *Listener) Accept() (net.Conn, error) {
 			_ = c.Close()
 			continue
 		}
-		plain := &Conn{Conn: c, guest: guest}
+		host, _, _ := net.SplitHostPort(c.RemoteAddr().String())
+		plain := &Conn{Conn: c, guest: guest, place: l.lines.Join(host, c)}
 		if l.TLS == nil {
 			return plain, nil
 		}
@@ -100,7 +104,7 @@ func From(ctx context.Context) *Conn {
 // WithConn makes the connection available in the contexts of its requests.
 func WithConn(ctx context.Context, c net.Conn) context.Context {
 	if c := connOf(c); c != nil {
-		return context.WithValue(ctx, connKey{}, c)
+		return context.WithValue(turn.With(ctx, c.place), connKey{}, c)
 	}
 	return ctx
 }
@@ -120,6 +124,7 @@ func (c *Conn) setState(state nethttp.ConnState) {
 	c.idle = state == nethttp.StateIdle
 	if c.idle {
 		c.guest.Waits(true)
+		c.place.Leave()
 	}
 	callbacks := c.takeIfRead(false)
 	c.mu.Unlock()
@@ -183,7 +188,7 @@ func (c *Conn) awaitClose() {
 
 // Read implements net.Conn.
 func (c *Conn) Read(p []byte) (int, error) {
-	n, err := c.Conn.Read(p)
+	n, err := c.place.Read(c.Conn, p)
 	c.mu.Lock()
 	switch {
 	case errors.Is(err, io.EOF):
@@ -210,6 +215,7 @@ func (c *Conn) CloseWrite() error {
 
 // Close implements net.Conn. After the last response of a connection, it gives the client a moment to close its side.
 func (c *Conn) Close() error {
+	c.place.Leave()
 	c.mu.Lock()
 	last := !c.idle && !c.broken && c.onRead != nil
 	c.idle = c.idle || last

@@ -7,8 +7,6 @@ import (
 	"errors"
 	"time"
 
-	"golang.org/x/sync/semaphore"
-
 	"printq/internal/wait"
 	"printq/node/consensus"
 	"printq/queue"
@@ -42,8 +40,8 @@ func Spares(hindrance error, printer string) bool {
 	return ok && r.Spares(printer)
 }
 
-// maxWait ends the wait of a document that may be larger than the disks.
-const maxWait = 24 * time.Hour
+// MaxWait ends the wait of a document that may be larger than the disks.
+const MaxWait = 24 * time.Hour
 
 // ErrCanceled ends the wait of a job that is no longer wanted.
 var ErrCanceled = errors.New("the printer's jobs were canceled while it waited for disk space")
@@ -56,20 +54,14 @@ func Unless(ctx context.Context, check func(context.Context) error) context.Cont
 }
 
 // Await calls retry once a second while err is a refusal for lack of space, and returns the last result. It gives up after a day,
-// or when ctx ends. If turn is not nil, it retries only after the earlier calls with that turn have returned.
-func Await(ctx context.Context, turn *semaphore.Weighted, err error, retry func() error) error {
+// or when ctx ends.
+func Await(ctx context.Context, err error, retry func() error) error {
 	if !errors.Is(err, consensus.ErrDiskFull) {
 		return err
 	}
 	began := time.Now()
-	if turn != nil {
-		if turn.Acquire(ctx, 1) != nil {
-			return err
-		}
-		defer turn.Release(1)
-	}
 	check, _ := ctx.Value(checkKey{}).(func(context.Context) error)
-	for tried := began; storedNothing(err) && time.Since(began) < maxWait; tried = time.Now() {
+	for tried := began; storedNothing(err) && time.Since(began) < MaxWait; tried = time.Now() {
 		if wait.Sleep(ctx, time.Second-time.Since(tried)) != nil {
 			break
 		}

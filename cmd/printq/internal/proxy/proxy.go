@@ -7,7 +7,8 @@
 //     proxy that sends none could write their own.
 //  3. No connection from a proxy has a loopback address, whatever its header says: loopback has rights of its own.
 //     If both the proxy and its client have one, the connection is from 0.0.0.0.
-//  4. A proxy that is slow to send its header holds up nobody else.
+//  4. The connections of a proxy are accepted in the order of their arrival. One that is slow to send its header holds up later ones
+//     for no more than 50 ms.
 //  5. A proxy may withhold the header until its client sends something, as AWS's network load balancer does. Such
 //     connections wait as long as the server lets clients be silent, unless newer ones need their places.
 package proxy
@@ -28,12 +29,16 @@ import (
 	"time"
 
 	"github.com/pires/go-proxyproto"
+
+	"printq/internal/wait/turn"
 )
 
 const (
 	// headerTimeout is how long a proxy may take from the first byte of its header to the last. A connection also keeps its
 	// place among the waiting for that long.
 	headerTimeout = 5 * time.Second
+	// headerGrace is how long later connections wait for a header, since it may name the same client as theirs.
+	headerGrace = 50 * time.Millisecond
 	// maxWaiting is how many connections may wait for their headers. A further one takes the place of the one that has been
 	// silent longest, or stays in the system's backlog.
 	maxWaiting = 256
@@ -77,7 +82,7 @@ type limits struct {
 func newListener(l net.Listener, proxies []netip.Prefix, limits limits, logger *slog.Logger) *listener {
 	ctx, cancel := context.WithCancel(context.Background())
 	p := &listener{
-		Listener: l, proxies: proxies, limits: limits, logger: logger,
+		Listener: l, proxies: proxies, limits: limits, logger: logger, lines: turn.Lines{Grace: headerGrace},
 		waiting: make(chan struct{}, limits.waiting), crowded: make(chan struct{}), ready: make(chan accepted), closed: ctx, cancel: cancel,
 	}
 	p.running.Go(p.acceptAll)
@@ -93,6 +98,7 @@ type listener struct {
 
 	waiting chan struct{} // holds a token for each connection that waits for its header
 	crowded chan struct{} // asks a silent connection for its place; receivers are served in order
+	lines   turn.Lines
 	ready   chan accepted
 	closed  context.Context
 	cancel  context.CancelFunc
@@ -130,9 +136,11 @@ func (l *listener) acceptAll() {
 			continue
 		}
 		l.takePlace()
+		place := l.lines.Join(addrOf(tcp.RemoteAddr()).String(), tcp)
 		l.running.Go(func() {
 			defer func() { <-l.waiting }()
-			l.greet(tcp)
+			defer place.Leave()
+			l.greet(tcp, place)
 		})
 	}
 }
@@ -166,10 +174,10 @@ func (l *listener) pass(a accepted) {
 }
 
 // greet reads a proxy's header, and passes the connection on as its client's.
-func (l *listener) greet(tcp *net.TCPConn) {
+func (l *listener) greet(tcp *net.TCPConn, place *turn.Place) {
 	keep := context.AfterFunc(l.closed, func() { reset(tcp) })
 	defer keep()
-	r := bufio.NewReaderSize(tcp, headerBuffer)
+	r := bufio.NewReaderSize(headerReader{tcp, place}, headerBuffer)
 	if !l.awaitFirstByte(tcp, r) {
 		reset(tcp)
 		return
@@ -181,10 +189,18 @@ func (l *listener) greet(tcp *net.TCPConn) {
 		l.warn("refused a connection from a --proxy address that did not begin with a PROXY protocol header", tcp, err)
 		return
 	}
-	if keep() { // once it is accepted, Close must leave it alone
+	_ = place.Await(l.closed) // pass notices that the listener is closed
+	if keep() {               // once it is accepted, Close must leave it alone
 		l.pass(accepted{conn: newConn(tcp, header, r)})
 	}
 }
+
+type headerReader struct {
+	tcp   *net.TCPConn
+	place *turn.Place
+}
+
+func (r headerReader) Read(p []byte) (int, error) { return r.place.Read(r.tcp, p) }
 
 // awaitFirstByte reports false if the connection ends first, as a health check does, or has to be given up.
 func (l *listener) awaitFirstByte(tcp *net.TCPConn, r *bufio.Reader) bool {

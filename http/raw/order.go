@@ -1,0 +1,97 @@
+package raw
+
+import (
+	"context"
+	"io"
+	"time"
+
+	"printq/http/tcpserver"
+	"printq/internal/wait/turn"
+	"printq/node"
+	"printq/queue"
+	"printq/queue/queuepb"
+)
+
+// A batchNode can commit several jobs in one round of replication without changing their order.
+type batchNode interface {
+	ProposeInOrder(ctx context.Context, cmds []*queuepb.Command, payloads [][]byte) ([]node.Answer, []error)
+}
+
+// An orderedNode commits one job, after those of the host's earlier connections.
+type orderedNode struct {
+	tcpserver.Node
+	ctx     context.Context // of the connection
+	session *session
+	job     *unstoredJob
+	timeout time.Duration
+}
+
+// A proposal is the command of a job, and later its result.
+type proposal struct {
+	job     *unstoredJob
+	cmd     *queuepb.Command
+	payload []byte
+	answer  node.Answer
+	err     error
+}
+
+// Upload leaves a large document in the socket until its turn. Its chunks would expire while it waits, and take the disk space that
+// earlier jobs need.
+func (n orderedNode) Upload(ctx context.Context, r io.Reader, limit int64) (*node.Document, error) {
+	head := &io.LimitedReader{R: r, N: queue.MaxInline - 1}
+	return n.Node.Upload(ctx, io.MultiReader(head, pause(func() error {
+		if head.N > 0 {
+			return nil
+		}
+		return turn.From(ctx).Await(ctx)
+	}), r), limit)
+}
+
+// A pause is an empty reader that calls a function.
+type pause func() error
+
+func (p pause) Read([]byte) (int, error) {
+	if err := p(); err != nil {
+		return 0, err
+	}
+	return 0, io.EOF
+}
+
+// Propose ignores the caller's deadline, so that a job is not lost only because earlier ones take long.
+func (n orderedNode) Propose(_ context.Context, cmd *queuepb.Command, payload []byte) (node.Answer, error) {
+	p := &proposal{job: n.job, cmd: cmd, payload: payload}
+	if err := turn.Together(n.ctx, turn.From(n.ctx), p, n.session.r.Buffered() == 0, n.commit); err != nil {
+		return node.Answer{}, err
+	}
+	return p.answer, p.err
+}
+
+// commit sets the results of the first proposals, and returns how many those are.
+func (n orderedNode) commit(all []*proposal) int {
+	var cmds []*queuepb.Command
+	var payloads [][]byte
+	for _, p := range all {
+		if p.err = p.job.prepare(p.cmd.GetSubmit()); p.err != nil {
+			break
+		}
+		cmds, payloads = append(cmds, p.cmd), append(payloads, p.payload)
+	}
+	if len(cmds) == 0 {
+		return 1
+	}
+	ctx, cancel := context.WithTimeout(n.ctx, n.timeout)
+	defer cancel()
+	answers, errs := n.propose(ctx, cmds, payloads)
+	for i := range answers {
+		all[i].answer, all[i].err = answers[i], errs[i]
+	}
+	return len(answers)
+}
+
+func (n orderedNode) propose(ctx context.Context, cmds []*queuepb.Command, payloads [][]byte) ([]node.Answer, []error) {
+	if batching, ok := n.Node.(batchNode); ok {
+		return batching.ProposeInOrder(ctx, cmds, payloads)
+	}
+	a, err := n.Node.Propose(ctx, cmds[0], payloads[0])
+	return []node.Answer{a}, []error{err}
+}

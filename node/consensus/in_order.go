@@ -1,0 +1,48 @@
+package consensus
+
+import (
+	"google.golang.org/protobuf/proto"
+
+	"printq/queue/queuepb"
+)
+
+// ProposeInOrder proposes the first command, and as many of the next ones as cannot overtake each other. It stops after a command
+// that is refused at once. done is called once for each returned request, with its index.
+//
+// The requests keep their order because they travel to the leader in one frame, also when they are sent again, and because the leader
+// treats them alike.
+func (c *Core) ProposeInOrder(cmds []*queuepb.Command, payloads [][]byte, done func(int, Answer, error)) (proposed []*Request) {
+	class, bytes := classOf(cmds[0], payloads[0]), 0
+	for i, cmd := range cmds {
+		if i > 0 && (classOf(cmd, payloads[i]) != class || bytes+len(payloads[i]) > int(class)) {
+			break
+		}
+		r := c.Propose(cmd, payloads[i], func(a Answer, err error) { done(i, a, err) })
+		r.follows = i > 0
+		proposed, bytes = append(proposed, r), bytes+r.size()
+		if c.requests.pending[r.seq] != r {
+			break
+		}
+	}
+	return proposed
+}
+
+// A sizeClass is a kind of request that forward, takeForwarded and choose keep in order. Its value is how many bytes travel together.
+type sizeClass int
+
+const (
+	soloClass     sizeClass = 0
+	labelClass    sizeClass = packBytes
+	documentClass sizeClass = maxBulk
+)
+
+func classOf(cmd *queuepb.Command, payload []byte) sizeClass {
+	const maxAdded = 256 // by Propose and Request.size
+	switch size := proto.Size(cmd) + len(payload); {
+	case size > bulkBytes && len(payload) > 0:
+		return documentClass
+	case size+maxAdded <= bulkBytes && len(payload) > 0:
+		return labelClass
+	}
+	return soloClass
+}
