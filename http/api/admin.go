@@ -101,7 +101,7 @@ type Device struct {
 	// device has first answered.
 	Class   string `json:"class,omitempty"`
 	Promise string `json:"promise,omitempty"`
-	// PromiseKeyword names the promise. From the strongest: exact, counted, whole-job, confirmed, relayed, forwarded, watched, sent.
+	// PromiseKeyword names the promise. From the strongest: exact, counted, whole-job, confirmed, relayed, watched, sent.
 	PromiseKeyword string `json:"promise_keyword,omitempty"`
 	// Unchecked says that the device has neither answered nor failed yet.
 	Unchecked bool `json:"unchecked,omitempty"`

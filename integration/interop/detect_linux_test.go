@@ -47,7 +47,7 @@ func wantDetected(t *testing.T, d api.Detection, want string) {
 func TestDetectIPPPrograms(t *testing.T) {
 	ctx, h := newHost(t)
 	for want, p := range map[string]printer{
-		" forwarded Zebra ZPL 4-inch/203dpi/Direct-Thermal [pwg] 203 na_index-4x6_4x6in": h.lprint(ctx, zplGraphic),
+		" whole-job Zebra ZPL 4-inch/203dpi/Direct-Thermal [pwg] 203 na_index-4x6_4x6in": h.lprint(ctx, zplGraphic),
 		" whole-job Example Printer [pwg] 300 na_letter_8.5x11in":                        addHost(t).ippeveprinter(ctx, "image/pwg-raster", h.find("ippevepcl"), pcl),
 	} {
 		u, _ := url.Parse(p.uri)

@@ -2,6 +2,7 @@ package interop
 
 import (
 	"net/http"
+	"strings"
 	"testing"
 
 	"printq/http/api"
@@ -25,7 +26,7 @@ func TestLPrintOnlySends(t *testing.T) {
 	if err := r.Call(ctx, http.MethodGet, "/v1/printers/office", nil, &office); err != nil {
 		t.Fatal(err)
 	}
-	if d := office.Status[0]; d.PromiseKeyword != "forwarded" || d.Model == "" {
+	if d := office.Status[0]; !strings.Contains(d.Promise, "only sent") || d.Model == "" {
 		t.Errorf("the model %q promises %s", d.Model, d.PromiseKeyword)
 	}
 }

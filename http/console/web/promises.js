@@ -4,10 +4,9 @@
 const promises = {
   exact: "Every page is confirmed, and none is lost or printed twice.",
   counted: "Pages are confirmed by its counter, and are in doubt only if that cannot tell.",
-  "whole-job": "Whole jobs are confirmed, and one is in doubt only if the printer forgets it.",
+  "whole-job": "Whole jobs are confirmed, and one is in doubt only if the printer forgets it. Behind LPrint or CUPS, jobs are usually only sent.",
   confirmed: "Each page is confirmed, but after a failure the last ones are in doubt.",
   relayed: "Pages are only sent, each of them once, by the agent beside it.",
-  forwarded: "Jobs are only sent, because the print server does not wait for the paper.",
   watched: "It says when it cannot print, but pages are only sent, and after a failure the last ones are in doubt.",
   sent: "Pages are only sent, and after a failure the last ones are in doubt.",
 };

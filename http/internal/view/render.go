@@ -212,7 +212,7 @@ func deviceOf(d *queue.Device) api.Device {
 	device.Model, device.Condition = modelOf(d.About), deviceConditionOf(d.Condition)
 	if d.Known {
 		p := promise.At(d)
-		device.Class, device.Promise, device.PromiseKeyword = queue.Class(d.Class).String(), p.Sentence(), string(p)
+		device.Class, device.Promise, device.PromiseKeyword = queue.Class(d.Class).String(), p.Sentence(), p.Keyword()
 	}
 	device.Unchecked = unchecked(d)
 	if d.Intended > d.Progress {

@@ -52,15 +52,6 @@ func ippCandidate(f ipp.Found) candidate {
 	return c
 }
 
-// keyword returns a candidate's promise for the answer. Members before 0.14 refuse an agent's answer with the keyword forwarded,
-// so an agent says that only in the note, from which vet restores the keyword.
-func (s *survey) keyword(c candidate) string {
-	if s.atSite && c.promise == promise.Forwarded {
-		return string(promise.WholeJob)
-	}
-	return string(c.promise)
-}
-
 func (c *candidate) note(text string) { c.notes = append(c.notes, text) }
 
 func (c *candidate) option(name, value string) { c.uri = uri.With(c.uri, name, value) }

@@ -61,7 +61,7 @@ func (s *survey) conclude() api.Detection {
 			c.note("With this URI, PDFs are not printed.")
 		}
 		d.Candidates = append(d.Candidates, api.Candidate{
-			Device: c.uri, Class: c.class.String(), Promise: s.keyword(c),
+			Device: c.uri, Class: c.class.String(), Promise: c.promise.Keyword(),
 			Note: strings.Join(append([]string{c.promise.Sentence()}, c.notes...), " "),
 		})
 	}

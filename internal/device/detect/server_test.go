@@ -20,9 +20,10 @@ func TestServerThatOnlySends(t *testing.T) {
 		r := newRig(t)
 		r.startHTTP(r.newIPP(emulator.IPPOptions{Describe: func(all goipp.Attributes) goipp.Attributes { return append(all, says...) }}))
 		d := r.detect("127.0.0.1")
-		want(t, "promise", d.Promise, "forwarded")
+		want(t, "promise", d.Promise, "whole-job")
 		wantIn(t, d.Candidates[0].Note, "only sent")
 		d, err := r.leader().DetectAtSite(t.Context(), "shop", "127.0.0.1")
-		want(t, "promise at a site", fmt.Sprint(d.Promise, err), "forwarded<nil>")
+		want(t, "promise at a site", fmt.Sprint(d.Promise, err), "whole-job<nil>")
+		wantIn(t, d.Candidates[0].Note, "only sent")
 	}
 }

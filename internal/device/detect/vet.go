@@ -50,9 +50,6 @@ func (s *Service) vet(said api.Detection, at siteAddress, hosts map[string]strin
 		if !fits(c, at.Address) || queue.SiteOf(device) != at.Site || s.checkDevice(device) != nil {
 			return api.Detection{}, fmt.Errorf("its agent proposes %.100q, which is no valid device at that address: give the device's URI", c.Device)
 		}
-		if c.Promise == string(promise.WholeJob) && strings.HasPrefix(c.Note, promise.Forwarded.Sentence()) { // see survey.keyword
-			c.Promise = string(promise.Forwarded)
-		}
 		if best {
 			d.Device, d.Promise = device, c.Promise
 		}

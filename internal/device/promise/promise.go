@@ -8,7 +8,7 @@ import (
 	"printq/queue"
 )
 
-// A Promise is a keyword of the API.
+// A Promise is what printq can promise at a kind of device.
 type Promise string
 
 // The promises, from the strongest to the weakest.
@@ -52,6 +52,15 @@ func (p Promise) Given(about string) Promise {
 		return Forwarded
 	}
 	return p
+}
+
+// Keyword returns the promise's name in the API. Forwarded differs from WholeJob only in its sentences, because programs and
+// older members know print servers by that keyword.
+func (p Promise) Keyword() string {
+	if p == Forwarded {
+		return string(WholeJob)
+	}
+	return string(p)
 }
 
 // BehindHead returns the promise at a print head, such as the agent of a site, whose printer would have p by itself.
