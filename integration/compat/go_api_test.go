@@ -10,7 +10,25 @@ import (
 // decided lists what was added to the Go API since the newest release, as apidiff names it: "./http/api.Job.Account" or
 // "package printq/printer/epl". Each entry is promised for good, so put it below an internal folder if you can.
 var decided = []string{
+	"./http/api.Move.Ask",
+	"./integration/emulator.Copying",
+	"./integration/emulator.EndsAfterFirstCopy",
+	"./integration/emulator.EndsAfterLastCopy",
+	"./integration/emulator.IPPOptions.EmptyTray",
+	"./integration/emulator.OneCopy",
+	"./integration/emulator.Options.Copying",
+	"./integration/sim.Plan.LimitsJobs",
+	"./node.(*Node).ProposeInOrder",
+	"./node/consensus.(*Core).ProposeInOrder",
+	"./printer/device.Choices.NeedsCRLF",
+	"./printer/device.Sent.Reported",
+	"./printer/document.Found.CutsGroups",
+	"./printer/document.Found.Layered",
 	"./queue.OwnerVersion",
+	"./queue.WarningUnconfirmed",
+	"./queue.Work.ClearsBackground",
+	"./queue.Work.CutsGroups",
+	"./queue.Work.Reprints",
 }
 
 // testGoAPI lets apidiff compare all packages that are not internal. Since the newest release, additions must be decided on, too.
