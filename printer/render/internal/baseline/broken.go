@@ -47,6 +47,23 @@ func BrokenTables(file []byte) bool {
 	return false
 }
 
+// Truncated reports whether a baseline JPEG ends before the given number of lines. It decodes only files without an end marker, and
+// reports false for other kinds of JPEG.
+func Truncated(file []byte, lines int) bool {
+	var h header
+	if _, whole := h.read(file); whole || bytes.HasSuffix(file, []byte(eoi)) {
+		return false
+	}
+	h = header{}
+	scan, ok := h.read(slices.Concat(file, []byte(eoi)))
+	if !ok {
+		return false
+	}
+	decoded := 0
+	h.walk(scan, func([]byte, []block) { decoded += 8 })
+	return decoded < min(lines, h.size.Y)
+}
+
 // skipTable reports whether a lenient decoder accepts the Huffman table at the beginning of b.
 func skipTable(b []byte) (usable bool, rest []byte) {
 	end, free := 17, 1

@@ -10,7 +10,7 @@ import (
 // maxImages is how many different images of a page are checked.
 const maxImages = 64
 
-// omitsImage reports whether the page has an image that PDFium cannot begin to decode. It comes out blank or black.
+// omitsImage reports whether the page has an image that PDFium cannot begin to decode, or a truncated JPEG.
 func (d *Document) omitsImage() (omits bool) {
 	seen := map[handle]bool{}
 	d.walk(imageObject, func(o object) {
@@ -25,7 +25,7 @@ func (d *Document) omitsImage() (omits bool) {
 	return omits
 }
 
-// unreadable checks the headers of an image.
+// unreadable checks the headers of an image, and the end of a JPEG.
 func (d *Document) unreadable(o object) bool {
 	const raw, unwrapped = "FPDFImageObj_GetImageDataRaw", "FPDFImageObj_GetImageDataDecoded"
 	switch filter, alone := d.lastFilter(o.handle); filter {
@@ -34,7 +34,9 @@ func (d *Document) unreadable(o object) bool {
 	case "LZWDecode": // likewise
 		return false
 	case "DCTDecode":
-		return d.oversized(o) || !d.opens(o) || d.checkData(unwrapped, o.handle, baseline.BrokenTables)
+		height := int(d.imageStream(o.handle).get("Height").number())
+		broken := func(file []byte) bool { return baseline.BrokenTables(file) || baseline.Truncated(file, height) }
+		return d.oversized(o) || !d.opens(o) || d.checkData(unwrapped, o.handle, broken)
 	case "FlateDecode":
 		return !d.opens(o) || alone && d.checkData(raw, o.handle, lacksZlibHeader)
 	}
