@@ -129,8 +129,7 @@ func (r *documentReader) review(ctx context.Context, op *Operation) (warnings []
 			"the barcode or cheque font %q is not embedded, so it prints as ordinary characters that do not scan: embed it in the PDF", unscannable)})
 	}
 	if incomplete != 0 {
-		warnings = append(warnings, ticket.Warning{Code: ticket.Content + "left-out", Message: fmt.Sprintf(
-			"a part of page %d may not print correctly, because an image, font, color, line or stamp cannot be rendered: check the printout, or save the PDF again with another program", incomplete)})
+		warnings = append(warnings, leftOutWarning(incomplete))
 	}
 	layout, err := r.layoutWarnings(ctx, op)
 	return append(warnings, layout...), err

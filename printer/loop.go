@@ -158,6 +158,9 @@ func (l *loop) step(w *worker) {
 	if op := w.core.op; op != nil && op.ID == todo.Pass {
 		close(op.pass)
 	}
+	if todo.release != nil {
+		close(todo.release)
+	}
 	if todo.Extend > 0 {
 		select {
 		case <-w.core.op.extend: // an earlier one that the device has not needed yet
@@ -207,6 +210,12 @@ func (l *loop) start(w *worker, op *Operation) {
 	op.draws = func(slowly bool) {
 		l.post(func(l *loop) {
 			w.core.Draws(op.ID, slowly)
+			l.step(w)
+		})
+	}
+	op.omits = func(o *omission) {
+		l.post(func(l *loop) {
+			w.core.noteOmission(op.ID, o)
 			l.step(w)
 		})
 	}

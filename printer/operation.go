@@ -96,12 +96,15 @@ type Operation struct {
 	progress   func(device.Sent)
 	waits      func(reason, detail string)
 	draws      func(slowly bool) // the driver, not the device
+	omits      func(*omission)   // likewise
 	stop       chan struct{}
 	discard    chan struct{}
 	extend     chan int      // nil unless MaySlide
 	pass       chan struct{} // nil unless MayPass
 	aheadEnded func(attempt uint64, o device.Outcome)
 	abort      context.CancelCauseFunc
+
+	omission *omission // for whose warning it waits; nil: none
 
 	inherits   bool   // OpenDevice: the printer may have units of an earlier claim
 	discards   bool   // discard is closed, or Todo.discard was returned

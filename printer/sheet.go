@@ -135,7 +135,11 @@ func (r *documentReader) makeUnit(ctx context.Context, d *Driver, op *Operation,
 		}
 	}
 	defer op.tellIfSlow()()
-	return d.stored(r.drawer.unit(ctx, number))
+	piece, err := d.stored(r.drawer.unit(ctx, number))
+	if err != nil {
+		return piece, err
+	}
+	return piece, r.awaitLeftOut(ctx, op)
 }
 
 func valueOf(d *device.Drawing) device.Drawing {

@@ -27,7 +27,8 @@ type Document struct {
 	// documents, unless they turn out to be slow themselves. It must be set before the first call.
 	Label bool
 
-	slow atomic.Bool // it has been evicted from the slot for labels
+	slow       atomic.Bool  // it has been evicted from the slot for labels
+	incomplete atomic.Int64 // see Incomplete
 }
 
 // Document returns a document of size bytes, which is read while its methods run. It needs no Close.
@@ -110,6 +111,10 @@ func (d *Document) Inspect(ctx context.Context) (unscannable string, incomplete 
 	}
 	return a.Unscannable, a.Incomplete, err
 }
+
+// Incomplete returns a page of a PDF of which a part is known to be left out, or 0. Unlike [Document.Inspect], it covers every page
+// that [Document.Print] has rendered so far.
+func (d *Document) Incomplete() int { return int(d.incomplete.Load()) }
 
 // Size returns the size of a page, which is numbered from 1.
 func (d *Document) Size(ctx context.Context, page int) (Size, error) {

@@ -22,9 +22,10 @@ type pdf struct {
 	pages      int
 	hasForm    bool
 	units      userUnits
-	incomplete int    // the first page of which findMissing saw that a part is left out; 0: none
-	part       part   // from which pages were extracted last
-	sheet      *Sheet // for which pages are drawn; nil: for a preview
+	incomplete int          // the first page of which checkOmissions saw that a part is left out; 0: none
+	checked    map[int]bool // the pages that checkOmissions has seen
+	part       part         // from which pages were extracted last
+	sheet      *Sheet       // for which pages are drawn; nil: for a preview
 }
 
 func openPDF(p pdfium.Pdfium, f file) (*pdf, error) {
@@ -35,7 +36,7 @@ func openPDF(p pdfium.Pdfium, f file) (*pdf, error) {
 	case err != nil:
 		return nil, failure.Damaged
 	}
-	d := &pdf{pdfium: p, document: opened.Document, content: fpdf.Open(p.GetImplementation(), opened.Document), file: f}
+	d := &pdf{pdfium: p, document: opened.Document, content: fpdf.Open(p.GetImplementation(), opened.Document), file: f, checked: map[int]bool{}}
 	if err := d.check(); err != nil {
 		d.close()
 		return nil, err

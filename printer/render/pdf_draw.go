@@ -34,7 +34,18 @@ func (d *pdf) load(page int) (missing failure.NoFont, err error) {
 	if letter != 0 {
 		missing = failure.NoFont{Letter: letter, Page: page}
 	}
+	if err == nil && d.sheet != nil {
+		d.checkOmissions(page)
+	}
 	return missing, pageFailure(err)
+}
+
+// checkOmissions notes whether a part of the loaded page is left out.
+func (d *pdf) checkOmissions(page int) {
+	if d.incomplete == 0 && !d.checked[page] && d.content.Omits() {
+		d.incomplete = page
+	}
+	d.checked[page] = true
 }
 
 func pageFailure(err error) error {
@@ -53,9 +64,7 @@ func (d *pdf) findMissing(limit time.Duration) (failure.NoFont, error) {
 		if missing, err := d.load(page); missing.Page != 0 || errors.Is(err, failure.TooLarge) {
 			return missing, err
 		}
-		if d.incomplete == 0 && d.content.Omits() {
-			d.incomplete = page
-		}
+		d.checkOmissions(page)
 	}
 	return failure.NoFont{}, nil
 }

@@ -88,7 +88,7 @@ func (e *engine) serve(p pipe, q request) error {
 	switch {
 	case q.CheckFonts != 0 && isPDF:
 		a.Missing, err = d.findMissing(q.CheckFonts)
-		a.Unscannable, a.Incomplete = d.content.Unscannable, d.incomplete
+		a.Unscannable = d.content.Unscannable
 	case q.Sheet != nil:
 		err = e.print(*q.Sheet, result{p})
 	case q.Extract != nil:
@@ -102,6 +102,9 @@ func (e *engine) serve(p pipe, q request) error {
 	}
 	if err != nil {
 		return p.refuse(err)
+	}
+	if isPDF {
+		a.Incomplete = d.incomplete
 	}
 	return p.send(a)
 }

@@ -47,7 +47,8 @@ type mode struct {
 // Print draws a sheet and writes it in the printer's language, without the header and the footer of a document
 // ([encode.Encoder]).
 func (d *Document) Print(ctx context.Context, s Sheet, w io.Writer) error {
-	_, err := d.renderer.ask(ctx, d, request{Sheet: &s}, w)
+	a, err := d.renderer.ask(ctx, d, request{Sheet: &s}, w)
+	d.incomplete.CompareAndSwap(0, int64(a.Incomplete))
 	return err
 }
 

@@ -1,0 +1,76 @@
+package printer
+
+import (
+	"context"
+	"fmt"
+	"slices"
+
+	"printq/internal/ticket"
+	"printq/internal/wait"
+	"printq/queue"
+)
+
+// The inspection of a PDF has a time limit, so a page may turn out to be incomplete only when it is rendered. Its unit is held back
+// until the log has the warning, because the next leader does not render a page again once it has printed.
+
+const warningLeftOut = ticket.Content + "left-out"
+
+func leftOutWarning(page int) ticket.Warning {
+	return ticket.Warning{Code: warningLeftOut, Message: fmt.Sprintf(
+		"a part of page %d may not print correctly, because an image, font, color, line, stamp or overprinting cannot be rendered: "+
+			"check the printout, or save the PDF again with another program", page)}
+}
+
+func warnsOfLeftOut(warnings []ticket.Warning) bool {
+	return slices.ContainsFunc(warnings, func(w ticket.Warning) bool { return w.Code == warningLeftOut })
+}
+
+// An omission is an incomplete page for whose warning an operation waits.
+type omission struct {
+	page    int
+	release chan struct{} // closed when the operation may continue
+}
+
+// awaitLeftOut waits for the job's warning if a page that was rendered so far is incomplete.
+func (r *documentReader) awaitLeftOut(ctx context.Context, op *Operation) error {
+	if op.Drawing == nil || op.Work.Edition == 0 || r.drawn == nil || r.drawn.Incomplete() == 0 {
+		return nil
+	}
+	o := &omission{r.drawn.Incomplete(), make(chan struct{})}
+	op.omits(o)
+	if err := wait.For(ctx, o.release); err != nil {
+		return err
+	}
+	return ctx.Err() // it is also released when the leadership ends
+}
+
+// noteOmission tells the core that the operation with that ID waits for a warning.
+func (c *Core) noteOmission(id uint64, o *omission) {
+	if c.op != nil && c.op.ID == id {
+		c.editOperation().omission = o
+	}
+}
+
+// toldLeftOut reports whether no operation has to wait for a warning, and proposes the warning otherwise. An operation does not wait
+// for one that the log would refuse.
+func (p *planner) toldLeftOut() bool {
+	op, w := p.op, p.drive.Work
+	if op == nil || op.omission == nil {
+		return true
+	}
+	bound := w != nil && w.Attempt == op.Work.Attempt && !p.drive.Removed
+	live := bound && p.current(op) && p.drive.Resumed
+	if live && !warnsOfLeftOut(w.Warnings) && !p.recorded(w, append(slices.Clone(w.Warnings), leftOutWarning(op.omission.page))) {
+		return false
+	}
+	p.todo.release, p.editOperation().omission = op.omission.release, nil
+	return true
+}
+
+// withLeftOut adds the job's warning about an incomplete page to the warnings of an inspection that has not reached that page.
+func (c *Core) withLeftOut(w *queue.Work, inspected []ticket.Warning) []ticket.Warning {
+	if warnsOfLeftOut(inspected) || w.CanPlan && c.drawing(w) == nil {
+		return inspected
+	}
+	return slices.Concat(inspected, withCode(w, warningLeftOut))
+}
