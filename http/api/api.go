@@ -109,7 +109,7 @@ type Job struct {
 	Released  time.Time `json:"released,omitzero"`
 	// Options are the job's options, by the names in JobOptions. They include those of the sender that had nothing to do.
 	Options map[string]string `json:"options,omitempty"`
-	// Warnings say how the job may differ from what its sender expects. More may be added before its first page prints.
+	// Warnings say how the job may differ from what its sender expects. More may be added until the job ends.
 	Warnings []Warning `json:"warnings,omitempty"`
 	// InDoubt is the part of the job that may or may not have been printed. The job is held until a person resolves it,
 	// unless the printer's setting in_doubt lets it continue; then these units may be missing or printed twice.
