@@ -23,7 +23,7 @@ func (t *transition) leavesUnconfirmed(d *device, j *job) bool {
 		return d.stock() == unitReceipt || j.Format == formatReceipt
 	case NoFeedback: // an agent does not pass on that its printer reports its state
 		_, query, _ := strings.Cut(d.Uri, "?")
-		return !slices.Contains([]string{"zpl", "tspl"}, strings.ToLower(lastOption(query, "status")))
+		return !isLabelDialect(strings.ToLower(lastOption(query, "status")))
 	}
 	return false
 }

@@ -18,3 +18,6 @@ func isLabelFormat(format string) bool {
 
 // onlyReportsBusy reports whether the printers of a format say that they print, but not how much is left.
 func onlyReportsBusy(format string) bool { return format == formatTSPL }
+
+// isLabelDialect reports whether a value of the URI option status is for label printers.
+func isLabelDialect(status string) bool { return status == "zpl" || status == "tspl" }
