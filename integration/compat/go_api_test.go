@@ -24,6 +24,7 @@ var decided = []string{
 	"./printer/device.Sent.Reported",
 	"./printer/document.Found.CutsGroups",
 	"./printer/document.Found.Layered",
+	"./printer/render.(*Document).Incomplete",
 	"./queue.OwnerVersion",
 	"./queue.WarningUnconfirmed",
 	"./queue.Work.ClearsBackground",
