@@ -12,6 +12,7 @@ import (
 	"github.com/gorilla/mux"
 
 	"printq/http/nodetest"
+	"printq/internal/testsize"
 )
 
 // echoRouters returns a router and a ServeMux for the API's routes. Their handlers answer with the route and its variables,
@@ -67,6 +68,7 @@ func oddTargets(path string) (targets []string) {
 }
 
 func TestRouterAnswersAsServeMux(t *testing.T) {
+	testsize.SkipQuick(t, "it sends every method to many spellings of each route")
 	ours, standard := echoRouters(t)
 	targets := []string{"*", "localhost:631", "http://localhost", "http://localhost?a", "http://localhost//livez", "/console?"}
 	for _, route := range newServer(t, nodetest.New()).routes() {

@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"printq/integration/emulator"
+	"printq/internal/testsize"
 	"printq/printer/document"
 	"printq/queue"
 	"printq/queue/queuepb"
@@ -87,11 +88,15 @@ func TestContractWarnsOfLoss(t *testing.T) {
 var uncountedLasers = map[string]emulator.Options{"pages": {}, "jobs": {NoPageStatus: true}, "state": {NoStatus: true}}
 
 func onUncounted(t *testing.T, name, printers string, scenario func(*route)) {
-	for printer := range strings.FieldsSeq(printers) {
+	models, ways := strings.Fields(printers), []string{direct, behindHead, atShop}
+	for i, printer := range models {
 		model := uncountedLasers[printer]
 		model.NoPageCount, model.PageTime, model.Mechanics = true, time.Second, contractPrinters["laser"].model.Mechanics
-		for _, way := range []string{direct, behindHead, atShop} {
-			t.Run(name+"/"+printer+"/"+way, func(t *testing.T) { onWay(t, way, model, withPJL, scenario) })
+		for j, way := range ways {
+			t.Run(name+"/"+printer+"/"+way, func(t *testing.T) {
+				testsize.Sample(t, name, i*len(ways)+j, len(models)*len(ways))
+				onWay(t, way, model, withPJL, scenario)
+			})
 		}
 	}
 }

@@ -154,6 +154,7 @@ func TestContractShifts(t *testing.T) {
 	for seed := range seeds {
 		way, kind := []string{direct, behindHead, atShop}[seed%3], shiftPrinters[seed/3%len(shiftPrinters)]
 		t.Run(fmt.Sprint(seed, "/", way, "/", kind), func(t *testing.T) {
+			testsize.Sample(t, "shifts", seed, 13)
 			random := rand.New(rand.NewPCG(uint64(seed), 0))
 			model, options := deepLaser(kind, random.IntN(2) == 0), withPJL
 			model.NoPageCount, model.Mechanics.PathTime = kind != "laser", 3*time.Second<<random.IntN(4)

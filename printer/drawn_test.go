@@ -208,6 +208,7 @@ func TestRestOfCopies(t *testing.T) {
 }
 
 func TestUndrawable(t *testing.T) {
+	testsize.SkipQuick(t, "it waits for renderers that fail")
 	t.Parallel()
 	r := rendertest.New(t, render.Options{PageTimeout: 3 * time.Second})
 	d := &plainDevice{state: counted(), drawnPaper: drawnPaper{t: t, renderer: r}}

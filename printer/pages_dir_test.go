@@ -6,6 +6,7 @@ import (
 	"path/filepath"
 	"testing"
 
+	"printq/internal/testsize"
 	"printq/printer/device"
 	"printq/printer/internal/testrenderer"
 	"printq/printer/render/rendertest"
@@ -36,6 +37,7 @@ func unwritablePages(t *testing.T, gate func(*fakeLog)) (l *fakeLog, d *plainDev
 }
 
 func TestUnwritablePagesBackOff(t *testing.T) {
+	testsize.SkipQuick(t, "it waits for several retries")
 	t.Parallel()
 	l, d, told := unwritablePages(t, func(*fakeLog) {})
 	if !<-told {

@@ -187,7 +187,7 @@ func (p announced) values(name string) goipp.Values {
 
 func (p announced) text(name string) string { return strings.Join(textsIn(p.attrs, name), ",") }
 
-// forFleet checks a property of all setups and, without -short, of all recorded models.
+// forFleet checks a property of all setups and, in the full run, of all recorded models.
 func forFleet(t *testing.T, check func(announced)) {
 	run := func(t *testing.T, all map[string]setup) {
 		for _, name := range slices.Sorted(maps.Keys(all)) {

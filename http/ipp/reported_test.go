@@ -4,6 +4,7 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"testing/synctest"
 
 	"github.com/OpenPrinting/goipp"
 
@@ -43,35 +44,37 @@ func TestEveryOptionIsReported(t *testing.T) {
 	} {
 		t.Run(device, func(t *testing.T) {
 			t.Parallel()
-			n := newNode()
-			n.SetPrinter("office", &queuepb.PrinterSettings{Devices: []string{device}})
-			h := handler(t, n)
-			p, _ := n.Printer("office")
-			usual, made := capabilitiesOf(p).usual(), 0
-			for _, o := range ticket.Table {
-				values := valuesToTry(&o, usual[o.Name])
-				if values == nil {
-					t.Fatalf("no value to try for %s", o.Name)
-				}
-				for i, value := range values {
-					for k, document := range documents {
-						sent := ticket.Attribute(o.Name, value)
-						id := printWith(t, h, sent, document, (i+k)%2 == 0)
-						if id == 0 {
-							continue
-						}
-						made++
-						j, _ := n.Job(uint64(id))
-						got := reports(ask(t, h, goipp.OpGetJobAttributes, "office", integers("job-id", id)).Job, o.Name)
-						if got != ticket.Typed(sent.Values) && !slices.ContainsFunc(j.Warnings, func(w *queuepb.Warning) bool { return w.Option == o.Name }) {
-							t.Errorf("%s=%s for %.4q: the job reports %q, and has the warnings %v", o.Name, value, document, got, j.Warnings)
+			synctest.Test(t, func(t *testing.T) { // some refusals are delayed
+				n := newNode()
+				n.SetPrinter("office", &queuepb.PrinterSettings{Devices: []string{device}})
+				h := handler(t, n)
+				p, _ := n.Printer("office")
+				usual, made := capabilitiesOf(p).usual(), 0
+				for _, o := range ticket.Table {
+					values := valuesToTry(&o, usual[o.Name])
+					if values == nil {
+						t.Fatalf("no value to try for %s", o.Name)
+					}
+					for i, value := range values {
+						for k, document := range documents {
+							sent := ticket.Attribute(o.Name, value)
+							id := printWith(t, h, sent, document, (i+k)%2 == 0)
+							if id == 0 {
+								continue
+							}
+							made++
+							j, _ := n.Job(uint64(id))
+							got := reports(ask(t, h, goipp.OpGetJobAttributes, "office", integers("job-id", id)).Job, o.Name)
+							if got != ticket.Typed(sent.Values) && !slices.ContainsFunc(j.Warnings, func(w *queuepb.Warning) bool { return w.Option == o.Name }) {
+								t.Errorf("%s=%s for %.4q: the job reports %q, and has the warnings %v", o.Name, value, document, got, j.Warnings)
+							}
 						}
 					}
 				}
-			}
-			if made < len(ticket.Table) {
-				t.Errorf("only %d jobs were accepted", made)
-			}
+				if made < len(ticket.Table) {
+					t.Errorf("only %d jobs were accepted", made)
+				}
+			})
 		})
 	}
 }

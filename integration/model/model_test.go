@@ -33,7 +33,9 @@ func TestRules(t *testing.T) {
 			}
 			t.Parallel()
 			c.states = *most
-			if !testsize.Full() {
+			if testsize.Quick() {
+				c.states = 100
+			} else if !testsize.Full() {
 				c.states = 300
 			}
 			r := newModel(c.bounds, none).search()

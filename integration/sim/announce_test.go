@@ -9,6 +9,7 @@ import (
 	"testing"
 	"time"
 
+	"printq/internal/testsize"
 	"printq/log"
 	"printq/log/logtest"
 	"printq/node/consensus"
@@ -91,6 +92,7 @@ func loseSegments(w *World, m *member) {
 }
 
 func TestNothingFailsInSilence(t *testing.T) {
+	testsize.SkipQuick(t, "it simulates many faults")
 	for count, faults := range map[string][]func(*World, *member){
 		readerSentAway: {cutOffForGood, starveForGood}, "damage announced": {flipLines, loseSegments},
 	} {

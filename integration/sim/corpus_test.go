@@ -4,6 +4,8 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
+
+	"printq/internal/testsize"
 )
 
 // TestCorpus runs plans that once failed.
@@ -12,8 +14,9 @@ func TestCorpus(t *testing.T) {
 	if err != nil || len(files) == 0 {
 		t.Fatalf("no corpus: %v", err)
 	}
-	for _, file := range files {
+	for i, file := range files {
 		t.Run(strings.TrimSuffix(filepath.Base(file), ".json"), func(t *testing.T) {
+			testsize.Sample(t, "corpus", i, 4)
 			p, err := ReadPlan(file)
 			if err != nil {
 				t.Fatal(err)
@@ -27,7 +30,11 @@ func TestCorpus(t *testing.T) {
 
 // TestDeterministic checks that the same plan gives the same run.
 func TestDeterministic(t *testing.T) {
-	for seed := uint64(1); seed <= 5; seed++ {
+	last := uint64(5)
+	if testsize.Quick() {
+		last = 1
+	}
+	for seed := uint64(1); seed <= last; seed++ {
 		p := PlanOf(seed).WithDefect()
 		a := run(t, p, Mutant{})
 		p.Transcript = true
@@ -40,6 +47,7 @@ func TestDeterministic(t *testing.T) {
 
 // TestShrink checks that a plan that was made smaller still fails, and has at most half of the steps.
 func TestShrink(t *testing.T) {
+	testsize.SkipQuick(t, "it runs a plan many times")
 	var p Plan
 	var v *Violation
 	m := Mutant{}.with(unfenced)

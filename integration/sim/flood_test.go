@@ -4,6 +4,7 @@ import (
 	"testing"
 	"time"
 
+	"printq/internal/testsize"
 	"printq/queue"
 )
 
@@ -20,6 +21,7 @@ func floodPlan(seed uint64) Plan {
 }
 
 func TestFlood(t *testing.T) {
+	testsize.SkipQuick(t, "it simulates many jobs")
 	if ranApart(t) {
 		return
 	}

@@ -5,6 +5,7 @@ import (
 	"testing"
 	"time"
 
+	"printq/internal/testsize"
 	"printq/queue"
 )
 
@@ -35,6 +36,7 @@ func mixedPlan(seed uint64) Plan {
 
 // TestPolicies runs the plans that bugs in the source need, without the bugs.
 func TestPolicies(t *testing.T) {
+	testsize.SkipQuick(t, "it simulates each policy")
 	if ranApart(t) {
 		return
 	}

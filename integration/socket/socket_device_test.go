@@ -11,6 +11,7 @@ import (
 	"printq/integration/emulator"
 	"printq/integration/internal/harness"
 	"printq/integration/internal/press"
+	"printq/internal/testsize"
 	"printq/printer/device"
 	formats "printq/printer/document"
 	"printq/queue"
@@ -70,6 +71,7 @@ func TestSocketClasses(t *testing.T) {
 }
 
 func TestSocketTwoThousandPages(t *testing.T) {
+	testsize.SkipQuick(t, "it prints 2,000 pages")
 	t.Parallel()
 	for _, options := range []string{"", "unit=job", "pjl=off"} {
 		t.Run(options, func(t *testing.T) {

@@ -10,6 +10,7 @@ import (
 	"testing"
 
 	"printq/internal/preview/listtest"
+	"printq/internal/testsize"
 	"printq/printer/document"
 	"printq/printer/render/internal/display"
 	"printq/printer/render/rendertest"
@@ -79,6 +80,7 @@ func TestListStaysNearSheet(t *testing.T) {
 }
 
 func TestListLimits(t *testing.T) {
+	testsize.SkipQuick(t, "it renders very large pages")
 	t.Parallel()
 	var letters, holes, circle strings.Builder
 	for i := range 500 {

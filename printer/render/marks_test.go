@@ -11,6 +11,8 @@ import (
 	"strconv"
 	"testing"
 	"time"
+
+	"printq/internal/testsize"
 )
 
 // marks returns the bounds of all connected dark areas that are larger than a speck: mostly letters.
@@ -75,6 +77,7 @@ func printedByGS(t *testing.T, pdf []byte, page, dpi int) *image.Gray {
 var pgmHeader = regexp.MustCompile(`^P5\n(?:#.*\n)?(\d+) (\d+)\n255\n`)
 
 func pgm(t *testing.T, input []byte, program string, args ...string) *image.Gray {
+	testsize.SkipQuick(t, "it runs another renderer")
 	if _, err := exec.LookPath(program); err != nil {
 		t.Skip(err)
 	}

@@ -206,6 +206,7 @@ func testLetterWithoutFont(t *testing.T, r *render.Renderer) {
 
 // The search gives up on a long document, and the letter is found when its page is printed.
 func TestLetterWithoutFontFarBehind(t *testing.T) {
+	testsize.SkipQuick(t, "its document is long")
 	t.Parallel()
 	const pages = 5000
 	page := "<< /Type /Page /Parent 2 0 R /Contents %d 0 R >>"

@@ -14,6 +14,7 @@ import (
 
 	"golang.org/x/image/draw"
 
+	"printq/internal/testsize"
 	"printq/printer/document"
 	"printq/printer/render"
 	"printq/printer/render/encode"
@@ -116,6 +117,7 @@ func compareFlat(t *testing.T, got, want image.Image) {
 }
 
 func TestListedImages(t *testing.T) {
+	testsize.SkipQuick(t, "it compares many pixels")
 	t.Parallel()
 	const rgb, gray, dct = "/ColorSpace /DeviceRGB ", "/ColorSpace /DeviceGray ", "/BitsPerComponent 8 /Filter /DCTDecode "
 	const spot = "/ColorSpace [/Separation /S /DeviceRGB << /FunctionType 2 /Domain [0 1] /N 1 /C0 [1 1 1] /C1 [1 0 0] >>]"
@@ -180,6 +182,7 @@ func TestListedImages(t *testing.T) {
 }
 
 func TestListedFiles(t *testing.T) {
+	testsize.SkipQuick(t, "it compares many pixels")
 	t.Parallel()
 	read := func(name string) string {
 		data, err := os.ReadFile("testdata/" + name)

@@ -9,6 +9,7 @@ import (
 	"testing"
 	"time"
 
+	"printq/internal/testsize"
 	"printq/printer/render"
 	"printq/printer/render/rendertest"
 )
@@ -70,6 +71,7 @@ func TestLabelOvertakes(t *testing.T) {
 
 // A slow document for a label printer loses the child for labels, and waits with the other documents.
 func TestSlowLabelIsEvicted(t *testing.T) {
+	testsize.SkipQuick(t, "it waits for slow pages")
 	t.Parallel()
 	r := rendertest.New(t, render.Options{Children: 1, PageTimeout: time.Hour})
 	occupy(t, r, false, 1, 1)
@@ -128,6 +130,7 @@ func TestOldChildEnds(t *testing.T) {
 
 // Work that can wait gets neither the spare, nor a child that has yet to start, nor the one for labels.
 func TestAvailable(t *testing.T) {
+	testsize.SkipQuick(t, "it starts several renderers")
 	t.Parallel()
 	r := rendertest.New(t, render.Options{Children: 2, Spare: true, PageTimeout: time.Hour, IdleTimeout: time.Hour})
 	if err := r.Prepare(t.Context()); err != nil {

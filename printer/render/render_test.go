@@ -117,6 +117,7 @@ func TestText(t *testing.T) {
 
 // Every failure has its code, and the renderer goes on.
 func TestFailures(t *testing.T) {
+	testsize.SkipQuick(t, "it waits for renderers to reach their limits")
 	t.Parallel()
 	r := rendertest.New(t, render.Options{Children: 1, PageTimeout: 3 * time.Second})
 	page := "<< /Type /Page /Parent 2 0 R /MediaBox [0 0 9 9] >>"

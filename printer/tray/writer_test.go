@@ -15,6 +15,7 @@ import (
 
 	"pgregory.net/rapid"
 
+	"printq/internal/testsize"
 	"printq/printer/device"
 	"printq/queue"
 )
@@ -180,6 +181,7 @@ func TestWriterStoppedAnywhere(t *testing.T) {
 
 // Two writers are each stopped at many of tsuccessor steps and then go on.
 func TestTwoWritersInterleaved(t *testing.T) {
+	testsize.SkipQuick(t, "it tries many interleavings")
 	t.Parallel()
 	n := steps(t)
 	for i := 0; i <= n; i += 2 {

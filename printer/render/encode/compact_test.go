@@ -119,6 +119,7 @@ func decoded(t *testing.T, s encode.Setup, data, all []byte, n int) image.Image 
 
 // A picture loses nothing, but it is sent without its margins, and with no more bits than its shades need.
 func TestCompact(t *testing.T) {
+	testsize.SkipQuick(t, "it compares many pixels")
 	for name, c := range map[string]struct {
 		ink  color.Color
 		bits int

@@ -158,6 +158,7 @@ func ghostscript(program string, dpi int, device string, args ...string) func(t 
 // run returns the output of a program. The test is skipped if it is missing, but not where PRINTQ_CUPS is "required".
 func run(t *testing.T, name string, args ...string) []byte {
 	t.Helper()
+	testsize.SkipQuick(t, "it runs another program")
 	t.Setenv("PATH", os.Getenv("PATH")+":/usr/lib/cups/filter")
 	path, err := exec.LookPath(name)
 	if err != nil {

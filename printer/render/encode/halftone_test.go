@@ -5,6 +5,8 @@ import (
 	"image"
 	"math/rand/v2"
 	"testing"
+
+	"printq/internal/testsize"
 )
 
 // naiveBits decides each pixel by itself, and always looks for a stroke.
@@ -50,6 +52,7 @@ func boxes(random *rand.Rand) *image.Gray {
 }
 
 func TestHalftoneAgreesWithNaiveModel(t *testing.T) {
+	testsize.SkipQuick(t, "it compares many pixels")
 	random := rand.New(rand.NewPCG(1, 2))
 	for i := range 200 {
 		page := boxes(random)

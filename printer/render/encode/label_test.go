@@ -12,6 +12,7 @@ import (
 	"strings"
 	"testing"
 
+	"printq/internal/testsize"
 	"printq/printer/document"
 	"printq/printer/render/encode"
 )
@@ -119,6 +120,7 @@ ready.then(async ({api}) => {
 	console.log(labels.join("\n"))
 	process.exit()
 })`
+	testsize.SkipQuick(t, "it runs Node.js")
 	c := exec.CommandContext(t.Context(), "node", "-e", program)
 	c.Stdin = bytes.NewReader(data)
 	out, err := c.Output()

@@ -12,6 +12,7 @@ import (
 	"github.com/makiuchi-d/gozxing/oned"
 	"github.com/makiuchi-d/gozxing/qrcode"
 
+	"printq/internal/testsize"
 	"printq/printer/document"
 	"printq/printer/internal/testrenderer"
 	"printq/printer/render"
@@ -83,6 +84,7 @@ func checkScan(t *testing.T, name string, label image.Image, reader gozxing.Read
 }
 
 func TestModuleWidths(t *testing.T) {
+	testsize.SkipQuick(t, "it renders many barcodes")
 	const text = "PQ-4711x"
 	r := testrenderer.Borrow(t)
 	code, _ := oned.NewCode128Writer().Encode(text, gozxing.BarcodeFormat_CODE_128, 0, 1, nil)

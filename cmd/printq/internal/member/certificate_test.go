@@ -12,6 +12,7 @@ import (
 	"testing/synctest"
 	"time"
 
+	"printq/internal/testsize"
 	"printq/node/authority"
 )
 
@@ -50,6 +51,7 @@ func handshake(c *signedCertificate, roots *x509.CertPool, name string) (client,
 // For 200 days clients can connect at any time, also under a name that comes in between, and a connection that stays open
 // notices nothing.
 func TestCertificateRenewsItself(t *testing.T) {
+	testsize.SkipQuick(t, "it simulates 200 days")
 	synctest.Test(t, func(t *testing.T) {
 		c, rename, _, roots := newSigned(t, "one")
 		if _, err := c.get(&tls.ClientHelloInfo{ServerName: "one"}); err == nil {
