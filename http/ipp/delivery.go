@@ -38,12 +38,19 @@ func (h *Handler) deliver(ctx context.Context, w nethttp.ResponseWriter, q *requ
 	gone := ctx.Err() != nil // a client that closes later may have read the response
 	h.write(w, q, a)
 	if gone || nethttp.NewResponseController(w).Flush() != nil {
-		h.seen.endStreak()
+		h.missResponse(q)
 		return
 	}
 	d := &delivery{receipt: q.receipt, inTransit: q.inTransit, sent: time.Now()}
 	q.whenSeen(func() { h.seen.arrive(d) })
 	h.seen.follow(d)
+}
+
+// missResponse notes that a client has not learned of its job. If it never waited for that, its next equal job here is not a retry.
+func (h *Handler) missResponse(q *request) {
+	if q.sender.departure() != neverWaited {
+		h.seen.endStreak()
+	}
 }
 
 // endStreak says that a response may be lost, so that any job from now on may be the retry of an earlier one.

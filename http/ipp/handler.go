@@ -19,6 +19,7 @@ import (
 
 	"printq/http/access"
 	"printq/http/fetch"
+	"printq/http/internal/unstored"
 	"printq/internal/wait/turn"
 	"printq/node"
 	"printq/queue"
@@ -73,6 +74,8 @@ type Options struct {
 	Version string
 	// Announces mopria-certified, which Windows asks for, although printq is not certified.
 	ClaimMopria bool
+	// Tracker is told of failed jobs whose clients have left without waiting for the result. nil: none.
+	Tracker unstored.Tracker
 	// nil: slog.Default().
 	Logger *slog.Logger
 }
@@ -139,7 +142,9 @@ type unguarded struct{ Node }
 
 // ServeHTTP implements [nethttp.Handler].
 func (h *Handler) ServeHTTP(w nethttp.ResponseWriter, r *nethttp.Request) {
-	q, err := readRequest(r.Body)
+	from := &sender{request: r, lastRead: time.Now()}
+	q, err := readRequest(from)
+	q.sender = from
 	if q.op != goipp.OpPrintJob {
 		turn.From(r.Context()).Leave()
 	}
@@ -159,6 +164,11 @@ func (h *Handler) ServeHTTP(w nethttp.ResponseWriter, r *nethttp.Request) {
 	if w, ok := w.(interface{ Refused() error }); ok && err == nil {
 		err = w.Refused()
 	}
+	if q.op == goipp.OpPrintJob {
+		ctx, cancel := from.watch(q, 2*h.options.CommitTimeout) // for its turn and for its commit
+		defer cancel()
+		r = r.WithContext(ctx)
+	}
 	var a *response
 	if err == nil {
 		a, err = h.serve(r, q)
@@ -167,13 +177,16 @@ func (h *Handler) ServeHTTP(w nethttp.ResponseWriter, r *nethttp.Request) {
 		turn.From(r.Context()).Leave()
 		a = errorResponse(err)
 		q.signIn = a.status == goipp.StatusErrorNotAuthenticated
-		if a.status == goipp.StatusErrorInternal {
+		if q.op == goipp.OpPrintJob && (!q.signIn || from.departure() != connected) {
+			h.reportFailure(from, err)
+		}
+		if a.status == goipp.StatusErrorInternal && from.departure() == connected {
 			h.options.Logger.Error("IPP request failed", "operation", q.op, "error", err)
 		}
 		q.skipDocument()
 	}
 	if q.receipt.job != 0 {
-		h.deliver(r.Context(), w, q, a)
+		h.deliver(from.request.Context(), w, q, a)
 		return
 	}
 	h.write(w, q, a)

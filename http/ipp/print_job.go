@@ -17,6 +17,7 @@ func (h *Handler) printJob(ctx context.Context, q *request, t target) (*response
 	if err != nil {
 		return nil, err
 	}
+	q.sender.printer = job.printer
 	h.lineUp(ctx, job.printer)
 	doc, err := h.receive(ctx, q, c, h.uploadFor(0), &job.Request)
 	if err != nil {
@@ -37,7 +38,7 @@ func (h *Handler) printJob(ctx context.Context, q *request, t target) (*response
 	}
 	a, err := h.commitInTurn(ctx, &queuepb.Command{Body: &queuepb.Command_Submit{Submit: m}}, doc.Inline)
 	if err != nil {
-		h.seen.endStreak() // the job may exist all the same
+		h.missResponse(q) // the job may exist all the same
 		return nil, err
 	}
 	if m.Streak != 0 {

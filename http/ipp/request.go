@@ -16,6 +16,8 @@ import (
 
 // A request is an IPP request, read up to its document.
 type request struct {
+	sender *sender
+
 	version goipp.Version
 	op      goipp.Op
 	id      uint32

@@ -48,6 +48,7 @@ import (
 
 	"printq/http/access"
 	"printq/http/admission"
+	"printq/http/internal/unstored"
 	"printq/http/tcpserver"
 	"printq/node"
 )
@@ -82,6 +83,8 @@ type Options struct {
 	DrainTimeout time.Duration
 	// RepeatWindow is the age up to which a job may be repeated. 0: 10 min.
 	RepeatWindow time.Duration
+	// Tracker is told of failed jobs whose clients have left without waiting for the result. nil: none.
+	Tracker unstored.Tracker
 	// Logger is slog.Default() if nil.
 	Logger *slog.Logger
 }

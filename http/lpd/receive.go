@@ -42,6 +42,8 @@ func (j *job) complete() bool {
 
 // receive takes jobs one after another until the client ends the connection.
 func (n *session) receive(ctx context.Context) error {
+	ctx, cancel := n.outlastPort(ctx)
+	defer cancel()
 	n.Busy(true)
 	if err := n.acknowledge(); err != nil {
 		return err
@@ -143,7 +145,7 @@ func (n *session) receiveFile(ctx context.Context, j *job, f file) error {
 		return err
 	}
 	if err != nil {
-		return refuse("%w", err)
+		return n.refuseData(err)
 	}
 	if f.size > 0 {
 		if err := n.endFile(f); err != nil {
@@ -190,7 +192,7 @@ func (n *session) keep(j *job, f file, doc *tcpserver.Document) error {
 	size := int64(len(doc.Inline))
 	j.inMemory += size
 	if n.waiting.Add(size) > n.options.MaxWaiting {
-		return refuse("too many documents wait for the rest of their jobs: try again later")
+		return n.refuseData(errors.New("too many documents wait for the rest of their jobs: try again later"))
 	}
 	return nil
 }

@@ -34,11 +34,12 @@ func New(o Options) (*Server, error) {
 
 // Serve takes jobs on l until ctx ends, and closes l. Jobs in progress then have Options.DrainTimeout to finish. If the
 // caller closes l, they are refused at once, so that their clients try another member, and Serve returns net.ErrClosed.
+// Only a job whose client has closed right after its data continues.
 func (s *Server) Serve(ctx context.Context, l net.Listener) error {
 	o := &s.options
 	return tcpserver.Serve(turn.WithLines(ctx, &s.lines), l, tcpserver.Options{
 		Name: "lpd", Limiter: o.Limiter, Idle: o.IdleTimeout, Drain: o.DrainTimeout, Logger: o.Logger,
-	}, s.serve)
+	}, func(work context.Context, c *tcpserver.Conn) { s.serve(work, ctx, c) })
 }
 
 // A session is a connection, which carries one command.
@@ -47,10 +48,13 @@ type session struct {
 	*tcpserver.Conn
 	r       *bufio.Reader
 	printer string // the command's queue
+
+	serving   context.Context // of Serve
+	outlasted atomic.Bool     // the job was kept when the port closed
 }
 
-func (s *Server) serve(ctx context.Context, c *tcpserver.Conn) {
-	n := &session{Server: s, Conn: c, r: bufio.NewReaderSize(c, 32<<10)}
+func (s *Server) serve(ctx, serving context.Context, c *tcpserver.Conn) {
+	n := &session{Server: s, Conn: c, serving: serving, r: bufio.NewReaderSize(c, 32<<10)}
 	err := n.serveCommand(ctx)
 	var refused refusal
 	switch {

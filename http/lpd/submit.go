@@ -45,7 +45,7 @@ func (n *session) submit(ctx context.Context, j *job) (*committed, error) {
 		of.Request.Refused = refused
 		a, err := n.submitFile(ctx, of, j.files[p.file], &r, func(round int) string { return id.key(n.Host(), i, round) })
 		if err != nil {
-			return nil, refuse("%w", err)
+			return nil, n.refuseData(err)
 		}
 		first = cmp.Or(first, a.Job)
 		n.options.Logger.Debug("submitted a job over lpd", "printer", n.printer, "host", n.Host(), "job", a.Job, "repeated", a.Repeated)
@@ -72,6 +72,9 @@ func (n *session) submitFile(ctx context.Context, of tcpserver.Job, doc *tcpserv
 		of.Request.Excuse = func(refusal error) error { return n.ifUsed(ctx, of.Key, refusal) }
 		a, err := tcpserver.Submit(ctx, n.options.Node, of, doc, n.options.CommitTimeout)
 		if err == nil && a.Repeated && !r.fixed && !n.mayBeRetried(ctx, a.Job, r.firstTry) {
+			if n.outlasted.Load() { // a client that closed only its sending side may have retried elsewhere
+				return a, errMaybeRetried
+			}
 			continue
 		}
 		r.fixed = r.fixed || err == nil

@@ -76,12 +76,17 @@ func (b *burst) overLPD(m *harness.Member, label string) {
 		fmt.Sprintf("\x03%d dfA001host\n", len(label)), label+"\x00").Close()
 }
 
-// overIPP stays connected, because closing the connection cancels an HTTP request.
-func (b *burst) overIPP(m *harness.Member, label string) {
+func (b *burst) overIPP(m *harness.Member, label string) { b.printJob(m, label) }
+
+func (b *burst) overIPPAndClose(m *harness.Member, label string) { b.printJob(m, label).Close() }
+
+func (b *burst) printJob(m *harness.Member, label string) net.Conn {
 	r, err := http.NewRequest(http.MethodPost, "http://"+m.Addr+"/", strings.NewReader(string(ippMessage(goipp.OpPrintJob, "labels"))+label))
 	b.must(err)
 	r.Header.Set("Content-Type", goipp.ContentType)
-	b.must(r.Write(b.write(m.Addr)))
+	c := b.write(m.Addr)
+	b.must(r.Write(c))
+	return c
 }
 
 func (b *burst) awaitAccepted() {
@@ -107,7 +112,9 @@ var burstSizes = slices.Repeat([]int{3 << 20, 1, 1, 1, 200 << 10, 100 << 10, 1, 
 
 func TestJobsKeepTheOrderOfTheirConnections(t *testing.T) {
 	t.Parallel()
-	for name, send := range map[string]func(*burst, *harness.Member, string){"raw": (*burst).overRaw, "lpd": (*burst).overLPD, "ipp": (*burst).overIPP} {
+	for name, send := range map[string]func(*burst, *harness.Member, string){
+		"raw": (*burst).overRaw, "lpd": (*burst).overLPD, "ipp": (*burst).overIPP, "ipp and close": (*burst).overIPPAndClose,
+	} {
 		t.Run(name, func(t *testing.T) {
 			b := newBurst(t, "")
 			leader := b.cluster.Leader(b.ctx)

@@ -39,8 +39,10 @@ func (m *Member) newHTTPServer() error {
 	if err != nil {
 		return err
 	}
+	m.rawRecord = openRawRecord(filepath.Join(m.Dir, "RAW-WAITS"), m.logger)
 	m.ipp, err = ipp.New(ipp.Options{
 		Node: m.node, Access: m.access, MaxDocument: m.MaxDocument, Fetch: fetcher, ClaimMopria: m.ClaimMopria, Version: m.Version, Logger: m.logger,
+		Tracker: m.rawRecord,
 	})
 	if err != nil {
 		return err
@@ -89,12 +91,12 @@ func (m *Member) newLegacyServers() (err error) {
 	if m.LPD != "" {
 		m.lpd, err = lpd.New(lpd.Options{
 			Node: m.node, Access: m.access, Limiter: m.limiter, MaxDocument: m.MaxDocument, CommitTimeout: m.RequestTimeout, Logger: m.logger,
+			Tracker: m.rawRecord,
 		})
 		if err != nil {
 			return err
 		}
 	}
-	m.rawRecord = openRawRecord(filepath.Join(m.Dir, "RAW-WAITS"), m.logger)
 	for _, r := range m.Raw {
 		s, err := raw.New(raw.Options{
 			Node: m.node, Access: m.access, Limiter: m.limiter, Printer: r.Printer, MaxDocument: m.MaxDocument, CommitTimeout: m.RequestTimeout,

@@ -1,0 +1,76 @@
+package lpd_test
+
+import (
+	"context"
+	"log/slog"
+	"testing"
+	"time"
+
+	"printq/http/lpd"
+	"printq/http/nodetest"
+	"printq/http/tcpserver/tcpservertest"
+	"printq/internal/wait"
+	"printq/node"
+	"printq/queue/queuepb"
+)
+
+type lostJobs chan string
+
+func (l lostJobs) Track(host, _ string) func(error) { return func(error) { l <- host } }
+
+// The port closes during a commit, after the client has left without the last acknowledgement.
+func TestClosedPortAfterClientLeft(t *testing.T) {
+	for name, c := range map[string]struct {
+		waits    time.Duration
+		repeated bool
+		err      error
+		alarms   int
+	}{
+		"quorum returns":    {},
+		"quorum stays lost": {err: node.ErrNoQuorum, alarms: 1},
+		"retried elsewhere": {repeated: true, alarms: 1},
+		"client gave up":    {waits: 700 * time.Millisecond, err: context.Canceled, alarms: 1},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			n, lost, closed := tcpservertest.New("labels"), make(lostJobs, 1), make(chan struct{})
+			committed := make(chan bool, 2)
+			n.OnPropose = func(ctx context.Context, cmd *queuepb.Command, commit func() (node.Answer, error)) (node.Answer, error) {
+				if <-closed; cmd.GetSubmit() == nil {
+					return commit()
+				}
+				if c.waits > 0 {
+					<-ctx.Done()
+				}
+				if err := wait.Sleep(ctx, 100*time.Millisecond); err != nil {
+					return node.Answer{}, err
+				}
+				if c.err != nil || c.repeated {
+					return node.Answer{Repeated: c.repeated}, c.err
+				}
+				committed <- true
+				return commit()
+			}
+			s, err := lpd.New(lpd.Options{Node: n, Access: nodetest.Open(n), CommitTimeout: time.Hour, Tracker: lost, Logger: slog.New(slog.DiscardHandler)})
+			if err != nil {
+				t.Fatal(err)
+			}
+			l, ended := tcpservertest.ServeListener(t, s.Serve)
+			client := dial(t, l.Addr().String())
+			client.begin("labels")
+			client.wantFile(2, "cfA001host", labelControl(1))
+			client.send("\x036 dfA001host\n")
+			client.wantOctet(0, "the data file")
+			client.send("^XA^XZ\x00")
+			time.Sleep(c.waits)     // the kernel measures this
+			_ = client.SetLinger(5) // Close waits until the server's host has acknowledged it
+			client.Close()
+			l.Close()
+			close(closed)
+			ended()
+			if len(lost) != c.alarms || len(committed) != 1-c.alarms {
+				t.Errorf("%d alarms and %d jobs, want %d and %d", len(lost), len(committed), c.alarms, 1-c.alarms)
+			}
+		})
+	}
+}
