@@ -103,3 +103,25 @@ func TestContractCutGroups(t *testing.T) {
 		}
 	})
 }
+
+func TestContractCutGroupsOnABackground(t *testing.T) {
+	t.Parallel()
+	onAllWays(t, "power cut", "zebra count", func(x *route) {
+		x.submitZPL("^XA^MCN^FDlogo^FS^XZ^XA^FVa^FS^PQ40,20,0,Y^XZ^XA^FVb^FS^MCY^XZ")
+		all, whole := x.cutPowerAfter(4)
+		x.fact(&queuepb.Command{Body: &queuepb.Command_Resolve{Resolve: &queuepb.Resolve{Job: 1, Answer: &queuepb.Resolve_CameOut{CameOut: whole}}}})
+		x.awaitSheets(all + 42 - int(whole))
+		open := 21 - int(whole)
+		for i, p := range x.zebra.Pages()[all:] {
+			want := "^FVb"
+			if i < open {
+				want = fmt.Sprintf("^PQ%[1]d,%[1]d,", open)
+			} else if i < open+20 {
+				want = "^PQ20,20,"
+			}
+			if label := string(p.Data); strings.Count(label, "logo") != 1 || !strings.Contains(label, want) {
+				x.t.Errorf("label %d after %d: %q, want one logo and %s", i+1, whole, label, want)
+			}
+		}
+	})
+}

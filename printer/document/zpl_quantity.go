@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"io"
 	"strconv"
+	"strings"
 )
 
 // A Quantity is the number of labels that a ZPL format prints.
@@ -77,7 +78,44 @@ type batch struct {
 	from, to            int64
 	quantity, group     int
 	quantityAt, groupAt Section
-	once                bool // sending it twice would change or discard labels
+	once                bool   // sending it twice would change or discard labels
+	reopen              string // replaces its ^XA when it is sent again
+}
+
+// inherited follows the settings that the fields of a format take from before that format.
+type inherited struct {
+	own     map[string]bool // the format has set it (true), or a field has used it first (false)
+	changed bool            // the format changes such a setting, so it would draw another image the second time
+	hasFont bool            // the current field has ^A
+}
+
+func (s *inherited) note(command string) {
+	var uses []string
+	switch command {
+	case "BY", "CF", "CI", "CW", "FW", "LH", "LR", "LS", "MU", "PA":
+		own, seen := s.own[command]
+		s.own[command], s.changed = true, s.changed || seen && !own
+	case "FD", "FV":
+		uses = []string{"CI", "CW", "FW", "LH", "LR", "LS", "MU", "PA"}
+		if !s.hasFont {
+			uses = append(uses, "CF")
+		}
+		s.hasFont = false
+	case "FS":
+		s.hasFont = false
+	case "GB", "GC", "GD", "GE", "GF", "IM", "XG":
+		uses = []string{"LH", "LR", "LS", "MU"}
+	default:
+		s.hasFont = s.hasFont || strings.HasPrefix(command, "A")
+		if strings.HasPrefix(command, "B") { // a bar code
+			uses = []string{"BY"}
+		}
+	}
+	for _, name := range uses {
+		if !s.own[name] {
+			s.own[name] = false
+		}
+	}
 }
 
 // omitFromZPL returns the edits that lower the quantity of the first format that prints, or nil if it has too few labels.
@@ -102,7 +140,7 @@ func omitFromZPL(unit io.Reader, labels int) ([]edit, error) {
 		return []edit{{b.quantityAt, strconv.Itoa(left)}}, nil
 	}
 	// A printer counts groups from the start of a format, so the remaining groups need a format of their own.
-	rest := string(head[b.from:b.quantityAt.Off]) + strconv.Itoa(left-open) + string(head[b.quantityAt.Off+b.quantityAt.Len:b.to])
+	rest := b.reopen + string(head[b.from+int64(len("^XA")):b.quantityAt.Off]) + strconv.Itoa(left-open) + string(head[b.quantityAt.Off+b.quantityAt.Len:b.to])
 	return append(finish, edit{Section{Off: b.to}, rest}), nil
 }
 
@@ -110,10 +148,13 @@ func omitFromZPL(unit io.Reader, labels int) ([]edit, error) {
 func firstBatch(unit io.Reader) (first batch, err error) {
 	var b batch
 	l, changes := newLabelScanner(), 0
+	settings := inherited{own: map[string]bool{}}
 	l.observe = func(name string, parameters []byte) {
+		settings.note(name)
 		switch l.note(name, parameters); name {
 		case "XA":
 			b, changes = batch{from: l.from, once: l.kept}, l.changes
+			settings = inherited{own: map[string]bool{}}
 		case "PQ":
 			b.group, b.groupAt = l.group()
 		case "EF", "EG", "ID", "JA", "JP", "JR":
@@ -123,7 +164,10 @@ func firstBatch(unit io.Reader) (first batch, err error) {
 	l.printed = func() {
 		if l.count == 0 {
 			b.to, b.quantity, b.quantityAt = l.at, l.quantity, l.quantityAt
-			b.once = b.once || l.keeps || l.changes != changes
+			b.once = b.once || settings.changed || l.changes != changes
+			if b.reopen = l.spell("^XA"); l.keeps { // reversed fields would erase themselves in the kept image
+				b.reopen = l.spell(clearBackground + "^XA^MCN")
+			}
 			if b.groupAt.Off < b.quantityAt.Off+b.quantityAt.Len { // a digit serves as the comma
 				b.group = 0
 			}
