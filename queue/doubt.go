@@ -62,6 +62,9 @@ func (t *transition) inDoubtNear(d *device, likely, last uint32, why string, val
 			j.InDoubt.Tries = tries
 		}
 		if j.InDoubt.Tries < maxTries {
+			if t.version >= OwnerVersion && j.pieces().after(j.piecesOut()).stuck() { // the whole batch prints again
+				j.InDoubt.AfterPiece = 0
+			}
 			t.continueAfter(d, j.Printed)
 		} else {
 			t.holdInDoubt(d)

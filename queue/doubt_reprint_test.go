@@ -45,6 +45,9 @@ func TestReprintNeedsNoPersonForABatch(t *testing.T) {
 				w.is(1, Completed, reasonCompleted)
 				return
 			}
+			if g := ProgressOf(w.job(1)); g.AtLeast != c.out {
+				t.Errorf("the doubt names %s, but the reprint begins at label %d", g.InDoubt(), c.out+1)
+			}
 			for range maxTries - 1 {
 				w.prints(1)
 				w.reaches(0, 0)
