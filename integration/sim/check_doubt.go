@@ -23,6 +23,7 @@ type attemptFacts struct {
 	ended        uint64
 	recorded     int
 	forcedCancel bool
+	asked        bool // a move with ask has stopped it at a blind printer
 	// Another attempt was called off while the device had both.
 	besideUnwanted bool
 	// Its number, the printer that its device belongs to, the units before its first, and those that a person then said were out.
@@ -107,6 +108,9 @@ func (h *committedLog) noteDoubt(l line) {
 	h.w.counts.add("job in doubt, " + p.class.String())
 	if p.class != queue.WholeJob && last > a.announced {
 		h.w.violated(8, "job %d attempt %d: units %d to %d are in doubt, but only those up to %d were announced", l.Job, l.Attempt, first, last, a.announced)
+	}
+	if a.asked && first == a.from+1 { // the question covers the whole attempt
+		return
 	}
 	if p.window > 0 && last-first >= max(2*p.window, p.singles) { // the next window may be announced before all of this one is recorded
 		h.w.violated(8, "job %d attempt %d: units %d to %d are in doubt, more than two windows of %d", l.Job, l.Attempt, first, last, p.window)

@@ -2,6 +2,7 @@ package sim
 
 import (
 	"cmp"
+	"fmt"
 	"slices"
 	"time"
 
@@ -23,6 +24,7 @@ type wishes struct{ answered, forced, startOver bool }
 
 // observePolicies follows the lines of a job for these rules.
 func (h *committedLog) observePolicies(l line, j *jobHistory) {
+	h.observeAsk(l, j)
 	switch l.Type {
 	case "resolve":
 		j.wishes.answered = true
@@ -41,6 +43,36 @@ func (h *committedLog) observePolicies(l line, j *jobHistory) {
 	}
 	if l.Type == "start" && !h.mayGet(h.drive(l.Device), h.job(l.Job)) {
 		h.w.violated(suitsInvariant, "job %d begins at device %d, which does not read it", l.Job, l.Device)
+	}
+}
+
+// observeAsk notes the attempts that a move with ask stops at a blind printer. A later cancel, hold or forced move overrides that.
+func (h *committedLog) observeAsk(l line, j *jobHistory) {
+	a := h.attempts[attemptKey{l.Job, j.latest}]
+	if !h.w.plan.asks || a == nil || a.ended != 0 || a.tray == nil || a.tray.kind != Blind {
+		return
+	}
+	if l.Type == "move" || l.Type == "hold" || l.Type == "cancel" {
+		a.asked = l.Stopping == "move" || l.Force && l.Rest
+	}
+	if a.asked && l.Doubt != nil && l.Doubt.ID == a.number {
+		h.w.counts.add(fmt.Sprint("move asks, force=", l.Force))
+	}
+}
+
+// checkAsked checks that a job which was moved with ask passes over only those units of its last attempt that are on paper.
+func (h *committedLog) checkAsked(id uint64, before, next *attemptFacts, answered bool) {
+	if !before.asked {
+		return
+	}
+	out := h.w.paper.round(id, before.number)
+	for u := before.from + 1; u <= next.from; u++ {
+		if !answered || out.whole[u] == 0 && !h.w.paper.fenced[roundKey{id, before.round}][u] {
+			h.w.violated(continueInvariant, "job %d was moved with ask, and passes over unit %d, which nobody has counted", id, u)
+		}
+	}
+	if out.lost[next.from+1] > 0 {
+		h.w.counts.add("move asks, and a lost unit prints again")
 	}
 }
 
@@ -74,6 +106,7 @@ func (h *committedLog) checkContinuation(id uint64, j *jobHistory, a *attemptFac
 	if len(j.facts) == 0 || !j.facts[len(j.facts)-1].paperRules {
 		return
 	}
+	h.checkAsked(id, j.facts[len(j.facts)-1], a, asked.answered)
 	before := job.Attempts[len(job.Attempts)-2]
 	switch out := int(before.Printed); {
 	case before.Outcome == "in-doubt" && !j.attempts[a.number]: // it has no start line

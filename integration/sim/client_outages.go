@@ -112,6 +112,9 @@ func (c *clients) act(k Kind, job uint64, printer string) {
 	if k == ForceMove {
 		cmd.GetMove().Rest = c.w.committed.paperRules && job%3 > 0
 	}
+	if move := cmd.GetMove(); move != nil {
+		move.Ask = c.w.plan.asks
+	}
 	m.propose(cmd, nil, func(_ node.Answer, err error) {
 		c.checkError(cmd, err)
 		if k == ForceCancel && (err == nil || errors.Is(err, queue.ErrState)) {

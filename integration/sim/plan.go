@@ -73,6 +73,7 @@ type Plan struct {
 
 	careless bool // some answers count more than was sent
 	mixed    bool // the first tray reads only text
+	asks     bool // every move sets Move.ask
 }
 
 // A Step is one action of a client or one fault. Its kind decides what A, B and C mean; each is taken modulo the
