@@ -61,3 +61,16 @@ func TestErrorWithoutProgress(t *testing.T) {
 		x.expectMost(3)
 	})
 }
+
+func TestErrorDuringLongJobWithoutProgress(t *testing.T) {
+	t.Parallel()
+	withSpooler(t, "", emulator.IPPOptions{EmptyTray: true, NoImpressions: true}, func(x *spoolerRig) {
+		x.submitNew(setsEdition, document.Text, []byte(strings.Repeat("a\r\n\f", 250)), 250, 1, "")
+		x.pass(170)
+		expect(x.t, x.reason(1), "")
+		x.pass(30)
+		expect(x.t, x.reason(1), "media-empty")
+		x.pass(70)
+		x.awaitUnits(1, 250)
+	})
+}

@@ -42,7 +42,8 @@ func (p *Printer) getState(ctx context.Context) (group, error) {
 }
 
 // errorPatience is how long a job may make no progress before an error counts as a stop, at a printer that says that it works.
-const errorPatience = time.Minute
+// A printer that counts no pages gets more time for a long job, up to maxErrorPatience.
+const errorPatience, maxErrorPatience = time.Minute, 3 * time.Minute
 
 // works reports whether a printer's state says that it prints despite any errors. Some list an empty tray as an error, and print
 // from another tray. PAPPL's state describes the server, not its printer.
@@ -51,12 +52,18 @@ func (c *capabilities) works(g group) bool {
 	return (state == printerIdle || state == printerProcessing) && !c.isPAPPL()
 }
 
-// halted reports whether the job or one ahead of it is stopped, or whether none has made progress for errorPatience.
-func (m *monitor) halted() bool {
+// halted reports whether the job or one ahead of it is stopped, or whether none has made progress for too long.
+func (m *monitor) halted(ctx context.Context) bool {
 	isStopped := func(x *monitor) bool {
 		return x.last != nil && (x.last.state == stopped || x.last.hasReason("printer-stopped"))
 	}
-	return isStopped(m) || slices.ContainsFunc(m.others, isStopped) || min(time.Since(m.changed), time.Since(m.moved)) >= errorPatience
+	switch still := time.Since(m.changed); {
+	case isStopped(m), slices.ContainsFunc(m.others, isStopped), still >= maxErrorPatience:
+		return true
+	case still < errorPatience:
+		return false
+	}
+	return time.Since(m.moved) >= errorPatience || m.hasError && !m.capabilities.forwardsBlindly() && m.countsImpressions(ctx)
 }
 
 // checkPrinter asks the printer why the job makes no progress.
@@ -69,7 +76,7 @@ func (m *monitor) checkPrinter(ctx context.Context) error {
 		return ctx.Err() // the printer has just answered for the job: ask again at the next poll
 	}
 	t := troubleOf(g)
-	if m.hasError = t.Reason != ""; m.capabilities.works(g) && !m.halted() {
+	if m.hasError = t.Reason != ""; m.capabilities.works(g) && !m.halted(ctx) {
 		t = device.Trouble{}
 	}
 	m.reportWaiting(t.Reason, t.Detail)
