@@ -135,3 +135,48 @@ func TestContractOwnCopiesUnproven(t *testing.T) {
 		})
 	}
 }
+
+// fourByTwo has jobs of four pages and two copies. Their first copy looks like two copies of two pages.
+var fourByTwo = map[string]string{
+	"QTY": pjl.UEL + "@PJL SET QTY=2\r\n@PJL ENTER LANGUAGE=PCL\r\n\x1bEa\fb\fc\fd\f" + pjl.UEL,
+	"PCL": "\x1bE\x1b&l2Xa\fb\fc\fd\f",
+}
+
+func TestContractOwnCopiesWhileReady(t *testing.T) {
+	t.Parallel()
+	for name, data := range fourByTwo {
+		slow := func(o *emulator.Options) {
+			o.PageTime, o.OtherPages, o.Mechanics = 7*time.Second, 4, emulator.Mechanics{PathTime: 20 * time.Second, SaysReady: true}
+		}
+		onCopier(t, name, slow, func(x *route) {
+			x.submitFromDriver(document.PCL, data, 1)
+			x.awaitSheets(8)
+			x.shows("confirmed")
+			x.wantUsage(8)
+		})
+	}
+}
+
+func TestContractOwnCopiesDroppedAtAStop(t *testing.T) {
+	t.Parallel()
+	for printer, counts := range map[string]bool{"counted": true, "uncounted": false} {
+		model := func(o *emulator.Options) { o.NoPageCount, o.NoCanceled, o.OtherPages = !counts, true, 4 }
+		onCopier(t, printer, model, func(x *route) {
+			x.submitFromDriver(document.PCL, fourByTwo["PCL"], 1)
+			x.zebra.AfterPages(5, x.zebra.PaperOut)
+			x.shows("stopped, ALARM printer-stopped media-empty")
+			x.zebra.CancelJob()
+			x.zebra.PaperIn()
+			time.Sleep(time.Minute)
+			x.wantDoubtFromStart()
+		})
+	}
+}
+
+func TestContractOwnCopiesDoNotFit(t *testing.T) {
+	t.Parallel()
+	onCopier(t, "PCL", func(o *emulator.Options) { o.Copying = emulator.OneCopy }, func(x *route) {
+		x.submitFromDriver(document.PCL, "\x1bE\x1b&l2Xa\fb\fc\f", 1)
+		x.shows("sent")
+	})
+}

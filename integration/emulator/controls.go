@@ -81,6 +81,7 @@ func (e *Engine) status() Status {
 		return Status{41002, "11 PAPER OUT", false} // 41xxx: a tray is empty
 	case e.offline:
 		return Status{10002, "00 OFFLINE", false}
+	case e.mechanics.SaysReady:
 	case e.sheet != nil, len(e.unreported) > 0, e.running && e.mechanics.StartTime > 0:
 		return Status{10023, "02 PRINTING", true}
 	case e.shows.Code != 0:

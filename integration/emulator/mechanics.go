@@ -14,6 +14,8 @@ type Mechanics struct {
 	// StatusLag is the time until the status of the printer and of the job shows that a sheet is out. It does not delay errors or
 	// the page counter, which has Options.CounterLag.
 	StatusLag time.Duration
+	// SaysReady makes the PJL status "ready" while the printer prints.
+	SaysReady bool
 }
 
 // A movingSheet is a sheet that has started.

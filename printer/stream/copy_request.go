@@ -3,7 +3,6 @@ package stream
 import (
 	"bytes"
 	"regexp"
-	"slices"
 	"strconv"
 
 	"printq/printer/device"
@@ -11,11 +10,13 @@ import (
 )
 
 // A copyRequest finds the commands by which a document asks the printer for copies. It searches the bytes without parsing them, because
-// the format is often unknown. A false match only makes the job wait until the printer is idle.
+// the format is often unknown. A false match delays the job, and may leave it unconfirmed.
 type copyRequest struct {
 	asked    bool
 	quantity int  // from PJL's QTY, which repeats the whole job; 0: none
 	varies   bool // the document has several quantities
+	number   int  // of copies, from any command that names more than 1; 0: unknown
+	mixed    bool // those commands disagree
 
 	bigEndian bool   // for PCL XL
 	tail      []byte // the last bytes, in which a command may begin
@@ -48,25 +49,34 @@ func (r *copyRequest) scan(j device.Job, p []byte) {
 		n, _ := strconv.ParseUint(string(m[1]), 10, 15) // the maximum, if it is too large
 		r.quantity, r.varies = int(n), r.varies || r.quantity != 0 && r.quantity != int(n)
 	}
-	several := func(m [][]byte) bool {
-		n, err := strconv.Atoi(string(m[1]))
-		return n > 1 || err != nil && !sized && string(m[1]) != "null" // a document has no known size if such code may run
-	}
 	for _, command := range copyCommands {
-		r.asked = r.asked || slices.ContainsFunc(command.FindAllSubmatch(p, -1), several)
+		for _, m := range command.FindAllSubmatch(p, -1) {
+			if n, err := strconv.Atoi(string(m[1])); err == nil {
+				r.add(n)
+			} else if !sized && string(m[1]) != "null" { // a document has no known size if such code may run
+				r.asked = true
+			}
+		}
 	}
 	r.bigEndian = r.bigEndian || bytes.Contains(p, []byte("( HP-PCL XL;"))
-	r.asked = r.asked || r.inXL(p)
+	r.scanXL(p)
 	r.tail = append(p[:0], p[max(0, len(p)-maxCopyCommand):]...)
 }
 
-// inXL reports whether a page of PCL XL ends with the attribute PageCopies above 1.
-func (r *copyRequest) inXL(p []byte) bool {
+// add records a command that asks for n copies.
+func (r *copyRequest) add(n int) {
+	if n > 1 {
+		r.asked, r.number, r.mixed = true, n, r.mixed || r.number != 0 && r.number != n
+	}
+}
+
+// scanXL finds the pages of PCL XL that end with the attribute PageCopies.
+func (r *copyRequest) scanXL(p []byte) {
 	const byteTag, wordTag, copiesAndEndPage = 0xc0, 0xc1, "\xf8\x31\x44"
 	for {
 		before, after, found := bytes.Cut(p, []byte(copiesAndEndPage))
 		if !found {
-			return false
+			return
 		}
 		if p = after; len(before) < 3 {
 			continue
@@ -76,8 +86,10 @@ func (r *copyRequest) inXL(p []byte) bool {
 		if r.bigEndian {
 			low, high = high, low
 		}
-		if value[0] == wordTag && (low > 1 || high > 0) || value[1] == byteTag && value[2] > 1 {
-			return true
+		if value[0] == wordTag {
+			r.add(int(high)<<8 | int(low))
+		} else if value[1] == byteTag {
+			r.add(int(value[2]))
 		}
 	}
 }

@@ -3,12 +3,21 @@ package stream
 import (
 	"cmp"
 	"fmt"
+	"time"
 
 	"printq/printer/device"
+	"printq/printer/pjl"
 )
 
 // A printer that makes copies may report the end of the job after the first one, and then number the remaining pages from 1 again. That is
 // Ricoh's default (MP C2504 service manual, "PJL USTATUS"). So a document that asks for copies is out only when the printer is at rest.
+
+const (
+	// blindRest is how long a printer must show no page if it may print while it says "ready".
+	blindRest = warmUpTime + pathTime
+	// maxRest keeps the wait for further copies below the time after which a job counts as stalled.
+	maxRest = 2 * time.Minute
+)
 
 // ownCopies is what is known about the copies that a document asks for. It covers a window, or a connection if the printer has no counter.
 type ownCopies struct {
@@ -18,6 +27,11 @@ type ownCopies struct {
 	reported int  // pages in page statuses
 	afterEnd bool // a page status has followed the end of the job
 	halted   bool // the printer has stopped, and has shown no page since
+	stopped  bool // the printer has stopped at any time
+
+	pace      time.Duration // the longest wait for a page
+	saysBusy  bool          // a page has come while the printer said "printing"
+	saysReady bool          // a page has come after the printer had answered that it is idle
 
 	last, step int // the number in the last page status, and the pages of a sheet
 }
@@ -54,27 +68,89 @@ func (c *ownCopies) due() int {
 // short reports whether the printer has gone on after the end of the job, but not up to the last copy.
 func (c *ownCopies) short() bool { return c.later() > 0 && c.reported < c.due() }
 
-func (c *ownCopies) loss() error {
-	return device.Lost(fmt.Sprintf("the document asks for %d copies, and the printer has reported %d of their %d pages", c.quantity, c.reported, c.due()))
+// proves reports whether so many pages are all copies, whenever the printer reports the end of a job.
+func (c *ownCopies) proves(pages int) bool {
+	return c.number > 0 && !c.mixed && c.named > 0 && pages/c.number >= c.named
+}
+
+// fits reports whether so many pages can be all copies, if the end of the job has named more than the first copy.
+func (c *ownCopies) fits(pages int) bool {
+	n := max(c.number, 1)
+	if c.mixed || pages%n != 0 {
+		return false
+	}
+	uncollated := c.quantity < 2 && pages-c.named == n-1 // only the copies of the last page have followed the end
+	return c.named == 0 || pages == c.named || uncollated
+}
+
+// dropped reports whether the printer has stopped, and so many pages do not show that it has made all copies.
+func (c *ownCopies) dropped(pages int) bool {
+	return c.stopped && !c.proves(pages) && (c.halted || c.named == 0 || !c.fits(pages))
+}
+
+// restTime returns how long the printer must be idle after so many pages until no further copy is expected.
+func (c *ownCopies) restTime(pages int) time.Duration {
+	least := blindRest
+	if c.proves(pages) {
+		least = idleTime
+	} else if c.saysBusy && !c.saysReady && !c.halted {
+		least = lagTime
+	}
+	return min(max(least, 2*c.pace), maxRest)
+}
+
+// notePace is called with each message before it takes effect.
+func (p *pjlPrinter) notePace(m pjl.Message) {
+	c := &p.s.job.copies
+	_, reported := m.Page()
+	if n, ok := m.PageCount(); reported || ok && p.counted && n != p.count {
+		c.pace = max(c.pace, time.Since(p.advanced))
+		c.saysBusy, c.saysReady = c.saysBusy || processing(p.d.status), c.saysReady || !p.idleSince.IsZero()
+	}
+}
+
+// pagesCopied returns the pages that are out, of those that ownCopies covers.
+func (p *pjlPrinter) pagesCopied() int {
+	if c := &p.s.job.copies; !p.d.counts {
+		return max(c.named, c.reported)
+	}
+	return p.pagesOut()
+}
+
+func (p *pjlPrinter) restsAfterCopies() bool {
+	return p.idleEnough() && p.idleFor >= p.s.job.copies.restTime(p.pagesCopied())
+}
+
+// lacksCopies reports whether the job is in doubt if the printer prints no more.
+func (p *pjlPrinter) lacksCopies() bool {
+	c := &p.s.job.copies
+	return c.short() || c.dropped(p.pagesCopied())
+}
+
+func (p *pjlPrinter) lostCopies() error {
+	if c := &p.s.job.copies; c.short() {
+		return device.Lost(fmt.Sprintf("the document asks for %d copies, and the printer has reported %d of their %d pages", c.quantity, c.reported, c.due()))
+	}
+	return device.Lost("the document asks for copies, and the printer stopped and has not shown that it printed all of them")
 }
 
 // makesCopies reports whether copies that the document has asked for may still be missing.
 func (p *pjlPrinter) makesCopies() bool {
 	job := &p.s.job
 	staysBusy := job.ended() && p.busyWithoutPages() && p.echo == "" && p.polled.Sub(p.advanced) >= busyTime
-	return job.copies.asked && (job.copies.short() || !p.idleEnough() && !staysBusy)
+	return job.copies.asked && (p.lacksCopies() || !p.restsAfterCopies() && !staysBusy)
 }
 
 // copiesUnproven reports whether a printer that has finished may have left out copies. The job is then only sent.
 func (p *pjlPrinter) copiesUnproven() bool {
 	c, out := &p.s.job.copies, p.pagesOut()
 	switch {
-	case !c.asked, c.due() > 0 && out >= c.due():
+	case !c.asked, c.proves(out):
 		return false
-	case c.halted, p.jammed, !p.idleEnough():
+	case p.jammed, !p.restsAfterCopies():
 		return true
 	}
-	return c.due() > 0 && (out != c.named || out%c.quantity != 0) // otherwise, the end of the job has named all copies
+	return !c.fits(out) || out/max(c.number, 1) < p.pagesSent()
 }
 
 // pagesUsed returns the pages of a finished window for the usage report. Some printers show copies only in their counter.

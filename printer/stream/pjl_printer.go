@@ -116,6 +116,7 @@ func (p *pjlPrinter) receive(m pjl.Message) {
 }
 
 func (p *pjlPrinter) receiveInWindow(m pjl.Message) {
+	p.notePace(m)
 	if p.silence.receive(m); p.s.job.canceled {
 		return
 	}
@@ -127,7 +128,9 @@ func (p *pjlPrinter) receiveInWindow(m pjl.Message) {
 		p.s.job.jammed = true
 	}
 	copies := &p.s.job.copies
-	copies.halted = copies.halted || p.d.status.Stopped()
+	if copies.asked && p.d.status.Stopped() {
+		copies.halted, copies.stopped = true, true
+	}
 	// Not all printers report the job as canceled. In a run, the end of each job shows which one it was.
 	if status, ok := m.Status(); ok && status.Code == cancelingJob && (!p.s.job.ended() || copies.asked) && !p.run.joined {
 		p.s.job.canceled = true

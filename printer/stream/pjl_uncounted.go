@@ -17,7 +17,7 @@ import (
 // unitsUncounted returns how many units are out at such a printer.
 func (p *pjlPrinter) unitsUncounted() int {
 	out := p.silence.out(p.s)
-	if out == p.s.w.Job.Total() && (!p.finished() && !p.neverRests() || p.lacksPages()) {
+	if out == p.s.w.Job.Total() && (!p.finished() && !p.neverRests() || p.lacksPages() || p.lacksCopies()) {
 		return out - 1
 	}
 	return out

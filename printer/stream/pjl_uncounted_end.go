@@ -67,7 +67,7 @@ func (p *pjlPrinter) awaitReports(ctx context.Context) error {
 		p.s.keepAsking()
 		return d.unreachable(ctx.Err())
 	}
-	if c.job.done = err == nil; c.job.canceled || err == nil && p.lacksPages() || c.job.copies.short() {
+	if c.job.done = err == nil; c.job.canceled || err == nil && p.lacksPages() || p.lacksCopies() {
 		d.hangUp.Raise(c.job.attempt, risk.Dropped)
 	} else if c.job.jammed {
 		d.hangUp.Raise(c.job.attempt, risk.Jammed)

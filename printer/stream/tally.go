@@ -301,8 +301,8 @@ func (p *pjlPrinter) shortfall() error {
 	switch pages, named := p.pagesNamed(); {
 	case p.run.joined:
 		return p.runShortfall()
-	case s.job.copies.short() && p.idleEnough() && p.idleFor >= lagTime:
-		return s.job.copies.loss()
+	case p.lacksCopies() && p.restsAfterCopies() && p.idleFor >= lagTime:
+		return p.lostCopies()
 	case !s.d.counts:
 		return p.uncountedShortfall()
 	case named && s.begun > s.w.From && !p.addsUp(): // the printer may say "printing" for minutes more
