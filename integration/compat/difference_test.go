@@ -14,7 +14,7 @@ import (
 // What the comparison of results leaves out.
 var (
 	// Sentences for people may change.
-	sentence = oneOf("waits why detail title message promise status-message job-state-message printer-state-message job-printer-state-message")
+	sentence = oneOf("waits next_step why detail title message promise status-message job-state-message printer-state-message job-printer-state-message")
 	// These differ from run to run: positions in the log, random values and clocks.
 	accidental = oneOf("seq index term hash chain changed created etag token epoch identity cursor attempt number public_key software " +
 		".*-uuid .*time-at-.* .*-(up|current|change|change-date)-time")

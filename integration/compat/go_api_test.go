@@ -11,6 +11,8 @@ import (
 // "package printq/printer/epl". Each entry is promised for good, so put it below an internal folder if you can.
 var decided = []string{
 	"./http/api.Move.Ask",
+	"./http/ipp.Options.Tracker",
+	"./http/lpd.Options.Tracker",
 	"./integration/emulator.Copying",
 	"./integration/emulator.EndsAfterFirstCopy",
 	"./integration/emulator.EndsAfterLastCopy",
