@@ -12,7 +12,7 @@ import (
 	"github.com/gorilla/mux"
 
 	"printq/http/nodetest"
-	"printq/internal/testsize"
+	"printq/integration/testsize"
 )
 
 // echoRouters returns a router and a ServeMux for the API's routes. Their handlers answer with the route and its variables,

@@ -17,7 +17,7 @@ import (
 
 	"printq/integration/emulator"
 	"printq/integration/internal/harness"
-	"printq/internal/testsize"
+	"printq/integration/testsize"
 )
 
 // A service is a container in the output of docker-compose config.

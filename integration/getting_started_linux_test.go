@@ -11,7 +11,7 @@ import (
 	"time"
 
 	"printq/integration/internal/harness"
-	"printq/internal/testsize"
+	"printq/integration/testsize"
 )
 
 // shows is a shell function that repeats a command until its output has a text as whole words, as a reader would.

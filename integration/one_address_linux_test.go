@@ -11,7 +11,7 @@ import (
 
 	"printq/http/api"
 	"printq/integration/internal/harness"
-	"printq/internal/testsize"
+	"printq/integration/testsize"
 )
 
 // oneAddress is the address in packaging/examples at which clients reach the cluster.

@@ -13,7 +13,7 @@ var public = strings.Fields(`
 	http http/access http/admission http/api http/client http/command http/console http/dnssd http/fetch http/ipp http/lpd
 	http/nodetest http/raw http/tcpserver http/tcpserver/tcpservertest
 	integration/bench/client integration/bench/load integration/cups integration/emulator integration/field integration/link
-	integration/outside integration/paper integration/sim
+	integration/outside integration/paper integration/sim integration/testsize
 	log log/crc32c log/logtest
 	node node/authority node/consensus node/nodepb node/peer
 	printer printer/device printer/document printer/head printer/ipp printer/lpd printer/picture printer/pjl printer/reach

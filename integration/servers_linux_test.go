@@ -14,7 +14,7 @@ import (
 	"time"
 
 	"printq/integration/internal/harness"
-	"printq/internal/testsize"
+	"printq/integration/testsize"
 )
 
 // releaseDir returns the folder in which packaging/release has put its files. It skips the test unless PRINTQ_RELEASE names

@@ -14,7 +14,7 @@ import (
 	"time"
 
 	"printq/integration/internal/harness"
-	"printq/internal/testsize"
+	"printq/integration/testsize"
 )
 
 // TestStartInAnyOrder starts new clusters, one member after the other, and submits documents through each member in

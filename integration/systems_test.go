@@ -12,7 +12,7 @@ import (
 	"strings"
 	"testing"
 
-	"printq/internal/testsize"
+	"printq/integration/testsize"
 )
 
 // TestOtherSystems checks the program's types for the other targets of a release. That takes seconds, and compiling takes minutes.

@@ -4,7 +4,7 @@ import (
 	"errors"
 	"testing"
 
-	"printq/internal/testsize"
+	"printq/integration/testsize"
 	"printq/log"
 	"printq/log/logtest"
 )

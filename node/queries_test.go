@@ -5,7 +5,7 @@ import (
 	"testing"
 	"testing/synctest"
 
-	"printq/internal/testsize"
+	"printq/integration/testsize"
 	"printq/queue/queuepb"
 )
 

@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"printq/integration/emulator"
-	"printq/internal/testsize"
+	"printq/integration/testsize"
 	"printq/printer/document"
 	"printq/printer/pjl"
 	"printq/queue"

@@ -13,7 +13,7 @@ import (
 	"time"
 
 	"printq/integration/emulator"
-	"printq/internal/testsize"
+	"printq/integration/testsize"
 	"printq/printer/document"
 	"printq/queue"
 	"printq/queue/queuepb"

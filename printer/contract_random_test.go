@@ -8,7 +8,7 @@ import (
 	"testing/synctest"
 	"time"
 
-	"printq/internal/testsize"
+	"printq/integration/testsize"
 	"printq/queue"
 	"printq/queue/queuepb"
 )

@@ -12,7 +12,7 @@ import (
 	"testing"
 	"time"
 
-	"printq/internal/testsize"
+	"printq/integration/testsize"
 	"printq/printer/device"
 	"printq/printer/document"
 	"printq/printer/internal/testrenderer"

@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"printq/integration/emulator"
-	"printq/internal/testsize"
+	"printq/integration/testsize"
 	"printq/printer/document"
 	"printq/printer/stream"
 	"printq/queue"

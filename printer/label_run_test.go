@@ -10,8 +10,8 @@ import (
 	"time"
 
 	"printq/integration/emulator"
+	"printq/integration/testsize"
 	"printq/internal/device/sgd"
-	"printq/internal/testsize"
 	"printq/printer/device"
 	"printq/printer/document"
 	"printq/printer/stream"

@@ -11,7 +11,7 @@ import (
 	"testing"
 
 	"printq/integration/emulator"
-	"printq/internal/testsize"
+	"printq/integration/testsize"
 	"printq/internal/ticket"
 	"printq/printer/device"
 	"printq/printer/document"

@@ -6,7 +6,7 @@ import (
 	"path/filepath"
 	"testing"
 
-	"printq/internal/testsize"
+	"printq/integration/testsize"
 	"printq/printer/device"
 	"printq/printer/internal/testrenderer"
 	"printq/printer/render/rendertest"

@@ -15,7 +15,7 @@ import (
 
 	"printq/integration/emulator"
 	"printq/integration/outside"
-	"printq/internal/testsize"
+	"printq/integration/testsize"
 	"printq/printer/document"
 	"printq/printer/internal/testrenderer"
 	"printq/printer/render/failure"

@@ -10,7 +10,7 @@ import (
 	"sync"
 	"testing"
 
-	"printq/internal/testsize"
+	"printq/integration/testsize"
 )
 
 // TestMain checks every change of a job's state in every test against the life cycle.

@@ -8,7 +8,7 @@ import (
 	"strings"
 	"testing"
 
-	"printq/internal/testsize"
+	"printq/integration/testsize"
 )
 
 // TestDemoDetectsMissingFence checks that the demo can fail. With a device that gets some requests twice and has no fence, it

@@ -12,7 +12,7 @@ import (
 
 	"printq/cmd/printq/internal/cli"
 	"printq/cmd/printq/internal/manual"
-	"printq/internal/testsize"
+	"printq/integration/testsize"
 )
 
 // TestReference compares the generated ends of the reference pages with the commands. To renew them, run

@@ -11,7 +11,7 @@ import (
 
 	"printq/cmd/printq/internal/cli"
 	"printq/cmd/printq/internal/renderer"
-	"printq/internal/testsize"
+	"printq/integration/testsize"
 	"printq/printer/render/rendertest"
 )
 

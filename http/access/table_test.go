@@ -14,7 +14,7 @@ import (
 	"github.com/cockroachdb/datadriven"
 
 	"printq/http/access"
-	"printq/internal/testsize"
+	"printq/integration/testsize"
 	"printq/queue/queuepb"
 )
 

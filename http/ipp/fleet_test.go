@@ -13,7 +13,7 @@ import (
 
 	"printq/http/nodetest"
 	"printq/integration/outside"
-	"printq/internal/testsize"
+	"printq/integration/testsize"
 	"printq/queue/queuepb"
 )
 

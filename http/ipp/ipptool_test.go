@@ -13,7 +13,7 @@ import (
 	"time"
 
 	"printq/http/nodetest"
-	"printq/internal/testsize"
+	"printq/integration/testsize"
 	"printq/queue/queuepb"
 )
 

@@ -13,7 +13,7 @@ import (
 	"time"
 
 	"printq/integration/internal/harness"
-	"printq/internal/testsize"
+	"printq/integration/testsize"
 )
 
 // TestFullDisk restores to a disk that is too small, and recovers on one without room for a second copy.

@@ -12,7 +12,7 @@ import (
 	"printq/integration/emulator"
 	"printq/integration/internal/harness"
 	"printq/integration/internal/press"
-	"printq/internal/testsize"
+	"printq/integration/testsize"
 )
 
 // TestDeviceCampaign is the promise for every class of device: leaders, print heads and printers fail, again and again, in the middle of

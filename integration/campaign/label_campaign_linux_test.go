@@ -12,7 +12,7 @@ import (
 	"printq/http/api"
 	"printq/integration/emulator"
 	"printq/integration/internal/harness"
-	"printq/internal/testsize"
+	"printq/integration/testsize"
 )
 
 const (

@@ -11,7 +11,7 @@ import (
 	"printq/integration/emulator"
 	"printq/integration/internal/harness"
 	"printq/integration/internal/press"
-	"printq/internal/testsize"
+	"printq/integration/testsize"
 )
 
 // TestPDFCampaign prints PDFs on every kind of device and checks every page. Meanwhile it kills the leader, the processes that draw

@@ -13,7 +13,7 @@ import (
 	"printq/integration/emulator"
 	"printq/integration/internal/harness"
 	"printq/integration/internal/press"
-	"printq/internal/testsize"
+	"printq/integration/testsize"
 )
 
 // withPath gives a laser printer five sheets under way.

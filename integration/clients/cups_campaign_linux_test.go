@@ -19,7 +19,7 @@ import (
 
 	"printq/http/api"
 	"printq/integration/internal/harness"
-	"printq/internal/testsize"
+	"printq/integration/testsize"
 	"printq/queue"
 )
 

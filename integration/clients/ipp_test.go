@@ -20,7 +20,7 @@ import (
 
 	"printq/http/api"
 	"printq/integration/internal/harness"
-	"printq/internal/testsize"
+	"printq/integration/testsize"
 )
 
 // ippMessage returns a request about a printer, as CUPS's client sends it.

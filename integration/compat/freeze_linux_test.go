@@ -19,8 +19,8 @@ import (
 
 	"printq/http/api"
 	"printq/integration/internal/harness"
+	"printq/integration/testsize"
 	"printq/internal/directory/ldap/ldaptest"
-	"printq/internal/testsize"
 )
 
 var freeze = flag.String("freeze", "", "let the release with this `name` write testdata/NAME.zip")

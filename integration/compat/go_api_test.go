@@ -32,6 +32,7 @@ var decided = []string{
 	"./queue.Work.ClearsBackground",
 	"./queue.Work.CutsGroups",
 	"./queue.Work.Reprints",
+	"package printq/integration/testsize",
 }
 
 // testGoAPI lets apidiff compare all packages that are not internal. Since the newest release, additions must be decided on, too.

@@ -12,7 +12,7 @@ import (
 	"testing"
 
 	"printq/integration/internal/harness"
-	"printq/internal/testsize"
+	"printq/integration/testsize"
 )
 
 // A release is a commit that users run.

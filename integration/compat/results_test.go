@@ -12,7 +12,7 @@ import (
 	"testing"
 
 	"printq/integration/internal/harness"
-	"printq/internal/testsize"
+	"printq/integration/testsize"
 )
 
 // scenarios run on a release and on the current code. Each must give the same results in every run.

@@ -18,7 +18,7 @@ import (
 	"github.com/chromedp/chromedp"
 
 	"printq/integration/internal/harness"
-	"printq/internal/testsize"
+	"printq/integration/testsize"
 )
 
 // A browser is one tab of a real Chromium.

@@ -21,7 +21,7 @@ import (
 	"golang.org/x/sync/errgroup"
 
 	"printq/integration/internal/harness"
-	"printq/internal/testsize"
+	"printq/integration/testsize"
 )
 
 // TestConsoleFigures measures what the console costs while 200 printers print and 10,000 jobs wait. It needs a quiet machine

@@ -16,7 +16,7 @@ import (
 	"printq/integration/emulator"
 	"printq/integration/internal/harness"
 	"printq/integration/internal/press"
-	"printq/internal/testsize"
+	"printq/integration/testsize"
 )
 
 // TestManyPrinters checks that the board shows only a part of a large fleet, and finds the rest. With PRINTQ_LONG=1 there are 6,000 printers,

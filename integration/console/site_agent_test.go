@@ -15,9 +15,9 @@ import (
 	"printq/http/api"
 	"printq/integration/emulator"
 	"printq/integration/internal/harness"
+	"printq/integration/testsize"
 	"printq/internal/site/agent"
 	"printq/internal/site/tunnel"
-	"printq/internal/testsize"
 	"printq/printer/reach"
 )
 

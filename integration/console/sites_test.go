@@ -13,7 +13,7 @@ import (
 	"github.com/chromedp/chromedp/kb"
 
 	"printq/http/api"
-	"printq/internal/testsize"
+	"printq/integration/testsize"
 )
 
 // noPrinter is the device of a printer that is never reached. It is on loopback in case it is dialed all the same.

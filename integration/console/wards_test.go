@@ -20,7 +20,7 @@ import (
 	"printq/http/api"
 	"printq/integration/emulator"
 	"printq/integration/internal/harness"
-	"printq/internal/testsize"
+	"printq/integration/testsize"
 )
 
 // TestConsoleWards uses the board and the printer picker of a hospital with ten printers in each ward. There are 24 wards, and 60

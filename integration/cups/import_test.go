@@ -17,7 +17,7 @@ import (
 	"printq/integration/emulator"
 	"printq/integration/internal/harness"
 	"printq/integration/internal/press"
-	"printq/internal/testsize"
+	"printq/integration/testsize"
 )
 
 func TestMain(m *testing.M) { os.Exit(harness.Main(m)) }

@@ -20,7 +20,7 @@ import (
 	"printq/http/nodetest"
 	"printq/integration/cups"
 	"printq/integration/internal/harness"
-	"printq/internal/testsize"
+	"printq/integration/testsize"
 	"printq/queue/queuepb"
 )
 

@@ -12,7 +12,7 @@ import (
 	"printq/http/api"
 	"printq/integration/emulator"
 	"printq/integration/paper"
-	"printq/internal/testsize"
+	"printq/integration/testsize"
 )
 
 // The experiments on a small scale, without CUPS.

@@ -14,7 +14,7 @@ import (
 
 	"printq/http/api"
 	"printq/integration/internal/harness"
-	"printq/internal/testsize"
+	"printq/integration/testsize"
 )
 
 // A smallDisk is a small file system that only the members' processes see. It is mounted in a mount namespace, and is

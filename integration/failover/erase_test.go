@@ -14,7 +14,7 @@ import (
 
 	"printq/http/api"
 	"printq/integration/internal/harness"
-	"printq/internal/testsize"
+	"printq/integration/testsize"
 )
 
 // TestDeletedIsGone searches the data directories for documents that are no longer kept, as grep would.

@@ -22,7 +22,7 @@ import (
 
 	"printq/http/api"
 	"printq/integration/internal/harness"
-	"printq/internal/testsize"
+	"printq/integration/testsize"
 )
 
 // A floodedCluster has small disks, the paused printer "reports" and the printer "bands".

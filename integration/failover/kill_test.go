@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"printq/integration/internal/harness"
-	"printq/internal/testsize"
+	"printq/integration/testsize"
 )
 
 // TestLeaderKilledMidJob kills the leader early, in the middle and late in a job of 200 pages.

@@ -14,7 +14,7 @@ import (
 	"time"
 
 	"printq/integration/internal/harness"
-	"printq/internal/testsize"
+	"printq/integration/testsize"
 )
 
 var rollbackSeed = flag.Uint64("rollback-seed", 0, "the seed of TestRolledBackMember; 0: a random one")

@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"printq/integration/internal/harness"
-	"printq/internal/testsize"
+	"printq/integration/testsize"
 )
 
 // TestSnapshotUnderLoad keeps a member down until the others have deleted the entries that it lacks. It returns

@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"printq/integration/internal/harness"
-	"printq/internal/testsize"
+	"printq/integration/testsize"
 )
 
 // TestBigUpload sends large files through a follower, and kills the leader when half of each has been sent.

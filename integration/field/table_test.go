@@ -20,7 +20,7 @@ import (
 	"printq/http/api"
 	"printq/integration/emulator"
 	"printq/integration/internal/harness"
-	"printq/internal/testsize"
+	"printq/integration/testsize"
 	"printq/internal/ticket"
 	"printq/printer/render/rendertest"
 )

@@ -11,7 +11,7 @@ import (
 
 	"printq/http/api"
 	"printq/integration/internal/harness"
-	"printq/internal/testsize"
+	"printq/integration/testsize"
 )
 
 // A cluster has a network of its own, on which the test is the clients and the printers.

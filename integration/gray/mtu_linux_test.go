@@ -4,7 +4,7 @@ import (
 	"strings"
 	"testing"
 
-	"printq/internal/testsize"
+	"printq/integration/testsize"
 )
 
 // The switch's port takes smaller frames than the hosts send, and a switch sends no ICMP.

@@ -9,7 +9,7 @@ import (
 	"testing"
 
 	"printq/integration/internal/harness"
-	"printq/internal/testsize"
+	"printq/integration/testsize"
 	"printq/printer/render/rendertest"
 )
 

@@ -6,7 +6,7 @@ import (
 	"fmt"
 
 	"printq/integration/internal/harness"
-	"printq/internal/testsize"
+	"printq/integration/testsize"
 )
 
 // onDesktop sets up a program of a desktop. It prints through driverless queues, or else takes printq for its CUPS server.

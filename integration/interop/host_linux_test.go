@@ -14,7 +14,7 @@ import (
 	"time"
 
 	"printq/integration/internal/harness"
-	"printq/internal/testsize"
+	"printq/integration/testsize"
 )
 
 // A host runs the programs of one test. They have a private /run and home directory, so they cannot reach the machine's

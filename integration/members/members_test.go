@@ -12,7 +12,7 @@ import (
 	"time"
 
 	"printq/integration/internal/harness"
-	"printq/internal/testsize"
+	"printq/integration/testsize"
 )
 
 // TestMembersComeAndGo begins with one member and adds two. Then a member loses its disk under load, and is replaced with one

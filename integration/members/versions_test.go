@@ -13,7 +13,7 @@ import (
 	"time"
 
 	"printq/integration/internal/harness"
-	"printq/internal/testsize"
+	"printq/integration/testsize"
 	"printq/queue"
 )
 

@@ -8,7 +8,7 @@ import (
 	"strings"
 	"testing"
 
-	"printq/internal/testsize"
+	"printq/integration/testsize"
 )
 
 var (

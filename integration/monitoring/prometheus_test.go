@@ -14,7 +14,7 @@ import (
 	"time"
 
 	"printq/integration/internal/harness"
-	"printq/internal/testsize"
+	"printq/integration/testsize"
 )
 
 // program returns the path of prometheus or promtool.

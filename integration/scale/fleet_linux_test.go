@@ -18,7 +18,7 @@ import (
 	"printq/integration/internal/harness"
 	"printq/integration/internal/press"
 	"printq/integration/paper"
-	"printq/internal/testsize"
+	"printq/integration/testsize"
 )
 
 // TestFleet has many printers at one cluster, a third of which are dead in different ways: the others print on as if

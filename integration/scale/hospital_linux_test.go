@@ -21,7 +21,7 @@ import (
 	"printq/integration/internal/harness"
 	"printq/integration/internal/press"
 	"printq/integration/paper"
-	"printq/internal/testsize"
+	"printq/integration/testsize"
 )
 
 var (

@@ -16,7 +16,7 @@ import (
 
 	"printq/http/api"
 	"printq/integration/internal/harness"
-	"printq/internal/testsize"
+	"printq/integration/testsize"
 )
 
 // TestManyLabels prints 1,800 labels of 1 KiB, most of them in batches, through all members. PRINTQ_LONG=1 makes it

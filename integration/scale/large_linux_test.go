@@ -12,7 +12,7 @@ import (
 	"printq/http/api"
 	"printq/integration/internal/harness"
 	"printq/integration/internal/press"
-	"printq/internal/testsize"
+	"printq/integration/testsize"
 )
 
 // most is the memory that a member, or a head, may need for a document of any size, as docs/operating/planning.md says. It is about

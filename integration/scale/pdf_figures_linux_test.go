@@ -13,7 +13,7 @@ import (
 
 	"printq/http/api"
 	"printq/integration/internal/harness"
-	"printq/internal/testsize"
+	"printq/integration/testsize"
 )
 
 // TestPDFFigures measures how soon a PDF comes out on a printer that gets drawn pages, and the memory that this takes. It needs

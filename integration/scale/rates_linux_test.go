@@ -11,7 +11,7 @@ import (
 	"time"
 
 	"printq/integration/internal/harness"
-	"printq/internal/testsize"
+	"printq/integration/testsize"
 )
 
 // TestPrintRates measures how long a page takes from the submit to the tray of an idle cluster, and how many jobs per

@@ -14,7 +14,7 @@ import (
 	"testing"
 
 	"printq/integration/outside"
-	"printq/internal/testsize"
+	"printq/integration/testsize"
 	"printq/printer/render"
 	"printq/printer/render/encode"
 	"printq/printer/render/failure"

@@ -12,7 +12,7 @@ import (
 	"strings"
 	"testing"
 
-	"printq/internal/testsize"
+	"printq/integration/testsize"
 	"printq/printer/render"
 	"printq/printer/render/rendertest"
 )

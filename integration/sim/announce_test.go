@@ -9,7 +9,7 @@ import (
 	"testing"
 	"time"
 
-	"printq/internal/testsize"
+	"printq/integration/testsize"
 	"printq/log"
 	"printq/log/logtest"
 	"printq/node/consensus"

@@ -8,7 +8,7 @@ import (
 	"testing"
 	"testing/cryptotest"
 
-	"printq/internal/testsize"
+	"printq/integration/testsize"
 )
 
 // backupSeeds are run without -seeds. They are enough for everything in backupRequired to occur.

@@ -4,7 +4,7 @@ import (
 	"testing"
 	"time"
 
-	"printq/internal/testsize"
+	"printq/integration/testsize"
 	"printq/queue"
 )
 

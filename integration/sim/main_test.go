@@ -10,7 +10,7 @@ import (
 	"strings"
 	"testing"
 
-	"printq/internal/testsize"
+	"printq/integration/testsize"
 )
 
 // TestMain lets the heap grow, because a run takes milliseconds and leaves little behind.

@@ -5,7 +5,7 @@ import (
 	"testing"
 	"time"
 
-	"printq/internal/testsize"
+	"printq/integration/testsize"
 	"printq/queue"
 )
 

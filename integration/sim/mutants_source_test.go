@@ -14,7 +14,7 @@ import (
 	"testing"
 	"time"
 
-	"printq/internal/testsize"
+	"printq/integration/testsize"
 	"printq/queue/queuepb"
 )
 

@@ -10,7 +10,7 @@ import (
 	"testing"
 	"time"
 
-	"printq/internal/testsize"
+	"printq/integration/testsize"
 )
 
 var update = flag.Bool("update", false, "find new seeds for the mutants that their known seed no longer catches, and store them")

@@ -4,7 +4,7 @@ import (
 	"flag"
 	"testing"
 
-	"printq/internal/testsize"
+	"printq/integration/testsize"
 	"printq/queue"
 )
 

@@ -4,7 +4,7 @@ import (
 	"testing"
 	"time"
 
-	"printq/internal/testsize"
+	"printq/integration/testsize"
 )
 
 // TestResetStorm resets all connections again and again for most of a run, while nothing else is wrong. All jobs must

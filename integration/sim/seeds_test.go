@@ -14,7 +14,7 @@ import (
 	"testing/cryptotest"
 	"time"
 
-	"printq/internal/testsize"
+	"printq/integration/testsize"
 )
 
 var (

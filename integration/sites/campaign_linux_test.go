@@ -17,7 +17,7 @@ import (
 
 	"printq/http/api"
 	"printq/integration/internal/harness"
-	"printq/internal/testsize"
+	"printq/integration/testsize"
 )
 
 var seed = flag.Uint64("seed", 1, "chooses the jobs and the faults of the campaign; 0 takes the time")

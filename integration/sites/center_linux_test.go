@@ -10,7 +10,7 @@ import (
 	"testing"
 
 	"printq/integration/internal/harness"
-	"printq/internal/testsize"
+	"printq/integration/testsize"
 	"printq/printer/selfsigned"
 )
 

@@ -11,7 +11,7 @@ import (
 	"printq/integration/emulator"
 	"printq/integration/internal/harness"
 	"printq/integration/internal/press"
-	"printq/internal/testsize"
+	"printq/integration/testsize"
 	"printq/printer/device"
 	formats "printq/printer/document"
 	"printq/queue"

@@ -12,7 +12,7 @@ import (
 	"printq/integration/internal/harness"
 	"printq/integration/internal/press"
 	"printq/integration/paper"
-	"printq/internal/testsize"
+	"printq/integration/testsize"
 )
 
 // TestKilledSenderTearsNothing: a page that the printer's network stack takes at once is whole or not there, at whatever instruction the process

@@ -21,7 +21,7 @@ import (
 	"printq/http/api"
 	"printq/integration/internal/harness"
 	"printq/integration/internal/press"
-	"printq/internal/testsize"
+	"printq/integration/testsize"
 )
 
 var (

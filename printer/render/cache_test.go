@@ -7,7 +7,7 @@ import (
 	"runtime"
 	"testing"
 
-	"printq/internal/testsize"
+	"printq/integration/testsize"
 	"printq/printer/internal/testrenderer"
 	"printq/printer/render"
 	"printq/printer/render/rendertest"

@@ -16,7 +16,7 @@ import (
 	"time"
 
 	"printq/integration/outside"
-	"printq/internal/testsize"
+	"printq/integration/testsize"
 	"printq/printer/render"
 	"printq/printer/render/failure"
 	"printq/printer/render/rendertest"

@@ -9,8 +9,8 @@ import (
 	"strings"
 	"testing"
 
+	"printq/integration/testsize"
 	"printq/internal/preview/listtest"
-	"printq/internal/testsize"
 	"printq/printer/document"
 	"printq/printer/render/internal/display"
 	"printq/printer/render/rendertest"

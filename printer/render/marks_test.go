@@ -12,7 +12,7 @@ import (
 	"testing"
 	"time"
 
-	"printq/internal/testsize"
+	"printq/integration/testsize"
 )
 
 // marks returns the bounds of all connected dark areas that are larger than a speck: mostly letters.

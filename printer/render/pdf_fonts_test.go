@@ -13,7 +13,7 @@ import (
 	"unicode/utf16"
 
 	"printq/integration/field"
-	"printq/internal/testsize"
+	"printq/integration/testsize"
 	"printq/printer/document"
 	"printq/printer/render"
 	"printq/printer/render/encode"

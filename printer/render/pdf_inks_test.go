@@ -13,7 +13,7 @@ import (
 	"strings"
 	"testing"
 
-	"printq/internal/testsize"
+	"printq/integration/testsize"
 	"printq/printer/document"
 	"printq/printer/internal/testrenderer"
 	"printq/printer/render"

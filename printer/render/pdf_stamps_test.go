@@ -12,7 +12,7 @@ import (
 	"testing"
 
 	"printq/integration/outside"
-	"printq/internal/testsize"
+	"printq/integration/testsize"
 	"printq/printer/render"
 	"printq/printer/render/failure"
 	"printq/printer/render/rendertest"

@@ -14,7 +14,7 @@ import (
 
 	"golang.org/x/image/draw"
 
-	"printq/internal/testsize"
+	"printq/integration/testsize"
 	"printq/printer/document"
 	"printq/printer/render"
 	"printq/printer/render/encode"

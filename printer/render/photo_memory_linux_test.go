@@ -7,7 +7,7 @@ import (
 	"io"
 	"testing"
 
-	"printq/internal/testsize"
+	"printq/integration/testsize"
 	"printq/printer/document"
 	"printq/printer/render"
 	"printq/printer/render/rendertest"

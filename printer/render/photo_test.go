@@ -13,7 +13,7 @@ import (
 	"slices"
 	"testing"
 
-	"printq/internal/testsize"
+	"printq/integration/testsize"
 	"printq/printer/internal/testrenderer"
 	"printq/printer/render"
 	"printq/printer/render/failure"

@@ -9,7 +9,7 @@ import (
 	"testing"
 	"time"
 
-	"printq/internal/testsize"
+	"printq/integration/testsize"
 	"printq/printer/render"
 	"printq/printer/render/rendertest"
 )

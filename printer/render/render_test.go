@@ -16,7 +16,7 @@ import (
 	"testing"
 	"time"
 
-	"printq/internal/testsize"
+	"printq/integration/testsize"
 	"printq/printer/internal/testrenderer"
 	"printq/printer/render"
 	"printq/printer/render/failure"

@@ -11,7 +11,7 @@ import (
 	"testing"
 	"time"
 
-	"printq/internal/testsize"
+	"printq/integration/testsize"
 	"printq/printer/document"
 	"printq/printer/internal/testrenderer"
 	"printq/printer/render"

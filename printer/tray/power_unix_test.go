@@ -14,7 +14,7 @@ import (
 	"syscall"
 	"testing"
 
-	"printq/internal/testsize"
+	"printq/integration/testsize"
 )
 
 // A powerDisk simulates a disk that loses power. It tracks what is durable: contents after sync, names after

@@ -15,7 +15,7 @@ import (
 
 	"pgregory.net/rapid"
 
-	"printq/internal/testsize"
+	"printq/integration/testsize"
 	"printq/printer/device"
 	"printq/queue"
 )

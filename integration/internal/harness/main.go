@@ -13,7 +13,7 @@ import (
 	"sync"
 	"testing"
 
-	"printq/internal/testsize"
+	"printq/integration/testsize"
 )
 
 // exe is the program under test.

@@ -5,7 +5,7 @@ import (
 	"sync"
 	"testing"
 
-	"printq/internal/testsize"
+	"printq/integration/testsize"
 )
 
 // quickTests holds the names of the tests that have called InQuickRun.

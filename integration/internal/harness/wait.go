@@ -5,7 +5,7 @@ import (
 	"testing"
 	"time"
 
-	"printq/internal/testsize"
+	"printq/integration/testsize"
 )
 
 // slack is how much slower than a quiet machine a machine may be.

@@ -11,7 +11,7 @@ import (
 	"printq/integration/emulator"
 	"printq/integration/internal/harness"
 	"printq/integration/paper"
-	"printq/internal/testsize"
+	"printq/integration/testsize"
 	formats "printq/printer/document"
 	"printq/printer/render"
 	"printq/printer/render/encode"

@@ -7,7 +7,7 @@ import (
 	"testing"
 	"time"
 
-	"printq/internal/testsize"
+	"printq/integration/testsize"
 )
 
 // deafPort returns a port that does not answer attempts to connect, because its backlog is full.

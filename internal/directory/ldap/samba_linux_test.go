@@ -18,9 +18,9 @@ import (
 
 	goldap "github.com/go-ldap/ldap/v3"
 
+	"printq/integration/testsize"
 	"printq/internal/directory"
 	"printq/internal/directory/ldap/ldaptest"
-	"printq/internal/testsize"
 )
 
 const (

@@ -14,7 +14,7 @@ import (
 
 	"printq/integration/outside"
 	"printq/integration/paper"
-	"printq/internal/testsize"
+	"printq/integration/testsize"
 	"printq/printer/document"
 	"printq/printer/render"
 	"printq/printer/render/encode"

@@ -16,7 +16,7 @@ import (
 	"strconv"
 	"testing"
 
-	"printq/internal/testsize"
+	"printq/integration/testsize"
 	"printq/printer/document"
 )
 

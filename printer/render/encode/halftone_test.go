@@ -6,7 +6,7 @@ import (
 	"math/rand/v2"
 	"testing"
 
-	"printq/internal/testsize"
+	"printq/integration/testsize"
 )
 
 // naiveBits decides each pixel by itself, and always looks for a stroke.

@@ -12,7 +12,7 @@ import (
 	"github.com/makiuchi-d/gozxing/oned"
 	"github.com/makiuchi-d/gozxing/qrcode"
 
-	"printq/internal/testsize"
+	"printq/integration/testsize"
 	"printq/printer/document"
 	"printq/printer/internal/testrenderer"
 	"printq/printer/render"

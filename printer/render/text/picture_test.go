@@ -9,7 +9,7 @@ import (
 	"strings"
 	"testing"
 
-	"printq/internal/testsize"
+	"printq/integration/testsize"
 	"printq/printer/render/text"
 )
 

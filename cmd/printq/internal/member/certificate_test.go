@@ -12,7 +12,7 @@ import (
 	"testing/synctest"
 	"time"
 
-	"printq/internal/testsize"
+	"printq/integration/testsize"
 	"printq/node/authority"
 )
 
