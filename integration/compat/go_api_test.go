@@ -17,6 +17,7 @@ var decided = []string{
 	"./integration/emulator.EndsAfterFirstCopy",
 	"./integration/emulator.EndsAfterLastCopy",
 	"./integration/emulator.IPPOptions.EmptyTray",
+	"./integration/emulator.Mechanics.SaysReady",
 	"./integration/emulator.OneCopy",
 	"./integration/emulator.Options.Copying",
 	"./integration/sim.Plan.LimitsJobs",
