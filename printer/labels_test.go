@@ -202,7 +202,10 @@ func TestCountedLabels(t *testing.T) {
 			model: func(m *model) { m.ServesTwo = true },
 			fault: func(x *zebraRig) {
 				x.cutAt("a", 0)
-				late := func() { x.otherHost("^XA^FDa^FS^XZ") }
+				late := func() {
+					x.otherHost("^XA^FDa^FS^XZ")
+					time.Sleep(time.Millisecond) // so that the printer has parsed the label before the leader's first query
+				}
 				time.AfterFunc(5*time.Second, func() { x.onDial.Store(&late) }) // while the new leader waits for the count
 			},
 			want: "a = held 0, doubt 1: .*counted a label late.*",
