@@ -24,7 +24,7 @@ type Server struct {
 	refusals refusals
 	node     tcpserver.Node // Options.Node without its guard
 	// lines keep each host's jobs in order, also when the port closes and opens again.
-	lines turn.Lines
+	lines *turn.Lines
 	// spaceRetries counts the retries of jobs that wait for disk space.
 	spaceRetries atomic.Uint64
 }
@@ -36,7 +36,7 @@ func New(o Options) (*Server, error) {
 	if err := o.fill(); err != nil {
 		return nil, err
 	}
-	return &Server{options: o, finder: finder, node: unguarded}, nil
+	return &Server{options: o, finder: finder, node: unguarded, lines: new(turn.Lines)}, nil
 }
 
 // Serve takes jobs on l until ctx ends, and closes l. Idle connections are then reset. Jobs in progress have
@@ -44,7 +44,7 @@ func New(o Options) (*Server, error) {
 // returns net.ErrClosed.
 func (s *Server) Serve(ctx context.Context, l net.Listener) error {
 	o := &s.options
-	return tcpserver.Serve(turn.WithLines(ctx, &s.lines), l, tcpserver.Options{
+	return tcpserver.Serve(turn.WithLines(ctx, s.lines), l, tcpserver.Options{
 		Name: "raw", Limiter: o.Limiter, Idle: o.IdleTimeout, Drain: o.DrainTimeout, Persist: true, Logger: o.Logger,
 	}, s.serve)
 }
