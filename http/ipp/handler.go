@@ -142,7 +142,7 @@ type unguarded struct{ Node }
 
 // ServeHTTP implements [nethttp.Handler].
 func (h *Handler) ServeHTTP(w nethttp.ResponseWriter, r *nethttp.Request) {
-	from := &sender{request: r, lastRead: time.Now()}
+	from := newSender(r)
 	q, err := readRequest(from)
 	q.sender = from
 	if q.op != goipp.OpPrintJob {
@@ -165,7 +165,7 @@ func (h *Handler) ServeHTTP(w nethttp.ResponseWriter, r *nethttp.Request) {
 		err = w.Refused()
 	}
 	if q.op == goipp.OpPrintJob {
-		ctx, cancel := from.watch(q, 2*h.options.CommitTimeout) // for its turn and for its commit
+		ctx, cancel := from.watch(q, 2*h.options.CommitTimeout, h.seen.endStreak) // for its turn and for its commit
 		defer cancel()
 		r = r.WithContext(ctx)
 	}

@@ -36,7 +36,7 @@ func (h *Handler) printJob(ctx context.Context, q *request, t target) (*response
 	if q.followsDelivery(c) && h.options.DuplicateWindow > 0 {
 		m.UnseenFor, m.Streak = int64(h.options.DuplicateWindow), h.seen.streak.Load()
 	}
-	a, err := h.commitInTurn(ctx, &queuepb.Command{Body: &queuepb.Command_Submit{Submit: m}}, doc.Inline)
+	a, err := h.commitInTurn(ctx, q, &queuepb.Command{Body: &queuepb.Command_Submit{Submit: m}}, doc.Inline)
 	if err != nil {
 		h.missResponse(q) // the job may exist all the same
 		return nil, err

@@ -24,23 +24,46 @@ const (
 	neverWaited           // it closed right after its request, and will not send the job again
 	gaveUp                // it knows of a failure, and may send the job again
 	unclear               // either of the two
+	maybeWaited           // it probably never waited, but its close may have queued behind unread data
+	resetAtOnce           // it probably never waited, and closed without reading "100 Continue"
 )
 
 // A sender reads the body of a request, and finds out whether the client of a Print-Job waits for the response.
 type sender struct {
 	request *nethttp.Request
-	printer string           // once it is known to exist
-	left    func() departure // set by watch; only valid once the request's context has ended
+	printer string            // once it is known to exist
+	left    func() departure  // set by watch; only valid once the request's context has ended
+	before  httpwire.Arrivals // at the beginning of the request
 
 	mu       sync.Mutex // guards the fields below
 	lastRead time.Time
 	complete bool
-	stalled  bool
+	stall    time.Duration // the longest pause between two reads
+}
+
+func newSender(r *nethttp.Request) *sender {
+	s := &sender{request: r, lastRead: time.Now()}
+	if s.expectsContinue() { // a client that has closed answers it with a reset, which hides how long it waited
+		s.before = s.arrivals()
+	}
+	return s
+}
+
+func (s *sender) expectsContinue() bool { return s.request.Header.Get("Expect") != "" }
+
+// arrivals returns what the kernel knows of the connection.
+func (s *sender) arrivals() httpwire.Arrivals {
+	if c := httpwire.From(s.request.Context()); c != nil && !s.before.Closed {
+		return httpwire.ArrivalsOf(c.Conn)
+	}
+	return s.before
 }
 
 func (s *sender) Read(p []byte) (int, error) {
 	s.mu.Lock()
-	s.stalled = s.stalled || !s.complete && time.Since(s.lastRead) > maxStall
+	if !s.complete {
+		s.stall = max(s.stall, time.Since(s.lastRead))
+	}
 	s.mu.Unlock()
 	n, err := s.request.Body.Read(p)
 	s.mu.Lock()
@@ -52,39 +75,51 @@ func (s *sender) Read(p []byte) (int, error) {
 }
 
 // watch returns a context that ends with the request's, or limit later if the client never waited. The caller must cancel it.
-func (s *sender) watch(q *request, limit time.Duration) (context.Context, context.CancelFunc) {
+// mayRetry is called when a job is kept although its client may send it again.
+func (s *sender) watch(q *request, limit time.Duration, mayRetry func()) (context.Context, context.CancelFunc) {
 	parent := s.request.Context()
-	var before httpwire.Arrivals
-	if c := httpwire.From(parent); c != nil {
-		before = httpwire.ArrivalsOf(c.Conn)
-	}
-	s.left = sync.OnceValue(func() departure { return s.classify(q, before) })
+	s.before = s.arrivals()
+	s.left = sync.OnceValue(func() departure { return s.classify(q) })
 	ctx, cancel := context.WithCancel(context.WithoutCancel(parent))
-	if before.Waited > httpwire.PromptClose { // net/http may notice the close only after the job is proposed
+	if s.before.Waited > httpwire.PromptClose { // net/http may notice the close only after the job is proposed
 		cancel()
 	}
 	stop := context.AfterFunc(parent, func() {
-		if s.left() == neverWaited {
+		switch s.left() {
+		case neverWaited:
 			_ = wait.Sleep(ctx, limit)
+		case maybeWaited:
+			mayRetry()
+			_ = wait.Sleep(ctx, limit)
+		case resetAtOnce: // if the network caused the reset, a late commit could follow a retry at another member
+			mayRetry()
+			_ = wait.Sleep(ctx, httpwire.PromptClose)
+		default:
 		}
 		cancel()
 	})
 	return ctx, func() { stop(); cancel() }
 }
 
-// classify is called when the request's context ends. before is from the beginning of the request.
-func (s *sender) classify(q *request, before httpwire.Arrivals) departure {
+// classify is called when the request's context ends.
+func (s *sender) classify(q *request) departure {
 	if q.inTransit == nil || errors.Is(context.Cause(s.request.Context()), httpwire.ErrPortClosed) {
 		return gaveUp
 	}
 	_, reset := q.inTransit()
 	s.mu.Lock()
 	defer s.mu.Unlock()
+	unread := max(s.stall, s.before.Age)
+	late := !s.before.Closed && unread > httpwire.PromptClose
 	switch {
-	case reset, before.Waited > httpwire.PromptClose, s.complete && time.Since(s.lastRead) > httpwire.PromptClose:
+	case reset && !s.expectsContinue(), s.arrivals().Waited > httpwire.PromptClose, s.complete && time.Since(s.lastRead) > httpwire.PromptClose:
 		return gaveUp
-	case s.stalled, before.Age > maxStall:
+	case unread > maxStall, reset && late:
 		return unclear
+	case reset:
+		return resetAtOnce
+	case late:
+		return maybeWaited
 	}
 	return neverWaited
 }
@@ -101,7 +136,7 @@ func (h *Handler) reportFailure(s *sender, err error) {
 	host, _, _ := net.SplitHostPort(s.request.RemoteAddr)
 	d := s.departure()
 	h.options.Logger.Warn("cannot take a job over ipp", "printer", s.printer, "host", host, "disconnected", d != connected, "error", err)
-	unaware := s.complete && (d == neverWaited || d == unclear)
+	unaware := s.complete && d != connected && d != gaveUp
 	if unaware && s.printer != "" && h.options.Tracker != nil {
 		h.options.Tracker.Track(host, s.printer+" over IPP")(err)
 	}

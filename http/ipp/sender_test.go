@@ -38,17 +38,19 @@ func (n *electingNode) Track(_, _ string) func(error) { return func(error) { n.a
 // The same label comes twice, and its client leaves before the response each time.
 func TestClientLeavesBeforeResponse(t *testing.T) {
 	for name, c := range map[string]struct {
-		waits, outage          time.Duration
-		reset, elsewhere       bool
-		cause                  error
-		prints, logged, alarms int
+		waits, outage            time.Duration
+		reset, elsewhere, expect bool
+		cause                    error
+		prints, logged, alarms   int
 	}{
-		"never waits":  {prints: 2},
-		"other member": {elsewhere: true, prints: 1},
-		"long outage":  {outage: time.Hour, logged: 2, alarms: 2},
-		"gives up":     {waits: time.Second, logged: 2},
-		"reset":        {reset: true, logged: 2},
-		"port closes":  {cause: httpwire.ErrPortClosed, logged: 2},
+		"never waits":             {prints: 2},
+		"other member":            {elsewhere: true, prints: 1},
+		"long outage":             {outage: time.Hour, logged: 2, alarms: 2},
+		"gives up":                {waits: time.Second, logged: 2},
+		"reset":                   {reset: true, logged: 2},
+		"unread continue":         {reset: true, expect: true, outage: -4900 * time.Millisecond, prints: 1},
+		"unread continue, outage": {reset: true, expect: true, logged: 2, alarms: 2},
+		"port closes":             {cause: httpwire.ErrPortClosed, logged: 2},
 	} {
 		t.Run(name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
@@ -65,8 +67,11 @@ func TestClientLeavesBeforeResponse(t *testing.T) {
 					}
 					ctx, leave := context.WithCancelCause(t.Context())
 					time.AfterFunc(c.waits, func() { leave(c.cause) })
-					h.ServeHTTP(&idleConnection{ResponseRecorder: httptest.NewRecorder(), reset: c.reset},
-						httptest.NewRequestWithContext(ctx, nethttp.MethodPost, "/", strings.NewReader(string(raw)+"label")))
+					r := httptest.NewRequestWithContext(ctx, nethttp.MethodPost, "/", strings.NewReader(string(raw)+"label"))
+					if c.expect {
+						r.Header.Set("Expect", "100-continue")
+					}
+					h.ServeHTTP(&idleConnection{ResponseRecorder: httptest.NewRecorder(), reset: c.reset}, r)
 				}
 				prints := 0
 				for _, j := range jobs(n.Node) {

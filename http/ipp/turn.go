@@ -21,7 +21,7 @@ func (h *Handler) lineUp(ctx context.Context, printer string) {
 }
 
 // commitInTurn is commitDocument for a Print-Job.
-func (h *Handler) commitInTurn(ctx context.Context, cmd *queuepb.Command, payload []byte) (node.Answer, error) {
+func (h *Handler) commitInTurn(ctx context.Context, q *request, cmd *queuepb.Command, payload []byte) (node.Answer, error) {
 	place := turn.From(ctx)
 	defer place.Leave()
 	waiting, cancel := context.WithTimeout(ctx, h.options.CommitTimeout)
@@ -30,5 +30,13 @@ func (h *Handler) commitInTurn(ctx context.Context, cmd *queuepb.Command, payloa
 	if ctx.Err() != nil { // the client may have sent the job to another member
 		return node.Answer{}, fail(goipp.StatusErrorServiceUnavailable, "the connection or the port closed before the job was stored: send it again")
 	}
-	return h.commitDocument(ctx, cmd, payload)
+	// A retry may be next in line, and must not share the streak of its original.
+	if m := cmd.GetSubmit(); m.Streak != 0 {
+		m.Streak = h.seen.streak.Load()
+	}
+	a, err := h.commitDocument(ctx, cmd, payload)
+	if q.sender.departure() != connected {
+		h.missResponse(q)
+	}
+	return a, err
 }

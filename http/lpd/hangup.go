@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"io"
+	"time"
 
 	"printq/http/internal/wire"
 	"printq/internal/wait"
@@ -26,6 +27,19 @@ func (n *session) outlastPort(ctx context.Context) (context.Context, context.Can
 		}
 	})
 	return kept, func() { stop(); cancel() }
+}
+
+// stillReads reports whether a client has closed only its sending side. Its host then acknowledges what was just written, instead of
+// resetting the connection.
+func (n *session) stillReads(ctx context.Context) bool {
+	ctx, cancel := context.WithTimeout(ctx, time.Second)
+	defer cancel()
+	for !wire.Acknowledged(n.Conn.Conn) {
+		if !wire.ArrivalsOf(n.Conn.Conn).Closed || wait.Sleep(ctx, 5*time.Millisecond) != nil {
+			return false
+		}
+	}
+	return true
 }
 
 // maxBuffered is more than the socket buffers hold of a client that has already closed.

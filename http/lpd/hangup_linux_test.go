@@ -74,3 +74,40 @@ func TestClosedPortAfterClientLeft(t *testing.T) {
 		})
 	}
 }
+
+// A client closes while it waits for the last acknowledgement, and sends the same job to the same member.
+func TestSentAgainAfterLateClose(t *testing.T) {
+	for name, want := range map[string]int{"timed out": 1, "still reads": 2} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			n, closed := tcpservertest.New("labels"), make(chan struct{})
+			n.OnPropose = func(_ context.Context, _ *queuepb.Command, commit func() (node.Answer, error)) (node.Answer, error) {
+				<-closed
+				return commit()
+			}
+			addr, _ := serve(t, n, nil)
+			c := dial(t, addr)
+			c.begin("labels")
+			c.wantFile(2, "cfA007host", labelControl(7))
+			c.send("\x031 dfA007host\n")
+			c.wantOctet(0, "the data file")
+			c.send("x\x00")
+			time.Sleep(700 * time.Millisecond) // the kernel measures this
+			if want == 1 {
+				_ = c.SetLinger(5) // Close waits until the server's host has acknowledged it
+				c.Close()
+				close(closed)
+			} else {
+				c.CloseWrite()
+				close(closed)
+				c.wantOctet(0, "the job")
+				c.end()
+			}
+			c = dial(t, addr)
+			c.label(7, "x")
+			if c.end(); n.Count() != want {
+				t.Errorf("%d jobs, want %d", n.Count(), want)
+			}
+		})
+	}
+}

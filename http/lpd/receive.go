@@ -53,13 +53,15 @@ func (n *session) receive(ctx context.Context) error {
 		if err != nil || submitted == nil {
 			return err
 		}
+		before := wire.ArrivalsOf(n.Conn.Conn)
 		if err := n.acknowledge(); err != nil {
 			return err
 		}
+		missed := before.Waited > wire.PromptClose && !n.stillReads(ctx) // the client has timed out, and may retry
 		// More data or an orderly end shows that the client has received the acknowledgement.
 		n.Busy(false)
 		turn.From(ctx).Rest()
-		if _, err = n.r.Peek(1); err != nil && err != io.EOF {
+		if _, err = n.r.Peek(1); err != nil && (err != io.EOF || missed) {
 			return nil
 		}
 		n.Busy(true)
