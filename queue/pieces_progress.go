@@ -161,13 +161,17 @@ func (j *job) beganAnew(attempts []*queuepb.Attempt) bool {
 // question tells a person what to count, and the command that takes the answer. That is for the present doubt, and no later one.
 func (j *job) question(whose string) string {
 	g := ProgressOf(&j.Job)
+	if g.Unit == unitCopy && g.Total == 1 {
+		return "check whether all of " + whose + " output is there, including every copy that the application or driver asked for, then run " +
+			j.resolveCommand() + " (1 if nothing is missing; otherwise 0, which prints all of it again)"
+	}
 	var b strings.Builder
 	fmt.Fprintf(&b, "count %s complete %s", whose, g.Units())
 	switch {
 	case g.Unit == unitFormat:
 		b.WriteString(" (^XA to ^XZ; one that lacks a label prints again, so throw its labels away)")
 	case g.Unit == unitCopy:
-		b.WriteString(" of the whole document")
+		b.WriteString(" of the whole document (if the application or driver put several copies into the file, only a full set counts, as one)")
 	case j.Copies > 1:
 		b.WriteString(" over all copies")
 	}
@@ -187,11 +191,7 @@ func (j *job) question(whose string) string {
 	if g.Uncertain > 0 {
 		fmt.Fprintf(&b, ", taking the first %d as there, since in_doubt=skip has passed over %d of them", g.Out, g.Uncertain)
 	}
-	fmt.Fprintf(&b, ", then run "+runResolve, j.Id)
-	if j.inDoubt() && j.InDoubt.Id != 0 {
-		fmt.Fprintf(&b, " --doubt %d", j.InDoubt.Id)
-	}
-	b.WriteString(" --came-out N")
+	b.WriteString(", then run " + j.resolveCommand())
 	if g.Out > 0 && !doubtsProgress(&j.Job) {
 		fmt.Fprintf(&b, " (expect at least %d)", g.Out)
 	}
@@ -199,6 +199,14 @@ func (j *job) question(whose string) string {
 		b.WriteString(g.Indivisible[0].advice(g.Units()))
 	}
 	return b.String()
+}
+
+func (j *job) resolveCommand() string {
+	command := fmt.Sprintf(runResolve, j.Id)
+	if j.inDoubt() && j.InDoubt.Id != 0 {
+		command += fmt.Sprintf(" --doubt %d", j.InDoubt.Id)
+	}
+	return command + " --came-out N"
 }
 
 func (x Indivisible) advice(units string) string {

@@ -57,13 +57,14 @@ func TestWaitsWithValues(t *testing.T) {
 func TestDoubtSaysWhatToCount(t *testing.T) {
 	twoSided := []*queuepb.Option{{Name: optionSides, Value: "two-sided-long-edge"}}
 	for want, j := range map[string]*job{
-		"page 1 of 5: pages":                        {Job: Job{Pages: 5, Units: 5, Copies: 1}},
-		"page 1 of 10: pages over all copies":       {Job: Job{Pages: 5, Units: 5, Copies: 2}},
-		"sheet 1 of 6: sheets":                      {Job: Job{Pages: 12, Units: 6, Copies: 1, Planned: true, Options: twoSided}},
-		"sheet 1 of 12: sheets over all copies":     {Job: Job{Pages: 12, Units: 6, Copies: 2, Planned: true, Options: twoSided}},
-		"copy 1 of 1: copies of the whole document": {Job: Job{Pages: 6, Units: 1, Copies: 1}},
-		"label 1 of 2: labels":                      {Job: Job{Format: zpl, Pages: 2, Units: 2, Copies: 1}},
-		"label 1 of 3: labels":                      {Job: Job{Format: pdf, Pages: 3, Units: 3, Copies: 1, Planned: true, Stock: unitLabel}},
+		"page 1 of 5: pages":                    {Job: Job{Pages: 5, Units: 5, Copies: 1}},
+		"page 1 of 10: pages over all copies":   {Job: Job{Pages: 5, Units: 5, Copies: 2}},
+		"sheet 1 of 6: sheets":                  {Job: Job{Pages: 12, Units: 6, Copies: 1, Planned: true, Options: twoSided}},
+		"sheet 1 of 12: sheets over all copies": {Job: Job{Pages: 12, Units: 6, Copies: 2, Planned: true, Options: twoSided}},
+		"label 1 of 2: labels":                  {Job: Job{Format: zpl, Pages: 2, Units: 2, Copies: 1}},
+		"label 1 of 3: labels":                  {Job: Job{Format: pdf, Pages: 3, Units: 3, Copies: 1, Planned: true, Stock: unitLabel}},
+
+		"copy 1 of 2: copies of the whole document (if the application or driver put several copies into the file, only a full set counts, as one)": {Job: Job{Pages: 6, Units: 1, Copies: 2}},
 
 		"label format 1 of 2: label formats (^XA to ^XZ; one that lacks a label prints again, so throw its labels away)": {Job: Job{Format: zpl, Pages: 5, Units: 2, Copies: 1}},
 	} {
@@ -74,6 +75,19 @@ func TestDoubtSaysWhatToCount(t *testing.T) {
 		want = strings.Replace(want, ": ", ": count its complete ", 1) + ", then run printq job resolve 7 --doubt 3 --came-out N"
 		if got := ProgressOf(&j.Job).InDoubt() + ": " + j.question("its"); got != want {
 			t.Errorf("got %q, want %q", got, want)
+		}
+	}
+}
+
+// A driver's file may ask for three copies. Whoever counted one of them would complete the job.
+func TestDoubtAboutOneDocumentAsksForAllOfIt(t *testing.T) {
+	const want = "check whether all of its output is there, including every copy that the application or driver asked for, " +
+		"then run printq job resolve 7 --doubt 3 --came-out N (1 if nothing is missing; otherwise 0, which prints all of it again)"
+	for _, pages := range []uint32{0, 6} {
+		j := &job{Job: Job{Id: 7, Pages: pages, Units: 1, Copies: 1, State: uint32(Held), Reason: reasonInDoubt}}
+		j.InDoubt = &queuepb.Doubt{Id: 3, Copy: 1, From: 1, To: 1, Last: 1}
+		if got := j.question("its"); got != want {
+			t.Errorf("%d pages: got %q, want %q", pages, got, want)
 		}
 	}
 }

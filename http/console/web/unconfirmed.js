@@ -37,11 +37,12 @@ export const askPartial = (job) =>
 export async function releaseFromCount(job) {
   const unit = unitOf(job) === "document" ? "copy" : unitOf(job);
   const units = plural(2, unit);
+  const sets = unit === "copy" ? " If the application or driver put several copies into the file, only a full set counts, as one." : "";
   const form = await confirmed({
     title: `How many ${units} of ${jobName(job)} printed?`,
     text: `The job stopped after ${number(outOf(job))} of ${number(total(job))} ${units} were sent. Its printer does not confirm what it prints, so some may be missing if it jammed or was switched off.`,
     fields: html`<label class="field"><span>Complete ${units}</span><input name="came_out" type="number" min="0" max=${outOf(job)} inputmode="numeric" required/>
-      <small>Wait until the printer has stopped. Then count up to the first missing ${unit}.</small></label>`,
+      <small>Wait until the printer has stopped. Then count up to the first missing ${unit}.${sets}</small></label>`,
     yes: "Print the rest",
     no: "Keep it held",
   });

@@ -76,6 +76,9 @@ func (x *jobAction) askCount(ctx context.Context, a *cli.App, c *client.Client, 
 	}
 	a.Hint("Job %d stopped after %d of %d %s were sent. Its printer does not confirm what it prints.", held.ID, sent, g.Total, g.Units())
 	a.Hint("Wait until that printer has stopped. Then count the job's complete %s, up to the first missing one.", g.Units())
+	if g.Unit == "copy" {
+		a.Hint("If the application or driver put several copies into the file, only a full set counts, as one.")
+	}
 	question := fmt.Sprintf("How many %s printed (0 to %d)? ", cli.Printable(g.Units()), sent)
 	err = a.Ask(ctx, question, fmt.Sprintf("job %d stays held", held.ID), func(text string) error {
 		n, err := strconv.ParseUint(text, 10, 32)

@@ -25,6 +25,9 @@ A job is in doubt when the printer cannot say what it has printed. Wait until th
 refill it first: what it has in its memory still comes out. Then count this job's complete labels, receipts, pages or sheets,
 over all copies. printq job show says what to count. Throw away a last one that is torn or incomplete, and do not count it.
 
+A document that printq cannot split into pages counts as one, and only if all of it came out, including every copy that the
+application or driver put into the file. For a job of one such document, answer 1 if nothing is missing, or 0 to print it all again.
+
 Some batches print only as a whole, such as labels with serial numbers. If only part of one came out, --partial says whether
 to print all of it again, or to leave out its rest. To print nothing more, use printq job cancel.
 

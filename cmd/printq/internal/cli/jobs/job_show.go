@@ -173,9 +173,17 @@ func Doubt(j *api.Job) string {
 		text += " (" + j.InDoubt.Why + ")"
 	}
 	if j.State == "canceled" {
-		return text + " may or may not have come out"
+		return text + " may or may not have come out" + earlierDoubts(j)
 	}
-	return text + " may be missing or printed twice"
+	return text + " may be missing or printed twice" + earlierDoubts(j)
+}
+
+// earlierDoubts returns a clause about the doubts before j.InDoubt, if there were any. Only the audit log has their ranges.
+func earlierDoubts(j *api.Job) string {
+	if !slices.ContainsFunc(j.Attempts, func(a api.Attempt) bool { return a.Outcome == "in-doubt" && a.Number < j.InDoubt.ID }) {
+		return ""
+	}
+	return fmt.Sprintf("; the job was also in doubt earlier, so more of it may be missing or printed twice: see printq job events %d", j.ID)
 }
 
 func newJobEventsCmd(a *cli.App) *cobra.Command {

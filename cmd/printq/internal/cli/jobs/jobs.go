@@ -97,6 +97,7 @@ func whyAndWarnings(j *api.Job) string {
 		} else {
 			text += "; " + g.InDoubt() + " may be missing or printed twice"
 		}
+		text += earlierDoubts(j)
 	}
 	if len(j.Warnings) > 0 {
 		text += fmt.Sprint("; has warnings: printq job show ", j.ID)
