@@ -2,14 +2,18 @@ package console
 
 import (
 	"context"
+	"encoding/json"
 	"fmt"
 	"net"
 	"net/http"
+	"net/url"
 	"slices"
 	"sync"
 	"testing"
+	"time"
 
 	"printq/http/api"
+	"printq/integration/internal/harness"
 )
 
 // A check of a printer is told in sentences, has no pages, and can only be canceled.
@@ -23,9 +27,16 @@ func TestConsolePrinterCheck(t *testing.T) {
 	defer command.Wait()
 	defer leave()
 	command.Go(func() { // a check ends when nobody asks for its next step
-		path := fmt.Sprintf("/v1/printers/payslips/checks/%d?after=1000", check.Job.ID)
+		path := fmt.Sprint("/v1/printers/payslips/checks/", check.Job.ID)
 		for state := new(api.Check); !state.Ended && waiting.Err() == nil; {
-			_ = h.Call(waiting, http.MethodGet, path, nil, state)
+			_, body, err := h.Do(waiting, &harness.Request{Method: http.MethodGet, Path: path, Query: url.Values{"after": {"1000"}}, Timeout: time.Minute})
+			if err == nil {
+				err = json.Unmarshal(body, state)
+			}
+			if err != nil && waiting.Err() == nil {
+				t.Error(err)
+				return
+			}
 		}
 	})
 	b.open(fmt.Sprint("#/jobs/", check.Job.ID))
