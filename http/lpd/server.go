@@ -55,6 +55,10 @@ type session struct {
 
 func (s *Server) serve(ctx, serving context.Context, c *tcpserver.Conn) {
 	n := &session{Server: s, Conn: c, serving: serving, r: bufio.NewReaderSize(c, 32<<10)}
+	// The answer to a keepalive would make a client's prompt close look like a timeout. The idle timeout ends dead connections.
+	if tcp, ok := c.Conn.(interface{ SetKeepAlive(bool) error }); ok {
+		_ = tcp.SetKeepAlive(false) // it fails only on a closed connection
+	}
 	err := n.serveCommand(ctx)
 	var refused refusal
 	switch {

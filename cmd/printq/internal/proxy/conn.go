@@ -17,6 +17,7 @@ type socket interface {
 	net.Conn
 	syscall.Conn
 	CloseWrite() error
+	SetKeepAlive(on bool) error
 	SetLinger(seconds int) error
 }
 
