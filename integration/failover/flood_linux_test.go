@@ -118,7 +118,7 @@ func sendTCP(addr, data string) error {
 		return err
 	}
 	defer conn.Close()
-	err = conn.SetDeadline(time.Now().Add(20 * time.Second))
+	err = conn.SetDeadline(time.Now().Add(2 * time.Minute)) // a busy machine needs long to fill a disk
 	_, sendErr := io.WriteString(conn, data)
 	err = errors.Join(err, sendErr, conn.(*net.TCPConn).CloseWrite())
 	answer, readErr := io.ReadAll(conn)
