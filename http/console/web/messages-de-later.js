@@ -334,7 +334,8 @@ export default {
   "doubt.batchSkip": "Den Rest der Serie auslassen",
   "doubt.check": {
     batch: "Eine Vorschau kann für viele Etiketten stehen. Wenn Sie nicht wissen, für wie viele, gilt die Serie als fehlend.",
-    document: "Prüfen Sie bis zum Ende. Hat die Anwendung oder der Treiber mehrere Exemplare in die Datei gelegt, zählt nur der ganze Satz, als eines. Im Zweifel gilt es als unvollständig.",
+    document:
+      "Prüfen Sie bis zum Ende. Hat die Anwendung oder der Treiber mehrere Exemplare in die Datei gelegt, zählt nur der ganze Satz, als eines. Im Zweifel gilt es als unvollständig.",
     sides: "Prüfen Sie beide Seiten.",
     alike: "Gleiche bitte abzählen.",
   },

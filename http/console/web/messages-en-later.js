@@ -208,7 +208,8 @@ export default {
   "doubt.batchSkip": "Leave out the rest of the batch",
   "doubt.check": {
     batch: "One preview may stand for many labels. If you do not know how many, treat the batch as missing.",
-    document: "Check it to its very end. If the application or driver put several copies into the file, only a full set counts, as one. If you cannot tell, it is not complete.",
+    document:
+      "Check it to its very end. If the application or driver put several copies into the file, only a full set counts, as one. If you cannot tell, it is not complete.",
     sides: "Check both sides.",
     alike: "If they look alike, count them.",
   },

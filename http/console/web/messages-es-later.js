@@ -328,7 +328,8 @@ export default {
   "doubt.batchSkip": "Omitir el resto de la tanda",
   "doubt.check": {
     batch: "Una vista previa puede representar muchas etiquetas. Si no sabe cuántas, considere que falta la tanda.",
-    document: "Revíselo hasta el final. Si la aplicación o el controlador incluyó varios ejemplares en el archivo, solo cuenta el juego completo, como uno. En caso de duda, no está completo.",
+    document:
+      "Revíselo hasta el final. Si la aplicación o el controlador incluyó varios ejemplares en el archivo, solo cuenta el juego completo, como uno. En caso de duda, no está completo.",
     sides: "Revise las dos caras.",
     alike: "Si son iguales, cuéntelas.",
   },

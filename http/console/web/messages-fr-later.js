@@ -336,7 +336,8 @@ export default {
   "doubt.batchSkip": "Omettre le reste de la série",
   "doubt.check": {
     batch: "Un aperçu peut représenter plusieurs étiquettes. Si vous ignorez combien, considérez que la série manque.",
-    document: "Vérifiez jusqu’à la fin. Si l’application ou le pilote a mis plusieurs exemplaires dans le fichier, seul le jeu complet compte, pour un. Dans le doute, il est incomplet.",
+    document:
+      "Vérifiez jusqu’à la fin. Si l’application ou le pilote a mis plusieurs exemplaires dans le fichier, seul le jeu complet compte, pour un. Dans le doute, il est incomplet.",
     sides: "Vérifiez les deux faces.",
     alike: "Identiques ? Comptez-les.",
   },
