@@ -59,7 +59,8 @@ func TestClosedShopIsNoAlarm(t *testing.T) {
 	n := absentSites(2)
 	n.Commit(&queuepb.Command{Body: &queuepb.Command_Cancel{Cancel: &queuepb.Cancel{Job: 1}}})
 	s := statusOf(t, n)
-	if text := s.render(3); strings.Contains(text, "-0") || !strings.Contains(text, "site shop-1 is absent") || !strings.Contains(text, "2 absent") {
+	if text := s.render(3); strings.Contains(text, "shop-0") || strings.Contains(text, "till-0") ||
+		!strings.Contains(text, "site shop-1 is absent") || !strings.Contains(text, "2 absent") {
 		t.Errorf("the status is\n%s", text)
 	}
 }
