@@ -20,7 +20,7 @@ func (x *route) limitJobs(n int) {
 	time.Sleep(time.Minute)
 }
 
-// wantJobsAtOnce prints a run of jobs, and checks the largest number of them that the device had.
+// wantJobsAtOnce prints several jobs, and checks the maximum number that were in the device at the same time.
 func (x *route) wantJobsAtOnce(want int) {
 	x.t.Helper()
 	x.submitJobs()

@@ -14,7 +14,7 @@ func (d *device) noteBackground(a *queuepb.Attempt) {
 	}
 }
 
-// mayCutGroups returns Work.CutsGroups. Earlier editions did not record it.
+// mayCutGroups reports whether the job may cut after groups of labels. That is assumed for ZPL before edition 5, which did not record it.
 func (j *job) mayCutGroups() bool {
 	return j.CutsGroups || j.Format == formatZPL && j.Edition < Edition(OwnerVersion)
 }

@@ -2,7 +2,7 @@ package queue
 
 // This file is part of rule R17. When an agent cannot reach its printer, the device gives its job back and loses its claim. The next job
 // is then parked at the device, so that it is stopped as it would be at a local printer. No driver learns of a parked attempt,
-// and the attempt ends when the device answers. So the log knows that it is unsent.
+// and the attempt ends when the device answers. Nothing is sent during a parked attempt, so it is never in doubt.
 
 // parked reports whether the device's current attempt is parked. No other attempt begins at a device that is out of order.
 func (d *device) parked() bool { return d.job != nil && d.class() == Fenced && d.OutOfOrder }

@@ -42,7 +42,7 @@ func (n *session) stillReads(ctx context.Context) bool {
 	return true
 }
 
-// maxBuffered is more than the socket buffers hold of a client that has already closed.
+// maxBuffered limits how much refuseData reads to find the end of the connection. It exceeds the size of the socket buffers.
 const maxBuffered = 16 << 20
 
 // refuseData refuses a job after its data was asked for, and tracks it if the client has closed the connection.

@@ -13,7 +13,7 @@ import (
 // Ricoh's default (MP C2504 service manual, "PJL USTATUS"). So a document that asks for copies is out only when the printer is at rest.
 
 const (
-	// blindRest is how long a printer must show no page if it may print while it says "ready".
+	// blindRest is how long to wait for another page from a printer that may report "ready" while it is still printing.
 	blindRest = warmUpTime + pathTime
 	// maxRest keeps the wait for further copies below the time after which a job counts as stalled.
 	maxRest = 2 * time.Minute
@@ -65,7 +65,7 @@ func (c *ownCopies) due() int {
 	return c.named * c.quantity
 }
 
-// short reports whether the printer has gone on after the end of the job, but not up to the last copy.
+// short reports whether pages followed the printer's end-of-job report, but too few for all copies.
 func (c *ownCopies) short() bool { return c.later() > 0 && c.reported < c.due() }
 
 // proves reports whether so many pages are all copies, whenever the printer reports the end of a job.
@@ -121,7 +121,7 @@ func (p *pjlPrinter) restsAfterCopies() bool {
 	return p.idleEnough() && p.idleFor >= p.s.job.copies.restTime(p.pagesCopied())
 }
 
-// lacksCopies reports whether the job is in doubt if the printer prints no more.
+// lacksCopies reports whether copies appear to be missing. The job is then in doubt, unless more pages follow.
 func (p *pjlPrinter) lacksCopies() bool {
 	c := &p.s.job.copies
 	return c.short() || c.dropped(p.pagesCopied())

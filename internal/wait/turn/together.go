@@ -14,7 +14,7 @@ type offer struct {
 // Together has a job handled in its turn, or returns the error of ctx. Drained says that the caller has not read beyond the job.
 //
 // The connection whose turn it is calls handle with its own job, followed by the jobs that wait directly behind it. Handle returns
-// how many of them it has handled, counting from the first, and at least 1. The others continue to wait.
+// the number of jobs that it handled from the start of that list, which must be at least 1. The other jobs continue to wait.
 func Together[Job any](ctx context.Context, p *Place, job Job, drained bool, handle func([]Job) int) error {
 	if now, err := p.await(ctx, offer{job, drained}); err != nil || now == served {
 		return err
