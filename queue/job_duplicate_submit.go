@@ -1,6 +1,7 @@
 package queue
 
 import (
+	"bytes"
 	"slices"
 
 	"printq/queue/queuepb"
@@ -23,6 +24,29 @@ func (t *transition) awaitDelivery(j *job, m *queuepb.Submit) {
 	}
 	t.unseen.add(u)
 	t.touch(u)
+}
+
+// maxRetrySearch is how many jobs earlierRetry compares.
+const maxRetrySearch = 1 << 14
+
+// earlierRetry returns a job that may be a retry of the new job j, although it was committed first; 0: none. A canceled retry counts, too.
+// If there are too many jobs to compare, it returns the one at which it stopped, and identical is false.
+func (t *transition) earlierRetry(j *job, m *queuepb.Submit) (id uint64, identical bool) {
+	if m.UnlessAfter == 0 && m.RetriedWithin <= 0 {
+		return 0, false
+	}
+	for id = t.nextJob - 1; ; id-- {
+		old := t.find(id)
+		if old == nil || old.Submitted.GetIndex() <= m.UnlessAfter || m.RetriedWithin > 0 && old.Submitted.GetTime() < t.time-m.RetriedWithin {
+			return 0, false
+		}
+		u := t.unseen.byJob[id]
+		vouched := m.UnlessAfter != 0 && u != nil && u.Streak == m.Streak
+		identical = !vouched && bytes.Equal(old.Sha256, j.Sha256) && bytes.Equal(old.likeness(), j.likeness())
+		if identical || t.nextJob-id >= maxRetrySearch {
+			return id, identical
+		}
+	}
 }
 
 // originalOf returns the newest answer outside a streak whose loss may have caused the job, and that no job waits for; nil: none.

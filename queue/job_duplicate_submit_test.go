@@ -5,6 +5,8 @@ import (
 	"slices"
 	"testing"
 	"time"
+
+	"printq/queue/queuepb"
 )
 
 // A submitMutant is a member that breaks its side of the rule for duplicates.
@@ -64,6 +66,30 @@ func TestRetriedSubmitsPrintAsOftenAsWanted(t *testing.T) {
 			if seed == 300 {
 				t.Fatalf("the mutant %+v survives", m)
 			}
+		}
+	}
+}
+
+// The retry of a job has been committed and canceled before the job itself arrives.
+func TestOriginalAfterItsRetry(t *testing.T) {
+	for name, c := range map[string]struct {
+		version     uint32
+		within      time.Duration
+		duplicateOf uint64
+	}{
+		"marked":      {Version, time.Minute, 1},
+		"not marked":  {Version, 0, 0},
+		"old cluster": {PaperVersion, time.Minute, 0},
+	} {
+		w := traysAt(t, c.version)
+		w.packed([]byte("x"), submit("p", 1, 1))
+		w.must(&queuepb.Command{Body: &queuepb.Command_Cancel{Cancel: &queuepb.Cancel{Job: 1}}})
+		w.drain()
+		original := submit("p", 1, 1)
+		original.GetSubmit().RetriedWithin = int64(c.within)
+		w.packed([]byte("x"), original)
+		if got := w.job(2).DuplicateOf; got != c.duplicateOf {
+			t.Errorf("%s: duplicate of %d, want %d", name, got, c.duplicateOf)
 		}
 	}
 }

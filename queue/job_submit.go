@@ -32,12 +32,18 @@ func (t *transition) submit(m *queuepb.Submit) (id uint64, repeated bool, err er
 	if err := checkHoldUntil(j.HoldUntil, t.time, j.Ttl); err != nil {
 		return 0, false, err
 	}
+	retry, identical := t.earlierRetry(j, m)
+	if retry != 0 && (m.UnlessAfter != 0 || !identical) {
+		return retry, true, nil
+	}
 	if j.Document, err = t.document(m.Upload, m.Chunks, m.Bytes); err != nil {
 		return 0, false, err
 	}
 	t.add(j, p)
 	j.Sender = t.sender()
-	t.awaitDelivery(j, m)
+	if j.DuplicateOf = retry; retry == 0 {
+		t.awaitDelivery(j, m)
+	}
 	t.enqueue(j)
 	t.writeSubmit("submit", j, j.User, "")
 	return j.Id, false, nil

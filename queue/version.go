@@ -170,6 +170,9 @@ var since = map[protoreflect.FullName]uint32{
 	"printq.queue.v1.Command.doubt_clock":    PaperVersion,
 	"printq.queue.v1.Command.set_clock_back": PaperVersion,
 
+	"printq.queue.v1.Submit.unless_after":   OwnerVersion,
+	"printq.queue.v1.Submit.retried_within": OwnerVersion,
+
 	"printq.queue.v1.Intake.layered":     OwnerVersion,
 	"printq.queue.v1.Intake.cuts_groups": OwnerVersion,
 

@@ -110,7 +110,11 @@ type Submit struct {
 	// As in AttachDocument. It needs a streak.
 	UnseenFor int64 `protobuf:"varint,19,opt,name=unseen_for,json=unseenFor,proto3" json:"unseen_for,omitempty"`
 	// A random number that the member replaces whenever an answer may be lost. So no job is the retry of one with the same streak.
-	Streak        uint64 `protobuf:"fixed64,20,opt,name=streak,proto3" json:"streak,omitempty"`
+	Streak uint64 `protobuf:"fixed64,20,opt,name=streak,proto3" json:"streak,omitempty"`
+	// If an identical job of another streak was submitted after this entry, no job is made and the outcome is "repeated". 0: no condition.
+	UnlessAfter uint64 `protobuf:"varint,21,opt,name=unless_after,json=unlessAfter,proto3" json:"unless_after,omitempty"`
+	// The job is held as a possible duplicate of an identical job that was submitted up to this many nanoseconds before.
+	RetriedWithin int64 `protobuf:"varint,22,opt,name=retried_within,json=retriedWithin,proto3" json:"retried_within,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -288,6 +292,20 @@ func (x *Submit) GetUnseenFor() int64 {
 func (x *Submit) GetStreak() uint64 {
 	if x != nil {
 		return x.Streak
+	}
+	return 0
+}
+
+func (x *Submit) GetUnlessAfter() uint64 {
+	if x != nil {
+		return x.UnlessAfter
+	}
+	return 0
+}
+
+func (x *Submit) GetRetriedWithin() int64 {
+	if x != nil {
+		return x.RetriedWithin
 	}
 	return 0
 }
@@ -3830,7 +3848,7 @@ const file_facts_proto_rawDesc = "" +
 	"\vfacts.proto\x12\x0fprintq.queue.v1\"+\n" +
 	"\x05Cause\x12\x10\n" +
 	"\x03for\x18\x01 \x01(\tR\x03for\x12\x10\n" +
-	"\x03why\x18\x02 \x01(\tR\x03why\"\xb2\x04\n" +
+	"\x03why\x18\x02 \x01(\tR\x03why\"\xfc\x04\n" +
 	"\x06Submit\x12\x18\n" +
 	"\aprinter\x18\x01 \x01(\tR\aprinter\x12\x10\n" +
 	"\x03key\x18\x02 \x01(\tR\x03key\x12\x16\n" +
@@ -3857,7 +3875,9 @@ const file_facts_proto_rawDesc = "" +
 	"hold_until\x18d \x01(\x03R\tholdUntil\x12\x1d\n" +
 	"\n" +
 	"unseen_for\x18\x13 \x01(\x03R\tunseenFor\x12\x16\n" +
-	"\x06streak\x18\x14 \x01(\x06R\x06streak\"\xfa\x02\n" +
+	"\x06streak\x18\x14 \x01(\x06R\x06streak\x12!\n" +
+	"\funless_after\x18\x15 \x01(\x04R\vunlessAfter\x12%\n" +
+	"\x0eretried_within\x18\x16 \x01(\x03R\rretriedWithin\"\xfa\x02\n" +
 	"\x06Intake\x12\x18\n" +
 	"\aedition\x18\x01 \x01(\rR\aedition\x12\x16\n" +
 	"\x06format\x18\x02 \x01(\tR\x06format\x12\x16\n" +
