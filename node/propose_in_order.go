@@ -12,8 +12,8 @@ import (
 // ProposeInOrder is ProposeAll for commands that must take effect in the given order. It may propose only the first few, but at
 // least one, and returns the results of those. The caller proposes the rest afterwards.
 func (n *Node) ProposeInOrder(ctx context.Context, cmds []*queuepb.Command, payloads [][]byte) ([]Answer, []error) {
-	if len(cmds) <= 1 || !wait.Closed(n.started) {
-		return n.ProposeAll(ctx, cmds, payloads)
+	if len(cmds) <= 1 || !wait.Closed(n.started) { // only one, because the node may start between two commands
+		return n.ProposeAll(ctx, cmds[:min(1, len(cmds))], payloads)
 	}
 	all := make([]*proposal, len(cmds))
 	for i := range all {
