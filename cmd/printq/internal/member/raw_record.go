@@ -60,6 +60,22 @@ func senderLine(name string, since time.Time) string {
 	return name + " since " + since.UTC().Format(rawTimeLayout)
 }
 
+// isIPPOrLPD reports whether a line is about a sender that did not use a raw port.
+func isIPPOrLPD(line string) bool {
+	return strings.Contains(line, " over IPP") || strings.Contains(line, " over LPD")
+}
+
+// kindOfJobs names the jobs of the senders in lines. If any is raw, the name ends with "raw jobs", which programs may search for.
+func kindOfJobs(lines []string) string {
+	switch len(slices.DeleteFunc(slices.Clone(lines), isIPPOrLPD)) {
+	case len(lines):
+		return "raw jobs"
+	case 0:
+		return "IPP or LPD jobs"
+	}
+	return "IPP, LPD or raw jobs"
+}
+
 // openRawRecord reads what an earlier run has left at path.
 func openRawRecord(path string, logger *slog.Logger) *rawRecord {
 	r := &rawRecord{path: path, logger: logger, changed: make(chan struct{}, 1), senders: map[string]*rawSender{}}
@@ -76,7 +92,8 @@ func openRawRecord(path string, logger *slog.Logger) *rawRecord {
 		r.senders[name] = cmp.Or(r.senders[name], &rawSender{since: since, lost: true, earlier: true})
 	}
 	if len(r.senders) > 0 {
-		logger.Warn("raw jobs may not have been stored before this member stopped", "jobs", r.lines(nil))
+		lines := r.lines(nil)
+		logger.Warn(kindOfJobs(lines)+" may not have been stored before this member stopped", "jobs", lines)
 		r.wake()
 	}
 	return r
@@ -163,10 +180,11 @@ func (r *rawRecord) alarms(refusals map[string]raw.Refusals) []string {
 	if len(lines) == 0 {
 		return nil
 	}
+	kind := kindOfJobs(lines)
 	if len(lines) > maxNamed {
 		lines = append(lines[:maxNamed], "and more in this member's log")
 	}
-	return []string{"raw jobs may not have been stored, and their senders may not know: check the jobs " + strings.Join(lines, ", ")}
+	return []string{kind + " may not have been stored, and their senders may not know: check the jobs " + strings.Join(lines, ", ")}
 }
 
 // run creates the file at the first call of wake, and keeps it current until ctx ends.

@@ -97,3 +97,19 @@ func TestRawRecordAfterAHang(t *testing.T) {
 		wantRawAlarm(t, "stopped in order", restarted().alarms(nil), "")
 	})
 }
+
+func TestAlarmNamesTheKindOfJobs(t *testing.T) {
+	for want, printers := range map[string][]string{
+		"raw jobs":             {"bands"},
+		"IPP or LPD jobs":      {"bands over IPP", "bands over LPD"},
+		"IPP, LPD or raw jobs": {"bands", "bands over IPP"},
+	} {
+		r := openRawRecord(filepath.Join(t.TempDir(), "record"), slog.New(slog.DiscardHandler))
+		for _, p := range printers {
+			r.Track("ward", p)(node.ErrNoQuorum)
+		}
+		if got := strings.Join(r.alarms(nil), ""); !strings.HasPrefix(got, want+" may not have been stored") {
+			t.Errorf("the alarm is %q, want one about %s", got, want)
+		}
+	}
+}
