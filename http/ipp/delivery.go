@@ -2,12 +2,16 @@ package ipp
 
 import (
 	"context"
+	"errors"
 	"math/rand/v2"
 	nethttp "net/http"
 	"slices"
 	"sync/atomic"
 	"time"
 
+	"github.com/OpenPrinting/goipp"
+
+	httpwire "printq/http/internal/wire"
 	"printq/internal/wait"
 	"printq/queue"
 )
@@ -36,6 +40,9 @@ func (q *request) followsDelivery(c *capabilities) bool {
 // deliver writes a response, and has the request's receipt recorded if it arrives.
 func (h *Handler) deliver(ctx context.Context, w nethttp.ResponseWriter, q *request, a *response) {
 	gone := ctx.Err() != nil // a client that closes later may have read the response
+	if q.op == goipp.OpPrintJob {
+		gone = q.sender.departure() != httpwire.Connected || errors.Is(context.Cause(ctx), httpwire.ErrPortClosed)
+	}
 	h.write(w, q, a)
 	if gone || nethttp.NewResponseController(w).Flush() != nil {
 		h.missResponse(q)
@@ -48,7 +55,7 @@ func (h *Handler) deliver(ctx context.Context, w nethttp.ResponseWriter, q *requ
 
 // missResponse notes that a client has not learned of its job. If it never waited for that, its next equal job here is not a retry.
 func (h *Handler) missResponse(q *request) {
-	if q.sender.departure() != neverWaited {
+	if q.sender.departure() != httpwire.NeverWaited {
 		h.seen.endStreak()
 	}
 }

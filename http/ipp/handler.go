@@ -20,6 +20,7 @@ import (
 	"printq/http/access"
 	"printq/http/fetch"
 	"printq/http/internal/unstored"
+	httpwire "printq/http/internal/wire"
 	"printq/internal/wait/turn"
 	"printq/node"
 	"printq/queue"
@@ -164,32 +165,38 @@ func (h *Handler) ServeHTTP(w nethttp.ResponseWriter, r *nethttp.Request) {
 	if w, ok := w.(interface{ Refused() error }); ok && err == nil {
 		err = w.Refused()
 	}
-	if q.op == goipp.OpPrintJob {
-		ctx, cancel := from.watch(q, 2*h.options.CommitTimeout, h.seen.endStreak) // for its turn and for its commit
-		defer cancel()
-		r = r.WithContext(ctx)
-	}
-	var a *response
-	if err == nil {
-		a, err = h.serve(r, q)
-	}
+	a, err := h.serveWatched(r, q, err)
 	if err != nil {
 		turn.From(r.Context()).Leave()
 		a = errorResponse(err)
 		q.signIn = a.status == goipp.StatusErrorNotAuthenticated
-		if q.op == goipp.OpPrintJob && (!q.signIn || from.departure() != connected) {
-			h.reportFailure(from, err)
+		left := q.op == goipp.OpPrintJob && (from.departure() != httpwire.Connected || r.Context().Err() != nil)
+		if q.op == goipp.OpPrintJob && (!q.signIn || left) {
+			defer h.reportFailure(w, from, err)
 		}
-		if a.status == goipp.StatusErrorInternal && from.departure() == connected {
+		if a.status == goipp.StatusErrorInternal && !left {
 			h.options.Logger.Error("IPP request failed", "operation", q.op, "error", err)
 		}
 		q.skipDocument()
 	}
 	if q.receipt.job != 0 {
-		h.deliver(from.request.Context(), w, q, a)
+		h.deliver(r.Context(), w, q, a)
 		return
 	}
 	h.write(w, q, a)
+}
+
+// serveWatched serves a request unless it is refused already. Meanwhile, it watches the client of a Print-Job.
+func (h *Handler) serveWatched(r *nethttp.Request, q *request, refused error) (*response, error) {
+	if q.op == goipp.OpPrintJob && q.inTransit != nil {
+		ctx, stop := h.watch(q)
+		defer stop()
+		r = r.WithContext(ctx)
+	}
+	if refused != nil {
+		return nil, refused
+	}
+	return h.serve(r, q)
 }
 
 func (h *Handler) serve(r *nethttp.Request, q *request) (*response, error) {

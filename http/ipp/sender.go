@@ -13,131 +13,127 @@ import (
 	"printq/internal/wait"
 )
 
-// maxStall is how long a request may lie unread before its client could have timed out unnoticed: a close queues behind the data.
-const maxStall = 3 * time.Second
-
-// A departure is the way in which a client has left before its response.
-type departure int
-
-const (
-	connected   departure = iota
-	neverWaited           // it closed right after its request, and will not send the job again
-	gaveUp                // it knows of a failure, and may send the job again
-	unclear               // either of the two
-	maybeWaited           // it probably never waited, but its close may have queued behind unread data
-	resetAtOnce           // it probably never waited, and closed without reading "100 Continue"
-)
-
-// A sender reads the body of a request, and finds out whether the client of a Print-Job waits for the response.
+// A sender reads the body of a request, and observes whether the client of a Print-Job waits for the response.
 type sender struct {
 	request *nethttp.Request
-	printer string            // once it is known to exist
-	left    func() departure  // set by watch; only valid once the request's context has ended
-	before  httpwire.Arrivals // at the beginning of the request
+	conn    *httpwire.Conn // nil: unknown
+	socket  net.Conn       // of conn
+	sent    time.Time      // when the request reached this host
+	printer string         // once it is known to exist
 
-	mu       sync.Mutex // guards the fields below
-	lastRead time.Time
-	complete bool
-	stall    time.Duration // the longest pause between two reads
+	mu        sync.Mutex                // guards the fields below
+	inTransit func() (yes, broken bool) // of the request; nil: the client is not being watched
+	hangup    httpwire.Hangup
+	lastRead  time.Time
+	resumed   time.Time // when reading last continued after a long pause
+	end       error     // of the body; io.EOF: it is complete
 }
 
 func newSender(r *nethttp.Request) *sender {
-	s := &sender{request: r, lastRead: time.Now()}
-	if s.expectsContinue() { // a client that has closed answers it with a reset, which hides how long it waited
-		s.before = s.arrivals()
+	s := &sender{request: r, conn: httpwire.From(r.Context())}
+	if s.conn != nil {
+		s.socket = s.conn.Conn
+		if r.Header.Get("Expect") != "" && r.ProtoAtLeast(1, 1) && r.ContentLength != 0 {
+			s.conn.HoldContinue()
+		}
 	}
+	s.sent = time.Now().Add(-httpwire.HangupOf(s.socket).Age)
+	s.lastRead = s.sent
 	return s
 }
 
-func (s *sender) expectsContinue() bool { return s.request.Header.Get("Expect") != "" }
-
-// arrivals returns what the kernel knows of the connection.
-func (s *sender) arrivals() httpwire.Arrivals {
-	if c := httpwire.From(s.request.Context()); c != nil && !s.before.Closed {
-		return httpwire.ArrivalsOf(c.Conn)
-	}
-	return s.before
-}
-
 func (s *sender) Read(p []byte) (int, error) {
-	s.mu.Lock()
-	if !s.complete {
-		s.stall = max(s.stall, time.Since(s.lastRead))
-	}
-	s.mu.Unlock()
+	began := time.Now()
 	n, err := s.request.Body.Read(p)
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if !s.complete {
-		s.lastRead, s.complete = time.Now(), err == io.EOF
+	if err != nil || s.inTransit != nil {
+		s.conn.SkipContinue()
+	}
+	if s.end == nil {
+		if began.Sub(s.lastRead) > httpwire.PromptClose {
+			s.resumed = began
+		}
+		s.lastRead, s.end = time.Now(), err
 	}
 	return n, err
 }
 
-// watch returns a context that ends with the request's, or limit later if the client never waited. The caller must cancel it.
-// mayRetry is called when a job is kept although its client may send it again.
-func (s *sender) watch(q *request, limit time.Duration, mayRetry func()) (context.Context, context.CancelFunc) {
-	parent := s.request.Context()
-	s.before = s.arrivals()
-	s.left = sync.OnceValue(func() departure { return s.classify(q) })
-	ctx, cancel := context.WithCancel(context.WithoutCancel(parent))
-	if s.before.Waited > httpwire.PromptClose { // net/http may notice the close only after the job is proposed
-		cancel()
-	}
-	stop := context.AfterFunc(parent, func() {
-		switch s.left() {
-		case neverWaited:
-			_ = wait.Sleep(ctx, limit)
-		case maybeWaited:
-			mayRetry()
-			_ = wait.Sleep(ctx, limit)
-		case resetAtOnce: // if the network caused the reset, a late commit could follow a retry at another member
-			mayRetry()
-			_ = wait.Sleep(ctx, httpwire.PromptClose)
-		default:
-		}
-		cancel()
-	})
-	return ctx, func() { stop(); cancel() }
-}
-
-// classify is called when the request's context ends.
-func (s *sender) classify(q *request) departure {
-	if q.inTransit == nil || errors.Is(context.Cause(s.request.Context()), httpwire.ErrPortClosed) {
-		return gaveUp
-	}
-	_, reset := q.inTransit()
+// departure tells how the client has left. The first observation counts, because later packets change what the kernel reports.
+func (s *sender) departure() httpwire.Departure {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	unread := max(s.stall, s.before.Age)
-	late := !s.before.Closed && unread > httpwire.PromptClose
-	switch {
-	case reset && !s.expectsContinue(), s.arrivals().Waited > httpwire.PromptClose, s.complete && time.Since(s.lastRead) > httpwire.PromptClose:
-		return gaveUp
-	case unread > maxStall, reset && late:
-		return unclear
-	case reset:
-		return resetAtOnce
-	case late:
-		return maybeWaited
+	if d := s.hangup.Departure(); d != httpwire.Connected || s.inTransit == nil {
+		return d
 	}
-	return neverWaited
+	h := httpwire.HangupOf(s.socket)
+	if !h.Closed && s.end == io.EOF {
+		h.Waited = time.Since(s.lastRead)
+	}
+	if err := context.Cause(s.request.Context()); err != nil && !errors.Is(err, httpwire.ErrPortClosed) && !h.Reset {
+		_, h.Reset = s.inTransit()
+		h.Closed = !h.Reset
+	}
+	h.Backlog = !s.resumed.IsZero() && h.Age < time.Since(s.resumed)+httpwire.CloseLag
+	s.hangup = h
+	return h.Departure()
 }
 
-func (s *sender) departure() departure {
-	if s.left == nil || s.request.Context().Err() == nil {
-		return connected
+// awaitQueuedClose lets a close arrive that may have waited behind the document.
+func (s *sender) awaitQueuedClose() {
+	if !s.resumed.IsZero() {
+		_ = wait.Sleep(s.request.Context(), httpwire.CloseLag-time.Since(s.lastRead))
 	}
-	return s.left()
 }
 
-// reportFailure logs a Print-Job that has failed, and tracks it if the client cannot know.
-func (h *Handler) reportFailure(s *sender, err error) {
+// watch returns the context for a Print-Job, which outlasts the request if the client may assume success. The caller calls stop before
+// it responds: a response can cause a reset.
+func (h *Handler) watch(q *request) (ctx context.Context, stop func()) {
+	s, parent := q.sender, q.sender.request.Context()
+	s.inTransit = q.inTransit
+	if q.body.Buffered() > 0 { // only the document counts: libcups sends the attributes, and then waits
+		s.conn.SkipContinue()
+	}
+	ctx, cancel := context.WithCancel(context.WithoutCancel(parent))
+	var watcher sync.WaitGroup
+	watcher.Go(func() {
+		defer cancel()
+		for parent.Err() == nil && s.departure() == httpwire.Connected {
+			select {
+			case <-ctx.Done():
+				return
+			case <-parent.Done():
+			case <-time.After(time.Second): // net/http notices nothing while the body is unread
+			}
+		}
+		if h.missResponse(q); h.keeps(s.departure()) {
+			_ = wait.Sleep(ctx, 2*h.options.CommitTimeout) // for its turn and for its commit
+		}
+	})
+	return ctx, func() {
+		cancel()
+		watcher.Wait()
+		s.departure()
+		s.inTransit = nil
+	}
+}
+
+// reportFailure logs a Print-Job whose refusal has been written, and tracks it if the client may assume success.
+func (h *Handler) reportFailure(w nethttp.ResponseWriter, s *sender, err error) {
 	host, _, _ := net.SplitHostPort(s.request.RemoteAddr)
 	d := s.departure()
-	h.options.Logger.Warn("cannot take a job over ipp", "printer", s.printer, "host", host, "disconnected", d != connected, "error", err)
-	unaware := s.complete && d != connected && d != gaveUp
-	if unaware && s.printer != "" && h.options.Tracker != nil {
+	h.options.Logger.Warn("cannot take a job over ipp", "printer", s.printer, "host", host, "disconnected", d != httpwire.Connected, "error", err)
+	if s.printer == "" || h.options.Tracker == nil {
+		return
+	}
+	lost := d.Unaware()
+	switch {
+	case s.end == nil && d == httpwire.Connected && s.socket != nil: // its close may be queued behind the unread document
+		lost = nethttp.NewResponseController(w).Flush() != nil || httpwire.Bounced(s.socket)
+	case s.end != nil && s.end != io.EOF: // a client that closes in good order in the middle of a document has canceled it
+		lost = s.hangup.Reset
+	}
+	if lost {
 		h.options.Tracker.Track(host, s.printer+" over IPP")(err)
 	}
 }

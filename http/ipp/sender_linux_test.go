@@ -14,7 +14,7 @@ import (
 
 // A member reads a request late, and the client's close arrives right after that.
 func TestCloseAfterLateRead(t *testing.T) {
-	for rest, want := range map[string]departure{"": gaveUp, "queued data": maybeWaited} {
+	for rest, want := range map[string]httpwire.Departure{"": httpwire.GaveUp, "queued data": httpwire.Unclear} {
 		t.Run(rest, func(t *testing.T) {
 			t.Parallel()
 			must := func(err error) {
@@ -39,8 +39,7 @@ func TestCloseAfterLateRead(t *testing.T) {
 			ctx, leave := context.WithCancel(httpwire.WithConn(t.Context(), &httpwire.Conn{Conn: server}))
 			defer leave()
 			s := newSender(httptest.NewRequestWithContext(ctx, nethttp.MethodPost, "/", server))
-			_, cancel := s.watch(&request{inTransit: new(idleConnection).InTransit()}, time.Hour, func() {})
-			defer cancel()
+			s.inTransit = new(idleConnection).InTransit()
 			began := time.Now()
 			_, err = io.WriteString(client, rest)
 			must(err)
@@ -49,8 +48,8 @@ func TestCloseAfterLateRead(t *testing.T) {
 			must(err)
 			leave()
 			got := s.departure()
-			slow := max(time.Since(began), s.before.Age-time.Second) > httpwire.PromptClose/2 // a busy machine may cancel the job
-			if got == neverWaited || got != want && !slow {
+			slow := time.Since(began) > httpwire.PromptClose/2 // a busy machine may cancel the job
+			if got == httpwire.NeverWaited || got != want && !slow {
 				t.Errorf("departure %d, want %d", got, want)
 			}
 		})

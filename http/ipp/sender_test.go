@@ -16,6 +16,7 @@ import (
 	"printq/http/nodetest"
 	"printq/internal/wait"
 	"printq/node"
+	"printq/queue"
 	"printq/queue/queuepb"
 )
 
@@ -38,23 +39,27 @@ func (n *electingNode) Track(_, _ string) func(error) { return func(error) { n.a
 // The same label comes twice, and its client leaves before the response each time.
 func TestClientLeavesBeforeResponse(t *testing.T) {
 	for name, c := range map[string]struct {
-		waits, outage            time.Duration
-		reset, elsewhere, expect bool
-		cause                    error
-		prints, logged, alarms   int
+		waits, outage          time.Duration
+		reset, elsewhere, old  bool
+		cause                  error
+		prints, logged, alarms int
 	}{
-		"never waits":             {prints: 2},
-		"other member":            {elsewhere: true, prints: 1},
-		"long outage":             {outage: time.Hour, logged: 2, alarms: 2},
-		"gives up":                {waits: time.Second, logged: 2},
-		"reset":                   {reset: true, logged: 2},
-		"unread continue":         {reset: true, expect: true, outage: -4900 * time.Millisecond, prints: 1},
-		"unread continue, outage": {reset: true, expect: true, logged: 2, alarms: 2},
-		"port closes":             {cause: httpwire.ErrPortClosed, logged: 2},
+		"never waits":         {prints: 2},
+		"other member":        {elsewhere: true, prints: 1},
+		"long outage":         {outage: time.Hour, logged: 2, alarms: 2},
+		"gives up":            {waits: time.Second, logged: 2},
+		"reset":               {reset: true, prints: 1},
+		"reset, long outage":  {reset: true, outage: time.Hour, logged: 2, alarms: 2},
+		"reset, old cluster":  {reset: true, old: true, logged: 2, alarms: 2},
+		"reset after waiting": {reset: true, waits: time.Second, logged: 2},
+		"port closes":         {cause: httpwire.ErrPortClosed, logged: 2},
 	} {
 		t.Run(name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
 				n := &electingNode{Node: newNode("office"), outage: c.outage + 5*time.Second}
+				if c.old {
+					n.Node = nodetest.NewAt(queue.PaperVersion, "office")
+				}
 				raw, err := message(goipp.OpPrintJob, "office").EncodeBytes()
 				var log strings.Builder
 				var h *Handler
@@ -68,9 +73,6 @@ func TestClientLeavesBeforeResponse(t *testing.T) {
 					ctx, leave := context.WithCancelCause(t.Context())
 					time.AfterFunc(c.waits, func() { leave(c.cause) })
 					r := httptest.NewRequestWithContext(ctx, nethttp.MethodPost, "/", strings.NewReader(string(raw)+"label"))
-					if c.expect {
-						r.Header.Set("Expect", "100-continue")
-					}
 					h.ServeHTTP(&idleConnection{ResponseRecorder: httptest.NewRecorder(), reset: c.reset}, r)
 				}
 				prints := 0
@@ -81,6 +83,44 @@ func TestClientLeavesBeforeResponse(t *testing.T) {
 				}
 				if prints != c.prints || n.alarms != c.alarms || strings.Count(log.String(), "host=192.0.2.1") != c.logged {
 					t.Errorf("%d jobs print with %d alarms, want %+v\n%s", prints, n.alarms, c, &log)
+				}
+			})
+		})
+	}
+}
+
+// While one member cannot commit a label, another commits the same label and delivers its response.
+func TestIdenticalJobCommitsFirst(t *testing.T) {
+	for name, c := range map[string]struct {
+		waits       time.Duration
+		reset       bool
+		duplicateOf uint64
+	}{
+		"reset during the commit": {waits: time.Millisecond, reset: true, duplicateOf: 1},
+		"reset at once":           {reset: true, duplicateOf: 1},
+		"never waits":             {waits: time.Millisecond},
+		"still waits":             {waits: time.Hour},
+	} {
+		t.Run(name, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
+				n := newNode("office")
+				slow, err := New(Options{Node: &electingNode{Node: n, outage: 5 * time.Second}, Access: nodetest.Open(n)})
+				if err != nil {
+					t.Fatal(err)
+				}
+				raw, _ := message(goipp.OpPrintJob, "office").EncodeBytes()
+				send := func(h *Handler, waits time.Duration, reset bool) {
+					ctx, leave := context.WithTimeout(t.Context(), waits)
+					defer leave()
+					r := httptest.NewRequestWithContext(ctx, nethttp.MethodPost, "/", strings.NewReader(string(raw)+"label"))
+					h.ServeHTTP(&idleConnection{ResponseRecorder: httptest.NewRecorder(), reset: reset}, r)
+				}
+				other := handler(t, n)
+				go func() { _ = other.Run(t.Context()) }()
+				time.AfterFunc(time.Second, func() { send(other, time.Hour, false) })
+				send(slow, c.waits, c.reset)
+				if all := jobs(n); len(all) != 2 || all[0].DuplicateOf != 0 || all[1].DuplicateOf != c.duplicateOf {
+					t.Errorf("want two jobs, the second a duplicate of %d, got %v", c.duplicateOf, all)
 				}
 			})
 		})

@@ -3,8 +3,6 @@ package ipp
 import (
 	"context"
 
-	"github.com/OpenPrinting/goipp"
-
 	"printq/internal/wait/turn"
 	"printq/node"
 	"printq/queue/queuepb"
@@ -27,16 +25,5 @@ func (h *Handler) commitInTurn(ctx context.Context, q *request, cmd *queuepb.Com
 	waiting, cancel := context.WithTimeout(ctx, h.options.CommitTimeout)
 	defer cancel()
 	_ = place.Await(waiting)
-	if ctx.Err() != nil { // the client may have sent the job to another member
-		return node.Answer{}, fail(goipp.StatusErrorServiceUnavailable, "the connection or the port closed before the job was stored: send it again")
-	}
-	// A retry may be next in line, and must not share the streak of its original.
-	if m := cmd.GetSubmit(); m.Streak != 0 {
-		m.Streak = h.seen.streak.Load()
-	}
-	a, err := h.commitDocument(ctx, cmd, payload)
-	if q.sender.departure() != connected {
-		h.missResponse(q)
-	}
-	return a, err
+	return h.commitUnlessRetried(ctx, q, cmd, payload)
 }

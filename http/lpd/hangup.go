@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"io"
-	"time"
 
 	"printq/http/internal/wire"
 	"printq/internal/wait"
@@ -14,13 +13,15 @@ import (
 
 var errMaybeRetried = errors.New("the same job was accepted while this member could not commit jobs")
 
-// outlastPort returns a context that ends with ctx, unless the client has closed right after its data. Its job then gets the
+func (n *session) departure() wire.Departure { return wire.HangupOf(n.Conn.Conn).Departure() }
+
+// outlastPort returns a context that ends with ctx, unless the client may assume success. Its job then gets the
 // commit timeout, or the time until the server stops.
 func (n *session) outlastPort(ctx context.Context) (context.Context, context.CancelFunc) {
 	kept, cancel := context.WithCancel(context.WithoutCancel(ctx))
 	stop := context.AfterFunc(ctx, func() {
 		defer cancel()
-		if a := wire.ArrivalsOf(n.Conn.Conn); a.Closed && a.Waited <= wire.PromptClose {
+		if n.departure().Unaware() {
 			n.outlasted.Store(true)
 			defer context.AfterFunc(n.serving, cancel)()
 			_ = wait.Sleep(kept, n.options.CommitTimeout)
@@ -29,27 +30,14 @@ func (n *session) outlastPort(ctx context.Context) (context.Context, context.Can
 	return kept, func() { stop(); cancel() }
 }
 
-// stillReads reports whether a client has closed only its sending side. Its host then acknowledges what was just written, instead of
-// resetting the connection.
-func (n *session) stillReads(ctx context.Context) bool {
-	ctx, cancel := context.WithTimeout(ctx, time.Second)
-	defer cancel()
-	for !wire.Acknowledged(n.Conn.Conn) {
-		if !wire.ArrivalsOf(n.Conn.Conn).Closed || wait.Sleep(ctx, 5*time.Millisecond) != nil {
-			return false
-		}
-	}
-	return true
-}
-
 // maxBuffered limits how much refuseData reads to find the end of the connection. It exceeds the size of the socket buffers.
 const maxBuffered = 16 << 20
 
-// refuseData refuses a job after its data was asked for, and tracks it if the client has closed the connection.
+// refuseData refuses a job after its data was asked for, and tracks it if the client has left.
 func (n *session) refuseData(cause error) error {
 	if n.options.Tracker != nil {
 		n.SetIdle(wire.PromptClose / 2)
-		if _, err := n.r.Discard(maxBuffered); err == io.EOF {
+		if _, err := n.r.Discard(maxBuffered); err == io.EOF || n.departure().Unaware() {
 			n.options.Tracker.Track(n.Host(), n.printer+" over LPD")(cause)
 		}
 		n.SetIdle(n.options.IdleTimeout)

@@ -53,11 +53,11 @@ func (n *session) receive(ctx context.Context) error {
 		if err != nil || submitted == nil {
 			return err
 		}
-		before := wire.ArrivalsOf(n.Conn.Conn)
+		left := n.departure()
 		if err := n.acknowledge(); err != nil {
 			return err
 		}
-		missed := before.Waited > wire.PromptClose && !n.stillReads(ctx) // the client has timed out, and may retry
+		missed := left == wire.GaveUp && (wire.Bounced(n.Conn.Conn) || !wire.Acknowledged(n.Conn.Conn)) // or it has closed only its sending side
 		// More data or an orderly end shows that the client has received the acknowledgement.
 		n.Busy(false)
 		turn.From(ctx).Rest()

@@ -32,6 +32,7 @@ type Conn struct {
 	place     *turn.Place // until its first request is known not to be a Print-Job, or is committed
 	// Values that the requests of this connection share.
 	values sync.Map
+	held   heldContinue
 
 	mu sync.Mutex // guards the fields below
 	// All responses so far were handed to the kernel, and no further request has begun.
@@ -169,7 +170,7 @@ func (c *Conn) Write(p []byte) (int, error) {
 	if closing {
 		c.awaitClose()
 	}
-	return c.Conn.Write(p)
+	return c.write(p)
 }
 
 const (
@@ -188,6 +189,7 @@ func (c *Conn) awaitClose() {
 
 // Read implements net.Conn.
 func (c *Conn) Read(p []byte) (int, error) {
+	c.continueIfAwaited()
 	n, err := c.place.Read(c.Conn, p)
 	c.mu.Lock()
 	switch {
@@ -247,5 +249,5 @@ func (c *Conn) WhenSeen(f func()) {
 func (c *Conn) InTransit() (yes, broken bool) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	return c.stranded || !c.broken && queued(c.Conn), c.broken
+	return c.stranded || !c.broken && unacknowledged(c.Conn) > 1, c.broken // a FIN counts as a byte
 }

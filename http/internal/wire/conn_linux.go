@@ -3,6 +3,7 @@ package wire
 import (
 	"net"
 	"syscall"
+	"time"
 
 	"golang.org/x/sys/unix"
 )
@@ -17,11 +18,24 @@ func Acknowledged(c net.Conn) bool {
 	})
 }
 
-// queued reports whether the send queue of c is known to hold data.
-func queued(c net.Conn) bool {
+// unacknowledged returns how many bytes are known to be in the send queue of c.
+func unacknowledged(c net.Conn) (bytes int) {
+	askSocket(c, func(fd int) bool {
+		bytes, _ = unix.IoctlGetInt(fd, unix.SIOCOUTQ) // 0 after an error
+		return true
+	})
+	return bytes
+}
+
+// readableWithin waits until a read of c would not block, and reports whether that happened in time.
+func readableWithin(c net.Conn, d time.Duration) bool {
 	return askSocket(c, func(fd int) bool {
-		left, err := unix.IoctlGetInt(fd, unix.SIOCOUTQ)
-		return left > 1 && err == nil // a FIN counts as a byte
+		for {
+			n, err := unix.Poll([]unix.PollFd{{Fd: int32(fd), Events: unix.POLLIN}}, int(d.Milliseconds()))
+			if err != unix.EINTR {
+				return n > 0
+			}
+		}
 	})
 }
 

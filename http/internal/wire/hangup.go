@@ -3,19 +3,58 @@ package wire
 import (
 	"context"
 	"fmt"
+	"net"
 	"time"
 )
 
-// PromptClose is how soon after its data a client closes the connection if it does not wait for a response. A client that closes
-// later may have timed out, and may send its job again.
+// PromptClose is how soon after its data a client closes the connection if it does not wait for a response.
 const PromptClose = 500 * time.Millisecond
+
+// CloseLag is how soon a close that was queued behind data follows that data.
+const CloseLag = 100 * time.Millisecond
 
 // ErrPortClosed is the cause with which requests are canceled when their listener closes.
 var ErrPortClosed = fmt.Errorf("the port has closed: %w", context.Canceled)
 
-// Arrivals tells when a client's packets reached this host, even if the process was not running. The zero value means unknown.
-type Arrivals struct {
-	Age    time.Duration // of the last data
-	Closed bool          // the client has closed its side in good order
-	Waited time.Duration // if Closed: at most this long after its last data
+// A Departure tells whether a client has left before the result of its job, and why.
+type Departure int
+
+const (
+	Connected   Departure = iota
+	NeverWaited           // it assumes success, and will not send the job again
+	GaveUp                // it knows of a failure, and may send the job again
+	Unclear               // either of the two
+)
+
+// Unaware reports whether the client may assume success. Its job must then be committed, or raise an alarm.
+func (d Departure) Unaware() bool { return d == NeverWaited || d == Unclear }
+
+// A Hangup is what is known about the end of a connection. The zero value means that it is open.
+type Hangup struct {
+	Closed, Reset bool          // the client has closed its side in good order, or the connection is broken
+	Age           time.Duration // of the last data
+	Waited        time.Duration // from the last data to the end; 0: unknown
+	Backlog       bool          // the server has kept the last data waiting, and the close may have waited behind it
+}
+
+// Departure decides whether the client has waited for its result.
+func (h Hangup) Departure() Departure {
+	switch {
+	case !h.Closed && !h.Reset:
+		return Connected
+	case h.Waited > PromptClose:
+		return GaveUp
+	case h.Reset, h.Backlog:
+		return Unclear
+	}
+	return NeverWaited
+}
+
+// Bounced reports whether the client's host answers what was just written with a reset, because nobody is left to read it. It waits up
+// to a second for the answer.
+func Bounced(c net.Conn) bool {
+	for began := time.Now(); !HangupOf(c).Reset && unacknowledged(c) > 0 && time.Since(began) < time.Second; {
+		time.Sleep(time.Millisecond)
+	}
+	return HangupOf(c).Reset && unacknowledged(c) > 0
 }

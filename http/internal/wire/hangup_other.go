@@ -4,5 +4,5 @@ package wire
 
 import "net"
 
-// ArrivalsOf knows nothing outside Linux.
-func ArrivalsOf(net.Conn) Arrivals { return Arrivals{} }
+// HangupOf knows nothing outside Linux.
+func HangupOf(net.Conn) Hangup { return Hangup{} }

@@ -1,0 +1,63 @@
+package ipp
+
+import (
+	"context"
+	"time"
+
+	"github.com/OpenPrinting/goipp"
+	"google.golang.org/protobuf/proto"
+
+	httpwire "printq/http/internal/wire"
+	"printq/node"
+	"printq/queue"
+	"printq/queue/queuepb"
+)
+
+// A client that has left may send its Print-Job to another member, which may commit it first. This file keeps the original from printing, too.
+
+// appliedIndex returns the last entry that is applied here, or 0 if the cluster cannot look for such retries.
+func (h *Handler) appliedIndex() uint64 {
+	n, ok := h.options.Node.(interface {
+		Applied() node.Position
+		Access() *queue.Access
+	})
+	if !ok || n.Access().Version() < queue.OwnerVersion {
+		return 0
+	}
+	return n.Applied().Index
+}
+
+// keeps reports whether a job is committed although its client has left.
+func (h *Handler) keeps(d httpwire.Departure) bool {
+	return d == httpwire.NeverWaited || d == httpwire.Unclear && h.appliedIndex() != 0
+}
+
+// commitUnlessRetried commits a Print-Job. Its client may leave while the command is on its way, so the first attempt makes no job
+// if an identical job overtakes it. By the second attempt, it is known whether the client has left.
+func (h *Handler) commitUnlessRetried(ctx context.Context, q *request, cmd *queuepb.Command, payload []byte) (node.Answer, error) {
+	q.sender.awaitQueuedClose()
+	for _, index := range []uint64{h.appliedIndex(), 0} {
+		d := q.sender.departure()
+		if ctx.Err() != nil || d != httpwire.Connected && !h.keeps(d) {
+			break
+		}
+		attempt := proto.CloneOf(cmd)
+		if m := attempt.GetSubmit(); m.Streak != 0 {
+			m.Streak = h.seen.streak.Load() // a retry may be next in line, and must not share the streak of its original
+			switch d {
+			case httpwire.Connected:
+				m.UnlessAfter = index
+			case httpwire.Unclear:
+				m.RetriedWithin = int64(time.Since(q.sender.sent) + h.options.CommitTimeout)
+			}
+		}
+		a, err := h.commitDocument(ctx, attempt, payload)
+		if q.sender.departure() != httpwire.Connected {
+			h.missResponse(q)
+		}
+		if err != nil || !a.Repeated {
+			return a, err
+		}
+	}
+	return node.Answer{}, fail(goipp.StatusErrorServiceUnavailable, "the connection or the port closed before the job was stored: send it again")
+}
