@@ -121,6 +121,9 @@ func TestConsoleHungServer(t *testing.T) {
 	b.reads("One job waits for you")
 	b.reads("Member 1 does not answer. This page goes on with member")
 	wake()
+	// The page asks its own member for the cookie in the background. That member answers 503 until it reaches a leader.
+	harness.Until(ctx, t, "member 1 has set the cookie", func() bool { return b.whoAmI().Name == "Ana" })
+	b.excuse("503 (Service Unavailable) http://" + h.Members[0].Addr + "/v1/session")
 
 	wake = h.hang(ctx, b.inUse(h))
 	b.press("Print")

@@ -171,13 +171,16 @@ func (b *browser) hasFocus(name string) {
 // gets waits until the browser has reported a response with a status, and takes that for no mistake.
 func (b *browser) gets(status string) {
 	b.t.Helper()
-	harness.Until(b.ctx, b.t, "the browser reports the status "+status, func() bool {
-		b.mu.Lock()
-		defer b.mu.Unlock()
-		before := len(b.mistakes)
-		b.mistakes = slices.DeleteFunc(b.mistakes, func(text string) bool { return strings.Contains(text, "status of "+status) })
-		return len(b.mistakes) < before
-	})
+	harness.Until(b.ctx, b.t, "the browser reports the status "+status, func() bool { return b.excuse(status) })
+}
+
+// excuse forgets the responses with a status that the browser has reported so far, and reports whether there were any.
+func (b *browser) excuse(status string) bool {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	before := len(b.mistakes)
+	b.mistakes = slices.DeleteFunc(b.mistakes, func(text string) bool { return strings.Contains(text, "status of "+status) })
+	return len(b.mistakes) < before
 }
 
 func (b *browser) whoAmI() api.Caller {
