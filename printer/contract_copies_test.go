@@ -6,9 +6,9 @@ import (
 	"time"
 
 	"printq/integration/emulator"
-	"printq/integration/testsize"
 	"printq/printer/document"
 	"printq/printer/pjl"
+	"printq/printer/stream"
 	"printq/queue"
 	"printq/queue/queuepb"
 )
@@ -22,12 +22,7 @@ func onCopier(t *testing.T, name string, change func(*emulator.Options), scenari
 	if change != nil {
 		change(&model)
 	}
-	for i, way := range []string{direct, behindHead, atShop} {
-		t.Run(name+"/"+way, func(t *testing.T) {
-			testsize.Sample(t, name, i, 3)
-			onWay(t, way, model, withPJL, scenario)
-		})
-	}
+	onModels(t, name, "copier", scenario, func(string) (emulator.Options, stream.Options) { return model, withPJL })
 }
 
 func (x *route) submitFromDriver(format, data string, copies uint32) {

@@ -13,8 +13,8 @@ import (
 	"time"
 
 	"printq/integration/emulator"
-	"printq/integration/testsize"
 	"printq/printer/document"
+	"printq/printer/stream"
 	"printq/queue"
 	"printq/queue/queuepb"
 )
@@ -88,17 +88,11 @@ func TestContractWarnsOfLoss(t *testing.T) {
 var uncountedLasers = map[string]emulator.Options{"pages": {}, "jobs": {NoPageStatus: true}, "state": {NoStatus: true}}
 
 func onUncounted(t *testing.T, name, printers string, scenario func(*route)) {
-	models, ways := strings.Fields(printers), []string{direct, behindHead, atShop}
-	for i, printer := range models {
+	onModels(t, name, printers, scenario, func(printer string) (emulator.Options, stream.Options) {
 		model := uncountedLasers[printer]
 		model.NoPageCount, model.PageTime, model.Mechanics = true, time.Second, contractPrinters["laser"].model.Mechanics
-		for j, way := range ways {
-			t.Run(name+"/"+printer+"/"+way, func(t *testing.T) {
-				testsize.Sample(t, name, i*len(ways)+j, len(models)*len(ways))
-				onWay(t, way, model, withPJL, scenario)
-			})
-		}
-	}
+		return model, withPJL
+	})
 }
 
 func (x *route) cutPower() {

@@ -57,12 +57,20 @@ func movingZebra() emulator.Options {
 
 // onAllWays runs a scenario in each way, with each of the named contractPrinters. The quick run takes one way and one printer.
 func onAllWays(t *testing.T, name, printers string, scenario func(*route)) {
+	onModels(t, name, printers, scenario, func(printer string) (emulator.Options, stream.Options) {
+		return contractPrinters[printer].model, contractPrinters[printer].options
+	})
+}
+
+// onModels is like onAllWays, but gets each named printer from lookUp.
+func onModels(t *testing.T, name, printers string, scenario func(*route), lookUp func(string) (emulator.Options, stream.Options)) {
 	models, ways := strings.Fields(printers), []string{direct, behindHead, atShop}
 	for i, printer := range models {
+		model, options := lookUp(printer)
 		for j, way := range ways {
 			t.Run(name+"/"+printer+"/"+way, func(t *testing.T) {
 				testsize.Sample(t, name, i*len(ways)+j, len(models)*len(ways))
-				onWay(t, way, contractPrinters[printer].model, contractPrinters[printer].options, scenario)
+				onWay(t, way, model, options, scenario)
 			})
 		}
 	}
