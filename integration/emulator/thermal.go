@@ -19,6 +19,8 @@ type Thermal struct {
 	PrintsQueries bool
 	// ConfirmsEarly answers GS ( H on arrival, even without paper.
 	ConfirmsEarly bool
+	// SkipsEmptyFeed does not treat ESC J 0 and ESC d 0 as print data unless they follow text, so GS ( H after them does not wait for the paper.
+	SkipsEmptyFeed bool
 
 	// ParseTime is how long a ZPL format takes to show in ~HS, and to begin.
 	ParseTime time.Duration

@@ -17,6 +17,7 @@ type escposReader struct {
 	reported     string // the last automatic status
 	deselected   bool   // ESC = has turned to another device, such as a customer display
 	afterSetting bool   // the last command has neither printed nor moved the paper
+	inLine       bool   // text waits for the end of its line
 }
 
 const (
@@ -90,7 +91,10 @@ func (e *escposReader) obey(from *session, c string) {
 	// GS ( H is about the data just before it, and waits for the paper only if that is print data.
 	early := o.ConfirmsEarly || e.afterSetting && !e.p.stopped()
 	if c != "\x00" && !is(dleEOT) && !is(processID) {
-		e.afterSetting = len(c) > 1 && !inks && !cuts && !is("\x1bJ") && !is("\x1bd")
+		feeds := is("\x1bJ") || is("\x1bd")
+		skipped := feeds && c[2] == 0 && !e.inLine && o.SkipsEmptyFeed
+		e.afterSetting = len(c) > 1 && !inks && !cuts && !feeds || skipped
+		e.inLine = c[0] > ' ' || e.inLine && !feeds && c != "\n"
 	}
 	switch {
 	case is("\x1b="):

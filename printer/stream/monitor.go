@@ -65,6 +65,8 @@ type monitor interface {
 	postamble() []byte
 	// beforeUnit returns commands that go after the first used bytes of a unit.
 	beforeUnit(head []byte) (commands []byte, used int)
+	// withQuery is given all bytes of a unit before they are written, and returns them. It may insert a query into the last part.
+	withQuery(number int, part []byte, last bool) []byte
 	// afterUnit is called when all of a unit was written. It may ask the printer about that unit.
 	afterUnit(s *sending, number int) error
 	// warmsUp reports whether the printer may still be at its first page, and need neither read nor answer.
@@ -138,6 +140,8 @@ func (basics) room(*sending) int                          { return 0 }
 func (basics) follows(device.Job) device.Readiness        { return device.Readiness{} }
 func (basics) join(*sending)                              {}
 func (basics) firstAhead(*sending) (device.Outcome, bool) { return device.Outcome{}, false }
+
+func (basics) withQuery(_ int, part []byte, _ bool) []byte { return part }
 
 func (basics) askModel(context.Context) (string, bool, error) { return "", true, nil }
 

@@ -1,6 +1,7 @@
 package stream
 
 import (
+	"context"
 	"io"
 	"strings"
 	"testing"
@@ -17,10 +18,12 @@ const soup, toDisplay = "\x1b@1 x soup\n" + escpos.Cut, "\x1b=\x02\fTOTAL 4.50"
 func TestReceiptIsOutWhateverEndsIt(t *testing.T) {
 	for name, end := range map[string]string{
 		"cut": "", "reset": escpos.Reset, "drawer": "\x1bp\x00\x19\xfa", "style": "\x1bE\x00", "unknown command": "\x1b\x07",
-		"display": toDisplay, "display and back": toDisplay + "\n\x1b=\x01",
+		"empty feed": escpos.Flush, "display": toDisplay, "display and back": toDisplay + "\n\x1b=\x01",
 	} {
+		model := emulator.EpsonTMT88V
+		model.Thermal.SkipsEmptyFeed = name != "unknown command"
 		for _, query := range []string{"status=escpos", "status=escpos&confirm=off"} {
-			withEmulator(t, emulator.EpsonTMT88V, query, func(x *labelRig) {
+			withEmulator(t, model, query, func(x *labelRig) {
 				if _, err := x.d.Open(x.t.Context(), device.Opening{}); err != nil {
 					x.t.Fatal(err)
 				}
@@ -37,6 +40,46 @@ func TestReceiptIsOutWhateverEndsIt(t *testing.T) {
 			})
 		}
 	}
+}
+
+func TestQueryFollowsLastPrintCommand(t *testing.T) {
+	const drawer = "\x1bp\x00\n\n"
+	const image = "\x1dv0\x00\x01\x00\x05\x00\n" + escpos.Cut // its pixels look like commands
+	for name, c := range map[string]struct{ printed, tail string }{
+		"cut":   {"a\n" + escpos.Cut, drawer + escpos.Reset},
+		"image": {image, drawer},
+		"large": {strings.Repeat("\x00", maxWholeUnit-3) + "a\n", drawer}, // the tail spans two chunks
+	} {
+		withEmulator(t, emulator.EpsonTMT88V, "status=escpos", func(x *labelRig) {
+			var wire strings.Builder
+			dial := x.d.dial
+			x.d.dial = func(ctx context.Context) (Conn, error) {
+				conn, err := dial(ctx)
+				return copyingConn{conn, &wire}, err
+			}
+			if _, err := x.d.Open(x.t.Context(), device.Opening{}); err != nil {
+				x.t.Fatal(err)
+			}
+			sent, err := x.print(document.ESCPOS, c.printed+c.tail)
+			_, rest, _ := strings.Cut(wire.String(), c.printed+escpos.AskProcessed(""))
+			rest = strings.ReplaceAll(rest[min(4, len(rest)):], escpos.AskStatus, "")
+			if err != nil || sent.Out != 1 || rest != c.tail+escpos.Select+escpos.AutomaticOff {
+				x.t.Errorf("%s: %+v, %v, with %q after the query", name, sent, err, rest)
+			}
+		})
+	}
+}
+
+// A copyingConn records what is written to it.
+type copyingConn struct {
+	Conn
+	wire *strings.Builder
+}
+
+func (c copyingConn) Write(p []byte) (int, error) {
+	n, err := c.Conn.Write(p)
+	c.wire.Write(p[:n])
+	return n, err
 }
 
 // Another program, or a leader that died, may have left the customer display selected.

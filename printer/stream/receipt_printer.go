@@ -5,6 +5,7 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"slices"
 	"time"
 
 	"printq/internal/device/dialect"
@@ -14,8 +15,8 @@ import (
 	"printq/printer/internal/ending"
 )
 
-// With status=escpos each unit is followed by GS ( H with a new ID, and is out when the printer returns that ID. The
-// question is never repeated: a printer that has lost the unit would answer the second one, too.
+// With status=escpos the last print command of each unit is followed by GS ( H with a new ID. The unit is out when the printer
+// returns that ID. The question is never repeated: a printer that has lost the unit would answer the second one, too.
 //
 // With confirm=off, a printer that answers GS r gets that after each unit instead. The answer waits its turn in the receive buffer
 // (Epson, TM-U295 specification), so jobs wait in printq and not there. It has no ID, and confirms nothing.
@@ -37,6 +38,9 @@ type receiptPrinter struct {
 	inOrder bool   // the printer has answered the last GS r
 	paced   bool   // with confirm=off: GS r follows the current unit
 	padded  bool   // it was sent zeros, because it seemed to wait for the rest of an image
+
+	scanner escpos.Scanner // follows the unit that is being written, with printq's own commands around it
+	inside  bool           // the question is inside the last unit, before commands that print nothing
 
 	// restarted means that the printer has restarted since the last unit began. A serial or USB port stays open then, and
 	// the printer would confirm the rest of the unit.
@@ -135,17 +139,38 @@ func (p *receiptPrinter) beforeUnit(head []byte) (commands []byte, used int) {
 	return []byte(escpos.AutomaticOn), used
 }
 
+// withQuery asks for the confirmation before a final reset, drawer pulse or the like. After those, the answer would not wait for the paper.
+func (p *receiptPrinter) withQuery(number int, part []byte, last bool) []byte {
+	if _, _ = p.scanner.Write(part); !last {
+		return part
+	}
+	tail, ok := p.scanner.Tail()
+	if p.inside = p.confirms() && ok && 0 < tail && tail <= int64(len(part)); !p.inside {
+		return part
+	}
+	p.id, p.unit = escpos.NewID(), number
+	return slices.Insert(part, len(part)-int(tail), []byte(escpos.AskProcessed(p.id))...)
+}
+
+// closing returns the commands after a unit. They include the question, unless withQuery has asked it.
+func (p *receiptPrinter) closing(number int) string {
+	if p.inside {
+		return escpos.Select + escpos.AutomaticOff
+	}
+	p.id, p.unit = escpos.NewID(), number
+	fallback, question := escpos.Select+escpos.Flush, escpos.AskProcessed(p.id)+escpos.AutomaticOff
+	if p.paced {
+		fallback, question = escpos.Select, escpos.AskInOrder
+	}
+	if tail, ok := p.scanner.Tail(); ok && tail == 0 {
+		return question
+	}
+	return fallback + question
+}
+
 // afterUnit asks for the confirmation, and for the state before the next unit of the window.
 func (p *receiptPrinter) afterUnit(s *sending, number int) error {
 	if p.confirms() || p.paced {
-		p.id, p.unit = escpos.NewID(), number
-		prefix, question := escpos.Select+escpos.Flush, escpos.AskProcessed(p.id)+escpos.AutomaticOff
-		if p.paced {
-			prefix, question = escpos.Select, escpos.AskInOrder
-		}
-		if r := s.ending.Receipt; r == nil || !r.EndsWithPrinting() {
-			question = prefix + question
-		}
 		p.limit = min(confirmTime+time.Duration((p.c.written-p.unitStart)>>10)*time.Second, maxConfirmTime)
 		if r := s.ending.Receipt; r != nil {
 			p.limit = max(p.limit, time.Duration(r.Lines())*lineTime+time.Duration(r.Receipts())*cutTime)
@@ -155,10 +180,11 @@ func (p *receiptPrinter) afterUnit(s *sending, number int) error {
 		if r := s.ending.Receipt; r != nil && !r.Known() { // its last command may lack parameters
 			zeros = make([]byte, ending.MaxParameters)
 		}
-		if err := s.writeCommands(append(zeros, question...)); err != nil {
+		if err := s.writeCommands(append(zeros, p.closing(number)...)); err != nil {
 			return err
 		}
 	}
+	p.scanner = escpos.Scanner{}
 	if number == s.w.To {
 		return nil
 	}
@@ -212,6 +238,8 @@ func (p *receiptPrinter) out(s *sending) int {
 	switch {
 	case !p.confirms() && !p.paced:
 		return s.acknowledged
+	case p.id == "" && p.inside: // the answer does not show that the rest has arrived
+		return max(min(p.unit, s.mayHaveArrived()), s.w.From)
 	case p.id == "":
 		return max(p.unit, s.w.From)
 	}

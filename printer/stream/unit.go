@@ -21,6 +21,8 @@ const (
 	maxFraming = 1 << 10
 	// chunkSize is how much of a larger unit is read at once.
 	chunkSize = 64 << 10
+	// lastChunkSize is the size of the last chunk, into which a monitor may insert a query.
+	lastChunkSize = 4 << 10
 )
 
 // sendUnit writes a unit. It returns nil when the system has all of it.
@@ -64,10 +66,15 @@ func (s *sending) sendWhole(number int, piece device.Piece) error {
 	}
 	s.progress.blanks.add(s.w.Job, number, body)
 	header, used := s.header(number, body)
-	whole := slices.Concat(header, s.track(body[used:]), s.trailer(number))
+	return s.writeLast(number, header, body[used:])
+}
+
+// writeLast writes the last part of a unit, which may be all of it, together with the trailer.
+func (s *sending) writeLast(number int, header, body []byte) error {
+	data := s.monitor.withQuery(number, slices.Concat(header, s.track(body), s.trailer(number)), true)
 	s.partial = true
-	end := s.written + int64(len(whole))
-	err = s.writeData(number, whole)
+	end := s.written + int64(len(data))
+	err := s.writeData(number, data)
 	s.partial = s.written < end // an error may come after the last byte
 	return err
 }
@@ -87,23 +94,24 @@ func (s *sending) sendChunks(number int, piece device.Piece) error {
 		return err
 	}
 	_, _ = body.Discard(used) // they are in the buffer
-	if err := s.writeCommands(header); err != nil {
+	if err := s.writeCommands(s.monitor.withQuery(number, header, false)); err != nil {
 		return err
 	}
 	s.progress.blanks.add(s.w.Job, number, nil)
 	size, buffer := int64(used), make([]byte, chunkSize)
 	s.partial = true
+	front := io.LimitReader(body, piece.Size-size-lastChunkSize)
 	for {
-		n, err := body.Read(buffer)
+		n, err := front.Read(buffer)
 		if n > 0 {
 			size += int64(n)
 			if err := s.follow(number, buffer[:n], piece.Size-size); err != nil {
 				return err
 			}
-			if err := s.writeData(number, s.track(buffer[:n])); err != nil {
+			if err := s.writeData(number, s.monitor.withQuery(number, s.track(buffer[:n]), false)); err != nil {
 				return err
 			}
-			if s.w.Job.Units == 1 && size < piece.Size && s.stopping() {
+			if s.w.Job.Units == 1 && s.stopping() {
 				return s.monitor.stopInside(s)
 			}
 		}
@@ -113,11 +121,22 @@ func (s *sending) sendChunks(number int, piece device.Piece) error {
 			return documentError{fmt.Errorf("read unit %d: %w", number, err)}
 		}
 	}
-	if size != piece.Size {
-		return wrongSize(number, size, piece.Size)
+	return s.sendLastChunk(number, body, size, piece.Size)
+}
+
+// sendLastChunk writes the rest of a large unit, of which sent bytes were written.
+func (s *sending) sendLastChunk(number int, body io.Reader, sent, size int64) error {
+	chunk, err := io.ReadAll(io.LimitReader(body, chunkSize))
+	if err != nil {
+		return documentError{fmt.Errorf("read unit %d: %w", number, err)}
 	}
-	s.partial = false
-	return s.writeCommands(s.trailer(number))
+	if got := sent + int64(len(chunk)); got != size {
+		return wrongSize(number, got, size)
+	}
+	if err := s.follow(number, chunk, 0); err != nil {
+		return err
+	}
+	return s.writeLast(number, nil, chunk)
 }
 
 func wrongSize(number int, got, want int64) error {

@@ -16,14 +16,15 @@ type Scanner struct {
 	lines   int
 	inLine  bool // text waits for the end of its line
 
-	printedLast bool // the last command ends a line, feeds or cuts
-	deselected  bool // ESC = has turned the printer off
-	shared      bool // ESC = has selected anything but the printer alone
+	size       int64 // of all data so far
+	last       lastPrint
+	deselected bool // ESC = has turned the printer off
 }
 
 // Write never fails.
 func (s *Scanner) Write(p []byte) (int, error) {
 	size := len(p)
+	s.size += int64(size)
 	if len(s.pending) > 0 {
 		p, s.pending = append(s.pending, p...), nil
 	}
@@ -35,7 +36,8 @@ func (s *Scanner) Write(p []byte) (int, error) {
 		case s.deselected && !strings.HasPrefix(Select, string(p[:min(len(p), 2)])):
 			p = p[1:]
 		case p[0] >= ' ' || strings.IndexByte(Prefixes, p[0]) < 0:
-			if s.printedLast = p[0] == '\n'; s.printedLast {
+			s.last.character(p[0], s.size-int64(len(p))+1)
+			if p[0] == '\n' {
 				s.lines++
 			}
 			s.inLine = p[0] > ' ' || s.inLine && p[0] != '\n' && p[0] != '\f'
@@ -72,17 +74,18 @@ func (s *Scanner) begin(p []byte) bool {
 	}
 	s.skip, s.unknown = n, s.unknown || !known
 	c := string(p[:min(n, header)])
-	s.image, s.printedLast = isRaster(c), false
+	s.image = isRaster(c)
+	s.last.command(c, s.size-int64(len(p))+n)
 	switch c[:2] {
 	case "\x1b=": // after an unknown command, these bytes may be part of an image
-		s.deselected, s.shared = c[2]&1 == 0 && !s.unknown, c != Select
+		s.deselected = c[2]&1 == 0 && !s.unknown
 	case "\x1dV", "\x1bi", "\x1bm":
 		if s.inked {
 			s.cuts++
 		}
-		s.inked, s.inLine, s.printedLast = false, false, true
+		s.inked, s.inLine = false, false
 	case "\x1bd", "\x1be", "\x1bJ", "\x1bK", "\x1b\f", "\x1b@":
-		s.inLine, s.lines, s.printedLast = false, s.lines+1, c != Reset
+		s.inLine, s.lines = false, s.lines+1
 	case "\x1d:", "\x1d^": // a macro may print and cut any number of times
 		s.unknown = true
 	default:
@@ -115,8 +118,11 @@ func (s *Scanner) InImage() bool { return s.image && s.skip > 0 }
 // Known reports whether all commands were understood. If not, the other results are guesses.
 func (s *Scanner) Known() bool { return !s.unknown }
 
-// EndsWithPrinting reports whether AskProcessed can follow the document without Select and Flush.
-func (s *Scanner) EndsWithPrinting() bool { return s.printedLast && !s.shared && !s.unknown }
+// Tail returns how many bytes follow the last command that prints, feeds or cuts. AskProcessed belongs before them.
+// ok is false if no such place is known for certain.
+func (s *Scanner) Tail() (n int64, ok bool) {
+	return s.size - s.last.end, s.last.end > 0 && !s.last.buffered && !s.unknown && s.Missing() == 0
+}
 
 // Receipts returns the number of cuts with content before them. Content after the last cut is one more.
 func (s *Scanner) Receipts() int {
