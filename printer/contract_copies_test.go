@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"printq/integration/emulator"
+	"printq/integration/testsize"
 	"printq/printer/document"
 	"printq/printer/pjl"
 	"printq/printer/stream"
@@ -174,4 +175,28 @@ func TestContractOwnCopiesDoNotFit(t *testing.T) {
 		x.submitFromDriver(document.PCL, "\x1bE\x1b&l2Xa\fb\fc\f", 1)
 		x.shows("sent")
 	})
+}
+
+// A printer that drops the second copy without a report shows a total that would fit two copies of a shorter document.
+func TestContractOwnCopiesAreCounted(t *testing.T) {
+	testsize.SkipQuick(t, "TestCopiesAreComplete in package stream has the rules")
+	t.Parallel()
+	const pages = "%%Page: 1 1\nshowpage\n%%Page: 2 2\nshowpage\n%%Page: 3 3\nshowpage\n%%Page: 4 4\nshowpage\n"
+	for name, c := range map[string]struct{ format, data, healthy string }{
+		"QTY":        {document.OctetStream, fourByTwo["QTY"], "confirmed"},
+		"PCL":        {document.PCL, fourByTwo["PCL"], "confirmed"},
+		"PCL XL":     {document.PCLXL, ") HP-PCL XL;2;0\n\x41" + strings.Repeat("\x43\xc1\x02\x00\xf8\x31\x44", 4) + "\x42", "confirmed"},
+		"PostScript": {document.PostScript, "%!PS-Adobe-3.0\n<</NumCopies 2>> setpagedevice {/#copies 3 -1 roll put} pop\n" + pages, "confirmed"},
+		"uncounted":  {document.PostScript, "%!PS\n/#copies 2 def\n" + strings.Repeat("showpage\n", 4), "sent"},
+	} {
+		onCopier(t, name+", dropped", func(o *emulator.Options) { o.Copying, o.OtherPages = emulator.OneCopy, 4 }, func(x *route) {
+			x.submitFromDriver(c.format, c.data, 1)
+			x.shows("sent")
+		})
+		onCopier(t, name, func(o *emulator.Options) { o.Copying, o.OtherPages = emulator.EndsAfterLastCopy, 4 }, func(x *route) {
+			x.submitFromDriver(c.format, c.data, 1)
+			x.shows(c.healthy)
+			x.want(8, "completed")
+		})
+	}
 }

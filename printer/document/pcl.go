@@ -16,6 +16,7 @@ type pclCounter struct {
 	read    int64
 	unknown bool
 	start   [8]byte
+	oneCopy bool // requests for copies are ignored
 }
 
 type pclState uint8
@@ -103,7 +104,7 @@ func (c *pclCounter) command(b byte) {
 	case "&pX", "*bV", "*bW": // transparent text, raster data
 		c.skip, c.dirty = c.value, true
 	case "&lX": // copies
-		c.unknown = c.unknown || c.value > 1
+		c.unknown = c.unknown || c.value > 1 && !c.oneCopy
 	case "&lA", "&lO", "&lH", "&lP", "&lS": // page size, orientation, paper source, page length, duplex eject the page
 		c.unknown = c.unknown || c.dirty
 	case "&fX": // running a macro, which may contain pages

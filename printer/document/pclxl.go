@@ -18,6 +18,7 @@ type xlCounter struct {
 	inSession, inPage bool
 	count             int
 	unknown           bool
+	oneCopy           bool // requests for copies are ignored
 }
 
 // An xlState says what the next byte belongs to.
@@ -76,7 +77,7 @@ func (c *xlCounter) outside(b byte) {
 	switch {
 	case b == '\n':
 		rest, copies := c.afterPJL()
-		if c.unknown = copies || len(rest) > 0 && !isXL(rest); isXL(rest) {
+		if c.unknown = copies && !c.oneCopy || len(rest) > 0 && !isXL(rest); isXL(rest) {
 			c.state, c.bigEndian = xlTag, rest[0] == '('
 		}
 		c.line = c.line[:0]
@@ -139,7 +140,7 @@ func (c *xlCounter) digit(b byte) {
 	case xlLength:
 		c.skip = int64(c.number) * c.element
 	case xlAttribute: // printers differ in how they report copies, and a maker's own data need not have a tag
-		c.unknown = c.number == xlPageCopies && c.value != 1 || c.number == xlVendorDataLength && c.value != 0
+		c.unknown = c.number == xlPageCopies && c.value != 1 && !c.oneCopy || c.number == xlVendorDataLength && c.value != 0
 	}
 	c.state = xlTag
 }

@@ -3,6 +3,7 @@ package stream
 import (
 	"bytes"
 	"regexp"
+	"slices"
 	"strconv"
 
 	"printq/printer/device"
@@ -17,6 +18,8 @@ type copyRequest struct {
 	varies   bool // the document has several quantities
 	number   int  // of copies, from any command that names more than 1; 0: unknown
 	mixed    bool // those commands disagree
+	single   bool // a driver's comment says that its PostScript code asks for one copy
+	duplex   bool // the document asks for both sides
 
 	bigEndian bool   // for PCL XL
 	tail      []byte // the last bytes, in which a command may begin
@@ -25,16 +28,29 @@ type copyRequest struct {
 // maxCopyCommand is the length up to which a command is found although it spans two chunks.
 const maxCopyCommand = 128
 
+// psOperand matches the word after a PostScript name. In "/#copies 3 -1 roll put", which Windows and CUPS write, it matches "3 -",
+// which is not a number: the value comes from the stack.
+const psOperand = `(\d+ -|\w+)(?:\b[^ ]| [^-])`
+
+// psNoValue has the operands that only look the name up, or unset it.
+var psNoValue = []string{"null", "get", "known", "knownget", "where"}
+
 // Each pattern begins with a literal, which keeps the search fast.
 var (
 	pjlQuantity  = regexp.MustCompile(`@PJL[ \t]+(?i:SET[ \t]+QTY)[ \t]*=[ \t]*(\d+)\s`)
 	copyCommands = []*regexp.Regexp{
 		regexp.MustCompile(`@PJL[^\r\n]*(?i:COPIES|QTY)[ \t]*=[ \t"]*(\d+)\D`),
 		regexp.MustCompile(`\x1b&l(?:[-+.\d]*[a-z])*\+?(\d+)[xX]`), // PCL 5
-		regexp.MustCompile(`NumCopies[\s:(]+(\w+)\W`),              // PostScript, where the number may be a variable
-		regexp.MustCompile(`#copies\s+(\w+)\W`),
+		regexp.MustCompile(`NumCopies[\s:(]+` + psOperand),
+		regexp.MustCompile(`#copies\s+` + psOperand),
 		regexp.MustCompile(`<copies\b[^>]*>\s*(\d+)\D`), // Xerox job tickets
 		regexp.MustCompile(`%XRXcopyCount:\s*(\d+)\D`),
+	}
+	singleCopy     = regexp.MustCompile(`NonPPDFeature: \*?NumCopies 1\s`)
+	duplexCommands = []*regexp.Regexp{
+		regexp.MustCompile(`@PJL[ \t]+(?i:SET[ \t]+DUPLEX[ \t]*=[ \t]*ON)`),
+		regexp.MustCompile(`\x1b&l(?:[-+.\d]*[a-z])*[12][sS]`),
+		regexp.MustCompile(`/Duplex\s+true`),
 	}
 )
 
@@ -53,14 +69,21 @@ func (r *copyRequest) scan(j device.Job, p []byte) {
 		for _, m := range command.FindAllSubmatch(p, -1) {
 			if n, err := strconv.Atoi(string(m[1])); err == nil {
 				r.add(n)
-			} else if !sized && string(m[1]) != "null" { // a document has no known size if such code may run
+			} else if !sized && !slices.Contains(psNoValue, string(m[1])) { // a document has no known size if such code may run
 				r.asked = true
 			}
 		}
 	}
+	r.single, r.duplex = r.single || singleCopy.Match(p), r.duplex || asksForDuplex(p)
 	r.bigEndian = r.bigEndian || bytes.Contains(p, []byte("( HP-PCL XL;"))
 	r.scanXL(p)
 	r.tail = append(p[:0], p[max(0, len(p)-maxCopyCommand):]...)
+}
+
+func asksForDuplex(p []byte) bool {
+	const xlHorizontal, xlVertical = "\xc0\x00\xf8\x35", "\xc0\x01\xf8\x35" // DuplexPageMode
+	return bytes.Contains(p, []byte(xlHorizontal)) || bytes.Contains(p, []byte(xlVertical)) ||
+		slices.ContainsFunc(duplexCommands, func(command *regexp.Regexp) bool { return command.Match(p) })
 }
 
 // add records a command that asks for n copies.

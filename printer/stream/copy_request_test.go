@@ -16,7 +16,7 @@ func TestCopyRequest(t *testing.T) {
 			little + "\xc1\x01\x00" + endPage + "\xc1\x00\x01" + endPage, big + "\xc1\x00\x02" + endPage, little + "\xc0\x02" + endPage,
 		},
 		false: {
-			"@PJL SET QTY=1\n@PJL SET COPIES=01\n", "QTY=2\n", "\x1b&l26a1X\x1b*p300X", "/#copies 1 def", "<</NumCopies null>>",
+			"@PJL SET QTY=1\n@PJL SET COPIES=01\n", "QTY=2\n", "\x1b&l26a1X\x1b*p300X", "/#copies 1 def", "<</NumCopies null>>", "/NumCopies known {",
 			little + "\xc1\x01\x00" + endPage, big + "\xc1\x00\x01" + endPage, endPage,
 		},
 	} {

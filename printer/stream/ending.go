@@ -38,6 +38,9 @@ func (s *sending) follow(number int, p []byte, left int64) error {
 	if s.answers {
 		s.job.copies.scan(s.w.Job, p)
 	}
+	if j := s.w.Job; s.answers && s.d.counts && j.Units == 1 && j.PagesPerUnit() == 0 && number == s.w.From+1 {
+		s.job.copies.count(p)
+	}
 	switch {
 	case !s.ending.Endless(left):
 		return nil

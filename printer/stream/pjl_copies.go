@@ -3,9 +3,11 @@ package stream
 import (
 	"cmp"
 	"fmt"
+	"io"
 	"time"
 
 	"printq/printer/device"
+	"printq/printer/document"
 	"printq/printer/pjl"
 )
 
@@ -23,6 +25,9 @@ const (
 type ownCopies struct {
 	copyRequest
 
+	counter io.Writer  // nil: the document is not counted
+	perCopy func() int // its result
+
 	named    int  // pages in the reports of a job's end
 	reported int  // pages in page statuses
 	afterEnd bool // a page status has followed the end of the job
@@ -34,6 +39,14 @@ type ownCopies struct {
 	saysReady bool          // a page has come after the printer had answered that it is idle
 
 	last, step int // the number in the last page status, and the pages of a sheet
+}
+
+// count takes the next bytes of a document whose pages the job does not know.
+func (c *ownCopies) count(p []byte) {
+	if c.counter == nil {
+		c.counter, c.perCopy = document.CountOneCopy()
+	}
+	_, _ = c.counter.Write(p) // it never fails
 }
 
 // pageStatus adds a page status. Its number may have begun again at the first sheet.
@@ -81,6 +94,25 @@ func (c *ownCopies) fits(pages int) bool {
 	}
 	uncollated := c.quantity < 2 && pages-c.named == n-1 // only the copies of the last page have followed the end
 	return c.named == 0 || pages == c.named || uncollated
+}
+
+// complete reports whether so many pages are certainly all copies of so many units.
+func (c *ownCopies) complete(j device.Job, units, pages int) bool {
+	perCopy := j.PagesPerUnit()
+	if c.counter != nil {
+		perCopy = c.perCopy()
+	}
+	duplex := c.duplex || c.step == 2 || sheetSides(j) == 2
+	switch {
+	case c.proves(pages):
+	case c.number == 0:
+		return c.single && c.fits(pages) && pages >= units*max(perCopy, 1)
+	case perCopy == 0, !c.fits(pages):
+		return false
+	case duplex && pages%2 == 0: // the total may include a blank back for each copy, and those could hide a missing copy
+		perCopy += perCopy % 2
+	}
+	return pages/c.number >= units*perCopy
 }
 
 // dropped reports whether the printer has stopped, and so many pages do not show that it has made all copies.
@@ -145,12 +177,12 @@ func (p *pjlPrinter) makesCopies() bool {
 func (p *pjlPrinter) copiesUnproven() bool {
 	c, out := &p.s.job.copies, p.pagesOut()
 	switch {
-	case !c.asked, c.proves(out):
+	case !c.asked:
 		return false
-	case p.jammed, !p.restsAfterCopies():
+	case !c.proves(out) && (p.jammed || !p.restsAfterCopies()):
 		return true
 	}
-	return !c.fits(out) || out/max(c.number, 1) < p.pagesSent()
+	return !c.complete(p.s.w.Job, p.s.begun-p.s.w.From, out)
 }
 
 // pagesUsed returns the pages of a finished window for the usage report. Some printers show copies only in their counter.

@@ -32,3 +32,41 @@ func TestCopyTotals(t *testing.T) {
 		}
 	}
 }
+
+func TestCopiesAreComplete(t *testing.T) {
+	const (
+		pcl, duplex = "\x1bE\x1b&l4Xa\fb\fc\f", "\x1bE\x1b&l1s4Xa\fb\fc\f"
+		macro       = pcl + "\x1b&f3X"
+		ps, code    = "%!PS-Adobe-3.0\n", " /NumCopies 4 -1 roll put /#copies 3 -1 roll put\n%%Page: 1 1\n%%Page: 2 2\n"
+		feature     = ps + "%%BeginNonPPDFeature: NumCopies "
+	)
+	for _, c := range []struct {
+		data                string
+		units, named, pages int
+		complete            bool
+	}{
+		{pcl, 1, 12, 12, true},
+		{pcl, 1, 0, 12, true},
+		{pcl, 1, 8, 8, false},
+		{pcl, 1, 2, 8, false},
+		{pcl, 2, 12, 12, false},
+		{duplex, 1, 12, 12, false}, // three copies with their blank backs
+		{duplex, 1, 16, 16, true},
+		{duplex, 1, 3, 12, true},
+		{macro, 1, 12, 12, false},
+		{macro, 1, 3, 12, true},
+		{feature + "1\n" + code, 1, 2, 2, true},
+		{feature + "2\n" + code, 1, 2, 2, false},
+		{feature + "2\n" + code, 1, 4, 4, true},
+		{ps + code, 1, 12, 12, false},
+	} {
+		own, job := ownCopies{named: c.named}, device.Job{Format: document.OctetStream, Units: 1, Copies: c.units}
+		for _, b := range []byte(c.data) {
+			own.scan(job, []byte{b})
+			own.count([]byte{b})
+		}
+		if got := own.complete(job, c.units, c.pages); got != c.complete {
+			t.Errorf("%d times %q, %d pages at the end of the job and %d in all: complete is %v", c.units, c.data, c.named, c.pages, got)
+		}
+	}
+}

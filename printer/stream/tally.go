@@ -135,6 +135,7 @@ func (p *pjlPrinter) unitsCounted() int {
 			units++
 		}
 	}
+	s.noPaper = s.noPaper || job.copies.asked && units > s.w.From // only a window that adds up shows all copies
 	return min(units, s.begun)
 }
 
