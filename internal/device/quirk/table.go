@@ -138,8 +138,9 @@ var table = []row{
 		models: "Epson TM-T20, T70, T81 to T83, T88IV and later, T90, T100, L90, L100, m10, m30, m50",
 		match:  named(`Epson.*\bTM-(T20|T70|T8[123]|T88(IV|V)|T90|T100|L90|L100|m[135]0)`), speaks: receipts, confirms: true,
 		handling: "detection gives other TM models `confirm=off`. The command is tried before a job is sent",
-		fact:     "`GS ( H` right after print data is answered when that is printed",
-		source:   "Epson, TM-T81 Specification, sheet 81, and TM-L90 Specification, sheet 145. It is assumed for the others",
+		fact:     "`GS ( H` right after print data is answered when that is printed. The TM-T88III, L60II, J2000, J2100, U210, U220, U230 and U300 lack it",
+		source: "Epson, ESC/POS Application Programming Guide 10.01, pages 425 and 428, for the TM-T90, the TM-L90 and those that lack it; TM-T81 Specification, sheet 81. " +
+			"It is assumed for the others: Epson's online page on `GS ( H` names them, but in a model selector that also has the TM-U220",
 	},
 }
 
