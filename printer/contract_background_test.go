@@ -125,3 +125,19 @@ func TestContractCutGroupsOnABackground(t *testing.T) {
 		}
 	})
 }
+
+func TestContractShiftedCuts(t *testing.T) {
+	t.Parallel()
+	for fields, want := range map[string]bool{"^BC^FD1^FS^CI28^FDa^FS": true, "^CI28^BC^FD1^FS^FDa^FS": false} {
+		onAllWays(t, fields, "zebra count", func(x *route) {
+			x.submitZPL("^XA" + fields + "^PQ40,20,0,Y^XZ")
+			all, whole := x.cutPowerAfter(3)
+			x.fact(&queuepb.Command{Body: &queuepb.Command_Resolve{Resolve: &queuepb.Resolve{Job: 1, Answer: &queuepb.Resolve_CameOut{CameOut: whole}}}})
+			x.awaitSheets(all + 40 - int(whole))
+			x.end()
+			if got := x.warningCodes(); strings.Contains(got, "content-cuts-shifted") != want {
+				x.t.Errorf("the warnings are %q", got)
+			}
+		})
+	}
+}

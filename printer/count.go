@@ -38,6 +38,10 @@ func (r *documentReader) inspect(ctx context.Context, d *Driver, op *Operation) 
 	if err := r.open(ctx, d, op); err != nil {
 		return 0, nil, err
 	}
+	if splitsGroups(op.Work) {
+		warnings, err := r.cutWarnings(op.Work)
+		return 0, warnings, err
+	}
 	if op.Work.Format == document.OctetStream {
 		warnings, err := r.checkReadable(op)
 		return 0, warnings, err

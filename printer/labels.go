@@ -65,7 +65,7 @@ func (c *Core) drained() *queuepb.Drain {
 	if i := c.interruption; i != nil && w != nil && i.attempt == w.Attempt && i.units == w.Printed {
 		d.Part = uint32(i.part) // the log is up to a second behind
 	}
-	if w != nil && w.CutsGroups && w.Omit > 0 && w.Printed == w.Start {
+	if w != nil && splitsGroups(w) {
 		d.First, d.Last = 0, 0 // the unit may have been sent as two formats, and the printer counts down only one at a time
 	}
 	if d == (device.Drain{}) {

@@ -22,7 +22,7 @@ func (p *planner) planned(w *queue.Work) bool {
 	case p.stops(w):
 		p.stopOperation()
 		return p.unwarned(w)
-	case !p.continuesText(w) && (!w.CanPlan || !mayCount && !drawAll && !p.inspects(w)):
+	case !p.continuesText(w) && !splitsGroups(w) && (!w.CanPlan || !mayCount && !drawAll && !p.inspects(w)):
 		return p.warned(w)
 	case counted.attempt != w.Attempt:
 		p.begin(p.countOperation(w, drawAll))

@@ -92,6 +92,14 @@ func TestOmit(t *testing.T) {
 	}
 }
 
+func TestShiftsCuts(t *testing.T) {
+	for labels, want := range map[int]bool{7: true, 10: false, 17: false} {
+		if got, err := ShiftsCuts(strings.NewReader("^XA^BC^FD1^FS^CI28^PQ20,5,0,Y^XZ"), labels); got != want || err != nil {
+			t.Errorf("after %d labels: %v, %v", labels, got, err)
+		}
+	}
+}
+
 // Whatever is said to be divisible loses exactly the omitted labels.
 func FuzzOmit(f *testing.F) {
 	for _, c := range omissions {

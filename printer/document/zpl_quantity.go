@@ -78,8 +78,23 @@ type batch struct {
 	from, to            int64
 	quantity, group     int
 	quantityAt, groupAt Section
-	once                bool   // sending it twice would change or discard labels
+	once                bool   // sending it twice would change or discard labels, or it is too large
 	reopen              string // replaces its ^XA when it is sent again
+}
+
+// after returns how many labels are left after so many, and how many of them the interrupted group lacks.
+func (b batch) after(labels int) (left, open int) {
+	if b.group > 0 && labels%b.group > 0 {
+		open = b.group - labels%b.group
+	}
+	return b.quantity - labels, open
+}
+
+// ShiftsCuts reports whether a unit in ZPL cuts or pauses after other labels than it should when [Omit] leaves out so many.
+func ShiftsCuts(unit io.Reader, labels int) (bool, error) {
+	b, err := firstBatch(unit)
+	left, open := b.after(labels)
+	return b.once && 0 < open && open < left, err
 }
 
 // inherited follows the settings that the fields of a format take from before that format.
@@ -128,15 +143,12 @@ func omitFromZPL(unit io.Reader, labels int) ([]edit, error) {
 	if err != nil || labels >= b.quantity {
 		return nil, err
 	}
-	left, open := b.quantity-labels, 0 // open is what the interrupted group lacks
-	if b.group > 0 && labels%b.group > 0 {
-		open = b.group - labels%b.group
-	}
+	left, open := b.after(labels)
 	finish := []edit{{b.quantityAt, strconv.Itoa(open)}, {b.groupAt, strconv.Itoa(open)}}
 	switch {
 	case open == left:
 		return finish, nil
-	case open == 0, open > left, b.once, b.to > int64(len(head)):
+	case open == 0, open > left, b.once:
 		return []edit{{b.quantityAt, strconv.Itoa(left)}}, nil
 	}
 	// A printer counts groups from the start of a format, so the remaining groups need a format of their own.
@@ -164,7 +176,7 @@ func firstBatch(unit io.Reader) (first batch, err error) {
 	l.printed = func() {
 		if l.count == 0 {
 			b.to, b.quantity, b.quantityAt = l.at, l.quantity, l.quantityAt
-			b.once = b.once || settings.changed || l.changes != changes
+			b.once = b.once || settings.changed || l.changes != changes || b.to > maxRepeated
 			if b.reopen = l.spell("^XA"); l.keeps { // reversed fields would erase themselves in the kept image
 				b.reopen = l.spell(clearBackground + "^XA^MCN")
 			}

@@ -1,0 +1,36 @@
+package printer
+
+import (
+	"slices"
+
+	"printq/internal/ticket"
+	"printq/printer/document"
+	"printq/queue"
+)
+
+// splitsGroups reports whether a job continues inside a ZPL quantity that may be cut in groups.
+func splitsGroups(w *queue.Work) bool {
+	return w.CutsGroups && w.Omit > 0 && w.Printed == w.Start
+}
+
+// cutWarnings returns the warnings about the content of such a job. It adds one if the cuts cannot stay in place.
+func (r *documentReader) cutWarnings(w *queue.Work) ([]ticket.Warning, error) {
+	units, err := newUnitReader(r.document, w)
+	if err != nil {
+		return nil, err
+	}
+	unit, err := units.wholeUnit(w.Start+1, false)
+	if err != nil {
+		return nil, err
+	}
+	shifts, err := document.ShiftsCuts(unit.Body, w.Omit)
+	warnings := withCode(w, ticket.Content)
+	shifted := ticket.Warning{
+		Code:    ticket.Content + "cuts-shifted",
+		Message: "the job continued inside a group of labels (^PQ), so the remaining cuts or pauses of that batch are shifted: check the size of each bundle",
+	}
+	if shifts && !slices.Contains(warnings, shifted) {
+		warnings = append(warnings, shifted)
+	}
+	return warnings, err
+}
