@@ -50,7 +50,7 @@ func (p *IPP) jobState(j *ippJob) goipp.Attribute {
 	if s == held && p.options.EmptyState != 0 {
 		s = state(p.options.EmptyState)
 	}
-	if s == processing && p.stopped() && (p.sheet == nil || p.jammed) {
+	if s == processing && p.saysStopped() && (p.sheet == nil || p.jammed) {
 		s = stopped
 	}
 	return enums("job-state", int(s))
@@ -64,7 +64,7 @@ func (p *IPP) jobReasons(j *ippJob) goipp.Attribute {
 	if j.state == processing && j.canceled {
 		reasons = append([]string{"processing-to-stop-point"}, reasons...)
 	}
-	if !j.state.ended() && p.stopped() {
+	if !j.state.ended() && p.saysStopped() {
 		reasons = append([]string{"printer-stopped"}, reasons...)
 	}
 	return keywords("job-state-reasons", reasons...)

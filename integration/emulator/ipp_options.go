@@ -28,6 +28,8 @@ type IPPOptions struct {
 	NoImpressions bool
 	// EmptyTray says that one of several trays is empty. The printer lists media-empty-error, and prints from another tray.
 	EmptyTray bool
+	// OnlyWarns says that the printer and its job stay processing without paper. Any empty tray is a media-empty-warning.
+	OnlyWarns bool
 	// History is the number of ended jobs that the printer remembers. The default is 100. A negative number means none.
 	History int
 	// MaxJobs is the number of open jobs at which the printer answers a further one with server-error-busy. 0 means no limit.

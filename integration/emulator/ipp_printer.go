@@ -22,11 +22,16 @@ func (p *IPP) operations() []int {
 	return out
 }
 
+// saysStopped reports whether the printer has stopped and tells its clients so.
+func (p *IPP) saysStopped() bool { return p.stopped() && !(p.options.OnlyWarns && p.noPaper) }
+
 // state returns printer-state and printer-state-reasons (RFC 8011 §5.4.11 and §5.4.12).
 func (p *IPP) state() (int, string) {
 	const idle, processing, stopped = 3, 4, 5
 	reason := "none"
-	if p.options.EmptyTray {
+	if p.options.OnlyWarns && (p.options.EmptyTray || p.noPaper) {
+		reason = "media-empty-warning"
+	} else if p.options.EmptyTray {
 		reason = "media-empty-error"
 	}
 	switch {
@@ -34,7 +39,7 @@ func (p *IPP) state() (int, string) {
 		return stopped, "cover-open-error"
 	case p.jammed:
 		return stopped, "media-jam-error"
-	case p.noPaper:
+	case p.noPaper && p.saysStopped():
 		return stopped, "media-empty-error"
 	case p.offline:
 		return stopped, "paused"

@@ -26,6 +26,7 @@ func (m *monitor) outcome(ctx context.Context, s *jobStatus, canceledByUs bool) 
 		} else {
 			o.Out, o.Known, o.Sides = m.remote.Job.Total(), true, m.sidesOfACopy(s)
 			m.printer.hasCounted = m.printer.hasCounted || s.hasOutput()
+			m.printer.reasons.worked = m.delivery.began
 		}
 		return o
 	}

@@ -50,6 +50,7 @@ type Printer struct {
 	capabilities *capabilities // as the printer reported them last; nil: to be asked for
 	deliveries   []*delivery   // of the jobs of the last calls, the latest last
 	capacity     capacity
+	reasons      reasonHistory
 	hasCounted   bool          // the pages of a job, which may have left its history since
 	version      goipp.Version // of IPP, found together with the capabilities
 	term         uint64        // of the last Open
@@ -64,6 +65,7 @@ var (
 // restart it is empty, and more jobs end in doubt.
 type delivery struct {
 	id, title string
+	began     time.Time    // when this process created or found the job; zero: it did neither
 	created   bool         // Create returned the job in this term, and the printer has taken no document for it
 	offered   bool         // a transfer has reached the printer
 	refusal   goipp.Status // with which the printer rejected the document's format or content; 0: none
@@ -130,6 +132,6 @@ func (p *Printer) deliveryOf(id, title string) *delivery {
 // newDelivery forgets what was known about a job, and returns its ID.
 func (p *Printer) newDelivery(id int, j device.Job, created bool) string {
 	d := p.deliveryOf(strconv.Itoa(id), j.Title())
-	*d = delivery{id: d.id, title: d.title, created: created}
+	*d = delivery{id: d.id, title: d.title, began: time.Now(), created: created}
 	return d.id
 }

@@ -38,12 +38,14 @@ func (p *Printer) getState(ctx context.Context) (group, error) {
 	if err != nil {
 		return nil, err
 	}
-	return group(m.Printer), nil
+	g := group(m.Printer)
+	p.reasons.note(g.reasons("printer-state-reasons"))
+	return g, nil
 }
 
 // errorPatience is how long a job may make no progress before an error counts as a stop, at a printer that says that it works.
-// A printer that counts no pages gets more time for a long job, up to maxErrorPatience.
-const errorPatience, maxErrorPatience = time.Minute, 3 * time.Minute
+// A printer that counts no pages gets more time for a long job, until the error is overdue in its reasonHistory.
+const errorPatience = time.Minute
 
 // works reports whether a printer's state says that it prints despite any errors. Some list an empty tray as an error, and print
 // from another tray. PAPPL's state describes the server, not its printer.
@@ -57,10 +59,10 @@ func (m *monitor) halted(ctx context.Context) bool {
 	isStopped := func(x *monitor) bool {
 		return x.last != nil && (x.last.state == stopped || x.last.hasReason("printer-stopped"))
 	}
-	switch still := time.Since(m.changed); {
-	case isStopped(m), slices.ContainsFunc(m.others, isStopped), still >= maxErrorPatience:
+	switch {
+	case isStopped(m), slices.ContainsFunc(m.others, isStopped):
 		return true
-	case still < errorPatience:
+	case time.Since(m.changed) < errorPatience:
 		return false
 	}
 	return time.Since(m.moved) >= errorPatience || m.hasError && !m.capabilities.forwardsBlindly() && m.countsImpressions(ctx)
@@ -78,6 +80,9 @@ func (m *monitor) checkPrinter(ctx context.Context) error {
 	t := troubleOf(g)
 	if m.hasError = t.Reason != ""; m.capabilities.works(g) && !m.halted(ctx) {
 		t = device.Trouble{}
+	}
+	if fault := m.printer.reasons.overdue(m.changed); t.Reason == "" && fault != "" {
+		t = device.Trouble{Reason: fault, Detail: "the printer reports " + fault + ", and the job has shown no progress for several minutes"}
 	}
 	m.reportWaiting(t.Reason, t.Detail)
 	return nil
