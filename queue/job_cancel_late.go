@@ -1,10 +1,6 @@
 package queue
 
-import (
-	"slices"
-
-	"printq/queue/queuepb"
-)
+import "printq/queue/queuepb"
 
 // warningCancelTooLate is the code of the warning on a job that completed although somebody had canceled it.
 const warningCancelTooLate = "cancel-too-late"
@@ -13,14 +9,9 @@ func warnsOfLateCancel(w *queuepb.Warning) bool { return w.Code == warningCancel
 
 // noteLateCancel gives that warning to the device's job, which is about to complete, if a cancel is waiting.
 func (t *transition) noteLateCancel(d *device) {
-	j := d.job
-	if t.version < OwnerVersion || j.Stopping != stopCancel {
-		return
+	if t.version >= OwnerVersion && d.job.Stopping == stopCancel {
+		t.addWarning(d, d.job, warningCancelTooLate, "the cancel came too late: the printer already had the whole job")
 	}
-	j.Warnings = append(slices.Clone(j.Warnings[:min(len(j.Warnings), MaxWarnings-1)]), &queuepb.Warning{
-		Code: warningCancelTooLate, Message: "the cancel came too late: the printer already had the whole job",
-	})
-	t.writeWarn(d, j)
 }
 
 // cancelMayBeLate reports whether a job is being canceled although the device has received all of it.

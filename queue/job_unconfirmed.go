@@ -45,12 +45,8 @@ func (t *transition) warnUnconfirmed(d *device, j *job) {
 	g := ProgressOf(&j.Job)
 	g.AtLeast, g.AtMost = j.counted(from), g.Out
 	j.forgetUnconfirmed()
-	j.Warnings = append(j.Warnings[:min(len(j.Warnings), MaxWarnings-1)], &queuepb.Warning{
-		Code: WarningUnconfirmed,
-		Message: g.InDoubt() + " may be missing: the job was held or moved at a printer that does not confirm what it prints, " +
-			"so check the paper if that printer jammed or was switched off",
-	})
-	t.writeWarn(d, j)
+	t.addWarning(d, j, WarningUnconfirmed, g.InDoubt()+" may be missing: the job was held or moved at a printer that does not confirm "+
+		"what it prints, so check the paper if that printer jammed or was switched off")
 }
 
 // forgetUnconfirmed removes the warning.

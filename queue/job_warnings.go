@@ -55,6 +55,13 @@ func (t *transition) warn(m *queuepb.Warn) error {
 	return nil
 }
 
+// addWarning gives a job a warning and logs it. If the list is full, the warning replaces the last one.
+func (t *transition) addWarning(d *device, j *job, code, message string) {
+	kept := slices.Clip(j.Warnings[:min(len(j.Warnings), MaxWarnings-1)])
+	j.Warnings = append(kept, &queuepb.Warning{Code: code, Message: message})
+	t.writeWarn(d, j)
+}
+
 func (t *transition) writeWarn(d *device, j *job) {
 	t.begin("warn", j.Printer, j.Id)
 	t.num("device", d.Id)
