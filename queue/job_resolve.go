@@ -168,6 +168,8 @@ func (j *job) continuation(out uint32, partial string) (uint32, error) {
 		return 0, refuse("partial")
 	case j.Skipped && out > 0 && out < settled: // LeftOut says how many pieces before that were skipped, but not which
 		return 0, refuse("before-skipped", j.Id, j.counted(settled), ProgressOf(&j.Job).Units())
+	case !at.stuck() && j.Layered && partial != "":
+		return j.edgeOfCopy(out, partial), nil
 	case !at.stuck():
 		return out, nil
 	case partial == partialReprint:

@@ -18,3 +18,14 @@ func (d *device) noteBackground(a *queuepb.Attempt) {
 func (j *job) mayCutGroups() bool {
 	return j.CutsGroups || j.Format == formatZPL && j.Edition < Edition(OwnerVersion)
 }
+
+// edgeOfCopy returns the continuation for an answer that treats each copy of a layered job as one batch, as release 0.13 required.
+// Whoever answers so has thrown the copy's first labels away, or does not want its rest.
+func (j *job) edgeOfCopy(out uint32, partial string) uint32 {
+	perCopy := j.pieces().in(j.Units)
+	begin := out - out%perCopy
+	if first := max(begin, j.LeftOut); partial == partialReprint || out <= first {
+		return min(first, out)
+	}
+	return begin + perCopy
+}
