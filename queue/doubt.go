@@ -161,6 +161,9 @@ func (t *transition) recordDoubt(j *job, last uint32, why string, values ...any)
 		doubt.Id = j.attempt().Number
 	}
 	doubt.AfterPiece, doubt.Together = j.PrintedPiece, j.device.together(j)
+	if t.version >= OwnerVersion && j.InDoubt != nil {
+		doubt.Earlier = j.doubtsSoFar()
+	}
 	j.InDoubt = doubt
 }
 
@@ -205,6 +208,7 @@ func (t *transition) writeDoubt(j *job) {
 	t.opt("id", d.Id)
 	t.opt("tries", uint64(d.Tries))
 	t.ids("together", d.Together)
+	t.writeEarlier(j)
 	t.str("why", d.Why)
 	if d.Why != "reported" || !t.log.hideNames { // see naming
 		t.strs("values", d.Values)

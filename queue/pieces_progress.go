@@ -37,6 +37,8 @@ type Progress struct {
 	GaveUpAfter uint32
 	// Indivisible lists the first batches in doubt that print only as a whole.
 	Indivisible []Indivisible
+	// Earlier lists what was in doubt before the job's last doubt, and may also be missing or printed twice.
+	Earlier []Range
 }
 
 // An Indivisible is a unit that cannot be continued in the middle. Code is the cause, which [Sentence] puts into words.
@@ -54,11 +56,11 @@ func ProgressOf(j *Job) Progress {
 	if d == nil {
 		return g
 	}
-	least, most := p.position((d.Copy-1)*j.Units+d.From-1, d.AfterPiece), cmp.Or(d.LastPiece, p.in(cmp.Or(d.Last, j.Units*j.Copies)))
+	least, most := boundsOfDoubt(j)
 	if doubtsProgress(j) {
 		least = min(least, j.Start)
 	}
-	g.AtLeast, g.AtMost = countedOf(j, least), countedOf(j, most)
+	g.AtLeast, g.AtMost, g.Earlier = countedOf(j, least), countedOf(j, most), earlierOf(j)
 	if d.Tries >= maxTries {
 		g.GaveUpAfter = d.Tries
 	}
@@ -68,6 +70,12 @@ func ProgressOf(j *Job) Progress {
 		}
 	}
 	return g
+}
+
+// boundsOfDoubt returns the positions between which a job's recorded doubt lies.
+func boundsOfDoubt(j *Job) (least, most uint32) {
+	p, d := piecesOf(j), j.InDoubt
+	return p.position((d.Copy-1)*j.Units+d.From-1, d.AfterPiece), cmp.Or(d.LastPiece, p.in(cmp.Or(d.Last, j.Units*j.Copies)))
 }
 
 // doubtsProgress reports whether the doubt of a held or canceled job includes the units that count as out since it last continued.

@@ -205,6 +205,15 @@ type Doubt struct {
 	// Together lists the jobs of one sheet that were in the printer at once, with this one, in the order of their paper. Those that
 	// are held with the same list still need an answer, and any of them may be missing. It is nil if the job was alone.
 	Together *[]uint64 `json:"together,omitempty"`
+	// Earlier lists what was in doubt before this doubt, if the job continued without an answer. That may also be missing or printed
+	// twice. There are at most 16 ranges, in ascending order: beyond that, the closest ones are joined. It is nil if there are none.
+	Earlier *[]Range `json:"earlier,omitempty"`
+}
+
+// A Range is a part of a job in the unit of its Progress, numbered from 1 over all copies.
+type Range struct {
+	First uint32 `json:"first"`
+	Last  uint32 `json:"last"`
 }
 
 // An Indivisible is a batch of labels or receipts that prints only as a whole. A count from First up to Last-1 needs

@@ -50,6 +50,8 @@ type doubt struct {
 	Unit    string  `json:"unit,omitempty"`
 	AtLeast *uint32 `json:"at_least,omitempty"`
 	AtMost  uint32  `json:"at_most,omitempty"`
+	// Earlier is what was in doubt before.
+	Earlier []queue.Range `json:"earlier,omitempty"`
 }
 
 // A line has the fields of a log line that events are made of.

@@ -60,6 +60,7 @@ func TestDoubtInPieces(t *testing.T) {
 	for _, c := range []struct{ state, bounds, text string }{
 		{"held", `"unit":"label","at_least":0,"at_most":20`, "say what came out of labels 1 to 20."},
 		{"completed", `"unit":"receipt","at_least":2,"at_most":3`, "but receipt 3 may be missing or printed twice."},
+		{"completed", `"unit":"label","at_least":8,"at_most":9,"earlier":[{"first":2,"last":2}]`, "printed twice, and so may label 2."},
 	} {
 		l := lineOf(t, `{"seq":7,"type":"doubt","printer":"p","job":1,"state":"`+c.state+`","doubt":{"copy":1,"from":1,"to":1,`+c.bounds+`},"hash":"aa"}`)
 		e, err := eventOf(l, &queuepb.TargetSettings{})

@@ -35,6 +35,9 @@ func slackMessageOf(e *event, link string) slackMessage {
 	switch {
 	case e.Type == "job.completed" && d.Doubt != nil:
 		text += ", but " + d.Doubt.pieces() + " may be missing or printed twice"
+		if g := (queue.Progress{Unit: d.Doubt.Unit, Earlier: d.Doubt.Earlier}); d.Doubt.counted() && g.Earlier != nil {
+			text += ", and so may " + g.InDoubtEarlier()
+		}
 	case e.Type == "job.in_doubt" && d.Doubt.counted():
 		text += " of " + d.Doubt.pieces()
 	case e.Type != "job.in_doubt" && d.Reason != "":

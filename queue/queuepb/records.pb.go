@@ -162,7 +162,10 @@ type Doubt struct {
 	// Under in_doubt=reprint: how many tries in a row have ended in doubt, with this one (rule R27).
 	Tries uint32 `protobuf:"varint,20,opt,name=tries,proto3" json:"tries,omitempty"`
 	// The jobs that were in the printer at that time, in the order of their paper; none if this one was alone (rule R36).
-	Together      []uint64 `protobuf:"varint,21,rep,packed,name=together,proto3" json:"together,omitempty"`
+	Together []uint64 `protobuf:"varint,21,rep,packed,name=together,proto3" json:"together,omitempty"`
+	// What was in doubt before this doubt, and nobody has counted since. The ranges are in ascending order and do not touch.
+	// Unset before cluster version 14.
+	Earlier       []*PieceRange `protobuf:"bytes,22,rep,name=earlier,proto3" json:"earlier,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -274,6 +277,66 @@ func (x *Doubt) GetTogether() []uint64 {
 	return nil
 }
 
+func (x *Doubt) GetEarlier() []*PieceRange {
+	if x != nil {
+		return x.Earlier
+	}
+	return nil
+}
+
+// PieceRange is the pieces first to last of a job, numbered from 1 over all copies.
+type PieceRange struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	First         uint32                 `protobuf:"varint,1,opt,name=first,proto3" json:"first,omitempty"`
+	Last          uint32                 `protobuf:"varint,2,opt,name=last,proto3" json:"last,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *PieceRange) Reset() {
+	*x = PieceRange{}
+	mi := &file_records_proto_msgTypes[3]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *PieceRange) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*PieceRange) ProtoMessage() {}
+
+func (x *PieceRange) ProtoReflect() protoreflect.Message {
+	mi := &file_records_proto_msgTypes[3]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use PieceRange.ProtoReflect.Descriptor instead.
+func (*PieceRange) Descriptor() ([]byte, []int) {
+	return file_records_proto_rawDescGZIP(), []int{3}
+}
+
+func (x *PieceRange) GetFirst() uint32 {
+	if x != nil {
+		return x.First
+	}
+	return 0
+}
+
+func (x *PieceRange) GetLast() uint32 {
+	if x != nil {
+		return x.Last
+	}
+	return 0
+}
+
 // Receipt records an action that was carried out under an idempotency key.
 type Receipt struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
@@ -287,7 +350,7 @@ type Receipt struct {
 
 func (x *Receipt) Reset() {
 	*x = Receipt{}
-	mi := &file_records_proto_msgTypes[3]
+	mi := &file_records_proto_msgTypes[4]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -299,7 +362,7 @@ func (x *Receipt) String() string {
 func (*Receipt) ProtoMessage() {}
 
 func (x *Receipt) ProtoReflect() protoreflect.Message {
-	mi := &file_records_proto_msgTypes[3]
+	mi := &file_records_proto_msgTypes[4]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -312,7 +375,7 @@ func (x *Receipt) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Receipt.ProtoReflect.Descriptor instead.
 func (*Receipt) Descriptor() ([]byte, []int) {
-	return file_records_proto_rawDescGZIP(), []int{3}
+	return file_records_proto_rawDescGZIP(), []int{4}
 }
 
 func (x *Receipt) GetKey() []byte {
@@ -354,7 +417,7 @@ type Attempt struct {
 
 func (x *Attempt) Reset() {
 	*x = Attempt{}
-	mi := &file_records_proto_msgTypes[4]
+	mi := &file_records_proto_msgTypes[5]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -366,7 +429,7 @@ func (x *Attempt) String() string {
 func (*Attempt) ProtoMessage() {}
 
 func (x *Attempt) ProtoReflect() protoreflect.Message {
-	mi := &file_records_proto_msgTypes[4]
+	mi := &file_records_proto_msgTypes[5]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -379,7 +442,7 @@ func (x *Attempt) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Attempt.ProtoReflect.Descriptor instead.
 func (*Attempt) Descriptor() ([]byte, []int) {
-	return file_records_proto_rawDescGZIP(), []int{4}
+	return file_records_proto_rawDescGZIP(), []int{5}
 }
 
 func (x *Attempt) GetToken() *Token {
@@ -628,7 +691,7 @@ type Job struct {
 
 func (x *Job) Reset() {
 	*x = Job{}
-	mi := &file_records_proto_msgTypes[5]
+	mi := &file_records_proto_msgTypes[6]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -640,7 +703,7 @@ func (x *Job) String() string {
 func (*Job) ProtoMessage() {}
 
 func (x *Job) ProtoReflect() protoreflect.Message {
-	mi := &file_records_proto_msgTypes[5]
+	mi := &file_records_proto_msgTypes[6]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -653,7 +716,7 @@ func (x *Job) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Job.ProtoReflect.Descriptor instead.
 func (*Job) Descriptor() ([]byte, []int) {
-	return file_records_proto_rawDescGZIP(), []int{5}
+	return file_records_proto_rawDescGZIP(), []int{6}
 }
 
 func (x *Job) GetId() uint64 {
@@ -1271,7 +1334,7 @@ type Sender struct {
 
 func (x *Sender) Reset() {
 	*x = Sender{}
-	mi := &file_records_proto_msgTypes[6]
+	mi := &file_records_proto_msgTypes[7]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1283,7 +1346,7 @@ func (x *Sender) String() string {
 func (*Sender) ProtoMessage() {}
 
 func (x *Sender) ProtoReflect() protoreflect.Message {
-	mi := &file_records_proto_msgTypes[6]
+	mi := &file_records_proto_msgTypes[7]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1296,7 +1359,7 @@ func (x *Sender) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Sender.ProtoReflect.Descriptor instead.
 func (*Sender) Descriptor() ([]byte, []int) {
-	return file_records_proto_rawDescGZIP(), []int{6}
+	return file_records_proto_rawDescGZIP(), []int{7}
 }
 
 func (x *Sender) GetAddress() []byte {
@@ -1325,7 +1388,7 @@ type Count struct {
 
 func (x *Count) Reset() {
 	*x = Count{}
-	mi := &file_records_proto_msgTypes[7]
+	mi := &file_records_proto_msgTypes[8]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1337,7 +1400,7 @@ func (x *Count) String() string {
 func (*Count) ProtoMessage() {}
 
 func (x *Count) ProtoReflect() protoreflect.Message {
-	mi := &file_records_proto_msgTypes[7]
+	mi := &file_records_proto_msgTypes[8]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1350,7 +1413,7 @@ func (x *Count) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Count.ProtoReflect.Descriptor instead.
 func (*Count) Descriptor() ([]byte, []int) {
-	return file_records_proto_rawDescGZIP(), []int{7}
+	return file_records_proto_rawDescGZIP(), []int{8}
 }
 
 func (x *Count) GetPages() uint32 {
@@ -1390,7 +1453,7 @@ type Joined struct {
 
 func (x *Joined) Reset() {
 	*x = Joined{}
-	mi := &file_records_proto_msgTypes[8]
+	mi := &file_records_proto_msgTypes[9]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1402,7 +1465,7 @@ func (x *Joined) String() string {
 func (*Joined) ProtoMessage() {}
 
 func (x *Joined) ProtoReflect() protoreflect.Message {
-	mi := &file_records_proto_msgTypes[8]
+	mi := &file_records_proto_msgTypes[9]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1415,7 +1478,7 @@ func (x *Joined) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Joined.ProtoReflect.Descriptor instead.
 func (*Joined) Descriptor() ([]byte, []int) {
-	return file_records_proto_rawDescGZIP(), []int{8}
+	return file_records_proto_rawDescGZIP(), []int{9}
 }
 
 func (x *Joined) GetEarlier() uint64 {
@@ -1467,7 +1530,7 @@ type Coming struct {
 
 func (x *Coming) Reset() {
 	*x = Coming{}
-	mi := &file_records_proto_msgTypes[9]
+	mi := &file_records_proto_msgTypes[10]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1479,7 +1542,7 @@ func (x *Coming) String() string {
 func (*Coming) ProtoMessage() {}
 
 func (x *Coming) ProtoReflect() protoreflect.Message {
-	mi := &file_records_proto_msgTypes[9]
+	mi := &file_records_proto_msgTypes[10]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1492,7 +1555,7 @@ func (x *Coming) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Coming.ProtoReflect.Descriptor instead.
 func (*Coming) Descriptor() ([]byte, []int) {
-	return file_records_proto_rawDescGZIP(), []int{9}
+	return file_records_proto_rawDescGZIP(), []int{10}
 }
 
 func (x *Coming) GetPrinter() string {
@@ -1569,7 +1632,7 @@ type RestoredJob struct {
 
 func (x *RestoredJob) Reset() {
 	*x = RestoredJob{}
-	mi := &file_records_proto_msgTypes[10]
+	mi := &file_records_proto_msgTypes[11]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1581,7 +1644,7 @@ func (x *RestoredJob) String() string {
 func (*RestoredJob) ProtoMessage() {}
 
 func (x *RestoredJob) ProtoReflect() protoreflect.Message {
-	mi := &file_records_proto_msgTypes[10]
+	mi := &file_records_proto_msgTypes[11]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1594,7 +1657,7 @@ func (x *RestoredJob) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RestoredJob.ProtoReflect.Descriptor instead.
 func (*RestoredJob) Descriptor() ([]byte, []int) {
-	return file_records_proto_rawDescGZIP(), []int{10}
+	return file_records_proto_rawDescGZIP(), []int{11}
 }
 
 func (x *RestoredJob) GetWasHeld() bool {
@@ -1678,7 +1741,7 @@ type Printer struct {
 
 func (x *Printer) Reset() {
 	*x = Printer{}
-	mi := &file_records_proto_msgTypes[11]
+	mi := &file_records_proto_msgTypes[12]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1690,7 +1753,7 @@ func (x *Printer) String() string {
 func (*Printer) ProtoMessage() {}
 
 func (x *Printer) ProtoReflect() protoreflect.Message {
-	mi := &file_records_proto_msgTypes[11]
+	mi := &file_records_proto_msgTypes[12]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1703,7 +1766,7 @@ func (x *Printer) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Printer.ProtoReflect.Descriptor instead.
 func (*Printer) Descriptor() ([]byte, []int) {
-	return file_records_proto_rawDescGZIP(), []int{11}
+	return file_records_proto_rawDescGZIP(), []int{12}
 }
 
 func (x *Printer) GetName() string {
@@ -1850,7 +1913,7 @@ type UnstoredCancel struct {
 
 func (x *UnstoredCancel) Reset() {
 	*x = UnstoredCancel{}
-	mi := &file_records_proto_msgTypes[12]
+	mi := &file_records_proto_msgTypes[13]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1862,7 +1925,7 @@ func (x *UnstoredCancel) String() string {
 func (*UnstoredCancel) ProtoMessage() {}
 
 func (x *UnstoredCancel) ProtoReflect() protoreflect.Message {
-	mi := &file_records_proto_msgTypes[12]
+	mi := &file_records_proto_msgTypes[13]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1875,7 +1938,7 @@ func (x *UnstoredCancel) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use UnstoredCancel.ProtoReflect.Descriptor instead.
 func (*UnstoredCancel) Descriptor() ([]byte, []int) {
-	return file_records_proto_rawDescGZIP(), []int{12}
+	return file_records_proto_rawDescGZIP(), []int{13}
 }
 
 func (x *UnstoredCancel) GetUser() string {
@@ -1906,7 +1969,7 @@ type Pause struct {
 
 func (x *Pause) Reset() {
 	*x = Pause{}
-	mi := &file_records_proto_msgTypes[13]
+	mi := &file_records_proto_msgTypes[14]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1918,7 +1981,7 @@ func (x *Pause) String() string {
 func (*Pause) ProtoMessage() {}
 
 func (x *Pause) ProtoReflect() protoreflect.Message {
-	mi := &file_records_proto_msgTypes[13]
+	mi := &file_records_proto_msgTypes[14]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1931,7 +1994,7 @@ func (x *Pause) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Pause.ProtoReflect.Descriptor instead.
 func (*Pause) Descriptor() ([]byte, []int) {
-	return file_records_proto_rawDescGZIP(), []int{13}
+	return file_records_proto_rawDescGZIP(), []int{14}
 }
 
 func (x *Pause) GetBy() string {
@@ -1971,7 +2034,7 @@ type PrinterDescription struct {
 
 func (x *PrinterDescription) Reset() {
 	*x = PrinterDescription{}
-	mi := &file_records_proto_msgTypes[14]
+	mi := &file_records_proto_msgTypes[15]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1983,7 +2046,7 @@ func (x *PrinterDescription) String() string {
 func (*PrinterDescription) ProtoMessage() {}
 
 func (x *PrinterDescription) ProtoReflect() protoreflect.Message {
-	mi := &file_records_proto_msgTypes[14]
+	mi := &file_records_proto_msgTypes[15]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1996,7 +2059,7 @@ func (x *PrinterDescription) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PrinterDescription.ProtoReflect.Descriptor instead.
 func (*PrinterDescription) Descriptor() ([]byte, []int) {
-	return file_records_proto_rawDescGZIP(), []int{14}
+	return file_records_proto_rawDescGZIP(), []int{15}
 }
 
 func (x *PrinterDescription) GetInfo() string {
@@ -2059,7 +2122,7 @@ type PrinterTimes struct {
 
 func (x *PrinterTimes) Reset() {
 	*x = PrinterTimes{}
-	mi := &file_records_proto_msgTypes[15]
+	mi := &file_records_proto_msgTypes[16]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2071,7 +2134,7 @@ func (x *PrinterTimes) String() string {
 func (*PrinterTimes) ProtoMessage() {}
 
 func (x *PrinterTimes) ProtoReflect() protoreflect.Message {
-	mi := &file_records_proto_msgTypes[15]
+	mi := &file_records_proto_msgTypes[16]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2084,7 +2147,7 @@ func (x *PrinterTimes) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PrinterTimes.ProtoReflect.Descriptor instead.
 func (*PrinterTimes) Descriptor() ([]byte, []int) {
-	return file_records_proto_rawDescGZIP(), []int{15}
+	return file_records_proto_rawDescGZIP(), []int{16}
 }
 
 func (x *PrinterTimes) GetState() int64 {
@@ -2127,7 +2190,7 @@ type Unseen struct {
 
 func (x *Unseen) Reset() {
 	*x = Unseen{}
-	mi := &file_records_proto_msgTypes[16]
+	mi := &file_records_proto_msgTypes[17]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2139,7 +2202,7 @@ func (x *Unseen) String() string {
 func (*Unseen) ProtoMessage() {}
 
 func (x *Unseen) ProtoReflect() protoreflect.Message {
-	mi := &file_records_proto_msgTypes[16]
+	mi := &file_records_proto_msgTypes[17]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2152,7 +2215,7 @@ func (x *Unseen) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Unseen.ProtoReflect.Descriptor instead.
 func (*Unseen) Descriptor() ([]byte, []int) {
-	return file_records_proto_rawDescGZIP(), []int{16}
+	return file_records_proto_rawDescGZIP(), []int{17}
 }
 
 func (x *Unseen) GetJob() uint64 {
@@ -2249,7 +2312,7 @@ type Subscription struct {
 
 func (x *Subscription) Reset() {
 	*x = Subscription{}
-	mi := &file_records_proto_msgTypes[17]
+	mi := &file_records_proto_msgTypes[18]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2261,7 +2324,7 @@ func (x *Subscription) String() string {
 func (*Subscription) ProtoMessage() {}
 
 func (x *Subscription) ProtoReflect() protoreflect.Message {
-	mi := &file_records_proto_msgTypes[17]
+	mi := &file_records_proto_msgTypes[18]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2274,7 +2337,7 @@ func (x *Subscription) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Subscription.ProtoReflect.Descriptor instead.
 func (*Subscription) Descriptor() ([]byte, []int) {
-	return file_records_proto_rawDescGZIP(), []int{17}
+	return file_records_proto_rawDescGZIP(), []int{18}
 }
 
 func (x *Subscription) GetId() uint64 {
@@ -2385,7 +2448,7 @@ type AccessToken struct {
 
 func (x *AccessToken) Reset() {
 	*x = AccessToken{}
-	mi := &file_records_proto_msgTypes[18]
+	mi := &file_records_proto_msgTypes[19]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2397,7 +2460,7 @@ func (x *AccessToken) String() string {
 func (*AccessToken) ProtoMessage() {}
 
 func (x *AccessToken) ProtoReflect() protoreflect.Message {
-	mi := &file_records_proto_msgTypes[18]
+	mi := &file_records_proto_msgTypes[19]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2410,7 +2473,7 @@ func (x *AccessToken) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AccessToken.ProtoReflect.Descriptor instead.
 func (*AccessToken) Descriptor() ([]byte, []int) {
-	return file_records_proto_rawDescGZIP(), []int{18}
+	return file_records_proto_rawDescGZIP(), []int{19}
 }
 
 func (x *AccessToken) GetId() uint64 {
@@ -2580,7 +2643,7 @@ type Device struct {
 
 func (x *Device) Reset() {
 	*x = Device{}
-	mi := &file_records_proto_msgTypes[19]
+	mi := &file_records_proto_msgTypes[20]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2592,7 +2655,7 @@ func (x *Device) String() string {
 func (*Device) ProtoMessage() {}
 
 func (x *Device) ProtoReflect() protoreflect.Message {
-	mi := &file_records_proto_msgTypes[19]
+	mi := &file_records_proto_msgTypes[20]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2605,7 +2668,7 @@ func (x *Device) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Device.ProtoReflect.Descriptor instead.
 func (*Device) Descriptor() ([]byte, []int) {
-	return file_records_proto_rawDescGZIP(), []int{19}
+	return file_records_proto_rawDescGZIP(), []int{20}
 }
 
 func (x *Device) GetId() uint64 {
@@ -3094,7 +3157,7 @@ type JobAhead struct {
 
 func (x *JobAhead) Reset() {
 	*x = JobAhead{}
-	mi := &file_records_proto_msgTypes[20]
+	mi := &file_records_proto_msgTypes[21]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3106,7 +3169,7 @@ func (x *JobAhead) String() string {
 func (*JobAhead) ProtoMessage() {}
 
 func (x *JobAhead) ProtoReflect() protoreflect.Message {
-	mi := &file_records_proto_msgTypes[20]
+	mi := &file_records_proto_msgTypes[21]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3119,7 +3182,7 @@ func (x *JobAhead) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use JobAhead.ProtoReflect.Descriptor instead.
 func (*JobAhead) Descriptor() ([]byte, []int) {
-	return file_records_proto_rawDescGZIP(), []int{20}
+	return file_records_proto_rawDescGZIP(), []int{21}
 }
 
 func (x *JobAhead) GetJob() uint64 {
@@ -3183,7 +3246,7 @@ type AbandonedJob struct {
 
 func (x *AbandonedJob) Reset() {
 	*x = AbandonedJob{}
-	mi := &file_records_proto_msgTypes[21]
+	mi := &file_records_proto_msgTypes[22]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3195,7 +3258,7 @@ func (x *AbandonedJob) String() string {
 func (*AbandonedJob) ProtoMessage() {}
 
 func (x *AbandonedJob) ProtoReflect() protoreflect.Message {
-	mi := &file_records_proto_msgTypes[21]
+	mi := &file_records_proto_msgTypes[22]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3208,7 +3271,7 @@ func (x *AbandonedJob) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AbandonedJob.ProtoReflect.Descriptor instead.
 func (*AbandonedJob) Descriptor() ([]byte, []int) {
-	return file_records_proto_rawDescGZIP(), []int{21}
+	return file_records_proto_rawDescGZIP(), []int{22}
 }
 
 func (x *AbandonedJob) GetJob() uint64 {
@@ -3246,7 +3309,7 @@ type Recall struct {
 
 func (x *Recall) Reset() {
 	*x = Recall{}
-	mi := &file_records_proto_msgTypes[22]
+	mi := &file_records_proto_msgTypes[23]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3258,7 +3321,7 @@ func (x *Recall) String() string {
 func (*Recall) ProtoMessage() {}
 
 func (x *Recall) ProtoReflect() protoreflect.Message {
-	mi := &file_records_proto_msgTypes[22]
+	mi := &file_records_proto_msgTypes[23]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3271,7 +3334,7 @@ func (x *Recall) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Recall.ProtoReflect.Descriptor instead.
 func (*Recall) Descriptor() ([]byte, []int) {
-	return file_records_proto_rawDescGZIP(), []int{22}
+	return file_records_proto_rawDescGZIP(), []int{23}
 }
 
 func (x *Recall) GetCluster() string {
@@ -3308,7 +3371,7 @@ type Gap struct {
 
 func (x *Gap) Reset() {
 	*x = Gap{}
-	mi := &file_records_proto_msgTypes[23]
+	mi := &file_records_proto_msgTypes[24]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3320,7 +3383,7 @@ func (x *Gap) String() string {
 func (*Gap) ProtoMessage() {}
 
 func (x *Gap) ProtoReflect() protoreflect.Message {
-	mi := &file_records_proto_msgTypes[23]
+	mi := &file_records_proto_msgTypes[24]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3333,7 +3396,7 @@ func (x *Gap) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Gap.ProtoReflect.Descriptor instead.
 func (*Gap) Descriptor() ([]byte, []int) {
-	return file_records_proto_rawDescGZIP(), []int{23}
+	return file_records_proto_rawDescGZIP(), []int{24}
 }
 
 func (x *Gap) GetLastJob() uint64 {
@@ -3375,7 +3438,7 @@ type RemovedDevice struct {
 
 func (x *RemovedDevice) Reset() {
 	*x = RemovedDevice{}
-	mi := &file_records_proto_msgTypes[24]
+	mi := &file_records_proto_msgTypes[25]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3387,7 +3450,7 @@ func (x *RemovedDevice) String() string {
 func (*RemovedDevice) ProtoMessage() {}
 
 func (x *RemovedDevice) ProtoReflect() protoreflect.Message {
-	mi := &file_records_proto_msgTypes[24]
+	mi := &file_records_proto_msgTypes[25]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3400,7 +3463,7 @@ func (x *RemovedDevice) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RemovedDevice.ProtoReflect.Descriptor instead.
 func (*RemovedDevice) Descriptor() ([]byte, []int) {
-	return file_records_proto_rawDescGZIP(), []int{24}
+	return file_records_proto_rawDescGZIP(), []int{25}
 }
 
 func (x *RemovedDevice) GetIdentity() string {
@@ -3432,7 +3495,7 @@ type Upload struct {
 
 func (x *Upload) Reset() {
 	*x = Upload{}
-	mi := &file_records_proto_msgTypes[25]
+	mi := &file_records_proto_msgTypes[26]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3444,7 +3507,7 @@ func (x *Upload) String() string {
 func (*Upload) ProtoMessage() {}
 
 func (x *Upload) ProtoReflect() protoreflect.Message {
-	mi := &file_records_proto_msgTypes[25]
+	mi := &file_records_proto_msgTypes[26]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3457,7 +3520,7 @@ func (x *Upload) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Upload.ProtoReflect.Descriptor instead.
 func (*Upload) Descriptor() ([]byte, []int) {
-	return file_records_proto_rawDescGZIP(), []int{25}
+	return file_records_proto_rawDescGZIP(), []int{26}
 }
 
 func (x *Upload) GetId() []byte {
@@ -3514,7 +3577,7 @@ type Session struct {
 
 func (x *Session) Reset() {
 	*x = Session{}
-	mi := &file_records_proto_msgTypes[26]
+	mi := &file_records_proto_msgTypes[27]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3526,7 +3589,7 @@ func (x *Session) String() string {
 func (*Session) ProtoMessage() {}
 
 func (x *Session) ProtoReflect() protoreflect.Message {
-	mi := &file_records_proto_msgTypes[26]
+	mi := &file_records_proto_msgTypes[27]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3539,7 +3602,7 @@ func (x *Session) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Session.ProtoReflect.Descriptor instead.
 func (*Session) Descriptor() ([]byte, []int) {
-	return file_records_proto_rawDescGZIP(), []int{26}
+	return file_records_proto_rawDescGZIP(), []int{27}
 }
 
 func (x *Session) GetId() uint64 {
@@ -3613,7 +3676,7 @@ type SessionAnswer struct {
 
 func (x *SessionAnswer) Reset() {
 	*x = SessionAnswer{}
-	mi := &file_records_proto_msgTypes[27]
+	mi := &file_records_proto_msgTypes[28]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3625,7 +3688,7 @@ func (x *SessionAnswer) String() string {
 func (*SessionAnswer) ProtoMessage() {}
 
 func (x *SessionAnswer) ProtoReflect() protoreflect.Message {
-	mi := &file_records_proto_msgTypes[27]
+	mi := &file_records_proto_msgTypes[28]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3638,7 +3701,7 @@ func (x *SessionAnswer) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SessionAnswer.ProtoReflect.Descriptor instead.
 func (*SessionAnswer) Descriptor() ([]byte, []int) {
-	return file_records_proto_rawDescGZIP(), []int{27}
+	return file_records_proto_rawDescGZIP(), []int{28}
 }
 
 func (x *SessionAnswer) GetSeq() uint64 {
@@ -3695,7 +3758,7 @@ type Key struct {
 
 func (x *Key) Reset() {
 	*x = Key{}
-	mi := &file_records_proto_msgTypes[28]
+	mi := &file_records_proto_msgTypes[29]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3707,7 +3770,7 @@ func (x *Key) String() string {
 func (*Key) ProtoMessage() {}
 
 func (x *Key) ProtoReflect() protoreflect.Message {
-	mi := &file_records_proto_msgTypes[28]
+	mi := &file_records_proto_msgTypes[29]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3720,7 +3783,7 @@ func (x *Key) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Key.ProtoReflect.Descriptor instead.
 func (*Key) Descriptor() ([]byte, []int) {
-	return file_records_proto_rawDescGZIP(), []int{28}
+	return file_records_proto_rawDescGZIP(), []int{29}
 }
 
 func (x *Key) GetJob() uint64 {
@@ -3772,7 +3835,7 @@ type Member struct {
 
 func (x *Member) Reset() {
 	*x = Member{}
-	mi := &file_records_proto_msgTypes[29]
+	mi := &file_records_proto_msgTypes[30]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3784,7 +3847,7 @@ func (x *Member) String() string {
 func (*Member) ProtoMessage() {}
 
 func (x *Member) ProtoReflect() protoreflect.Message {
-	mi := &file_records_proto_msgTypes[29]
+	mi := &file_records_proto_msgTypes[30]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3797,7 +3860,7 @@ func (x *Member) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Member.ProtoReflect.Descriptor instead.
 func (*Member) Descriptor() ([]byte, []int) {
-	return file_records_proto_rawDescGZIP(), []int{29}
+	return file_records_proto_rawDescGZIP(), []int{30}
 }
 
 func (x *Member) GetId() uint64 {
@@ -3923,7 +3986,7 @@ type Meta struct {
 
 func (x *Meta) Reset() {
 	*x = Meta{}
-	mi := &file_records_proto_msgTypes[30]
+	mi := &file_records_proto_msgTypes[31]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3935,7 +3998,7 @@ func (x *Meta) String() string {
 func (*Meta) ProtoMessage() {}
 
 func (x *Meta) ProtoReflect() protoreflect.Message {
-	mi := &file_records_proto_msgTypes[30]
+	mi := &file_records_proto_msgTypes[31]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3948,7 +4011,7 @@ func (x *Meta) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Meta.ProtoReflect.Descriptor instead.
 func (*Meta) Descriptor() ([]byte, []int) {
-	return file_records_proto_rawDescGZIP(), []int{30}
+	return file_records_proto_rawDescGZIP(), []int{31}
 }
 
 func (x *Meta) GetTerm() uint64 {
@@ -4157,7 +4220,7 @@ type Requests struct {
 
 func (x *Requests) Reset() {
 	*x = Requests{}
-	mi := &file_records_proto_msgTypes[31]
+	mi := &file_records_proto_msgTypes[32]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4169,7 +4232,7 @@ func (x *Requests) String() string {
 func (*Requests) ProtoMessage() {}
 
 func (x *Requests) ProtoReflect() protoreflect.Message {
-	mi := &file_records_proto_msgTypes[31]
+	mi := &file_records_proto_msgTypes[32]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4182,7 +4245,7 @@ func (x *Requests) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Requests.ProtoReflect.Descriptor instead.
 func (*Requests) Descriptor() ([]byte, []int) {
-	return file_records_proto_rawDescGZIP(), []int{31}
+	return file_records_proto_rawDescGZIP(), []int{32}
 }
 
 func (x *Requests) GetHashes() [][]byte {
@@ -4204,7 +4267,7 @@ const file_records_proto_rawDesc = "" +
 	"\bPosition\x12\x14\n" +
 	"\x05index\x18\x01 \x01(\x04R\x05index\x12\x12\n" +
 	"\x04term\x18\x02 \x01(\x04R\x04term\x12\x12\n" +
-	"\x04time\x18\x03 \x01(\x03R\x04time\"\xff\x01\n" +
+	"\x04time\x18\x03 \x01(\x03R\x04time\"\xb6\x02\n" +
 	"\x05Doubt\x12\x12\n" +
 	"\x04copy\x18\x01 \x01(\rR\x04copy\x12\x12\n" +
 	"\x04from\x18\x02 \x01(\rR\x04from\x12\x0e\n" +
@@ -4218,7 +4281,12 @@ const file_records_proto_rawDesc = "" +
 	"\n" +
 	"last_piece\x18\t \x01(\rR\tlastPiece\x12\x14\n" +
 	"\x05tries\x18\x14 \x01(\rR\x05tries\x12\x1a\n" +
-	"\btogether\x18\x15 \x03(\x04R\btogether\"=\n" +
+	"\btogether\x18\x15 \x03(\x04R\btogether\x125\n" +
+	"\aearlier\x18\x16 \x03(\v2\x1b.printq.queue.v1.PieceRangeR\aearlier\"6\n" +
+	"\n" +
+	"PieceRange\x12\x14\n" +
+	"\x05first\x18\x01 \x01(\rR\x05first\x12\x12\n" +
+	"\x04last\x18\x02 \x01(\rR\x04last\"=\n" +
 	"\aReceipt\x12\x10\n" +
 	"\x03key\x18\x01 \x01(\fR\x03key\x12 \n" +
 	"\vfingerprint\x18\x02 \x01(\fR\vfingerprint\"\xce\x02\n" +
@@ -4641,93 +4709,95 @@ func file_records_proto_rawDescGZIP() []byte {
 	return file_records_proto_rawDescData
 }
 
-var file_records_proto_msgTypes = make([]protoimpl.MessageInfo, 32)
+var file_records_proto_msgTypes = make([]protoimpl.MessageInfo, 33)
 var file_records_proto_goTypes = []any{
 	(*Extent)(nil),             // 0: printq.queue.v1.Extent
 	(*Position)(nil),           // 1: printq.queue.v1.Position
 	(*Doubt)(nil),              // 2: printq.queue.v1.Doubt
-	(*Receipt)(nil),            // 3: printq.queue.v1.Receipt
-	(*Attempt)(nil),            // 4: printq.queue.v1.Attempt
-	(*Job)(nil),                // 5: printq.queue.v1.Job
-	(*Sender)(nil),             // 6: printq.queue.v1.Sender
-	(*Count)(nil),              // 7: printq.queue.v1.Count
-	(*Joined)(nil),             // 8: printq.queue.v1.Joined
-	(*Coming)(nil),             // 9: printq.queue.v1.Coming
-	(*RestoredJob)(nil),        // 10: printq.queue.v1.RestoredJob
-	(*Printer)(nil),            // 11: printq.queue.v1.Printer
-	(*UnstoredCancel)(nil),     // 12: printq.queue.v1.UnstoredCancel
-	(*Pause)(nil),              // 13: printq.queue.v1.Pause
-	(*PrinterDescription)(nil), // 14: printq.queue.v1.PrinterDescription
-	(*PrinterTimes)(nil),       // 15: printq.queue.v1.PrinterTimes
-	(*Unseen)(nil),             // 16: printq.queue.v1.Unseen
-	(*Subscription)(nil),       // 17: printq.queue.v1.Subscription
-	(*AccessToken)(nil),        // 18: printq.queue.v1.AccessToken
-	(*Device)(nil),             // 19: printq.queue.v1.Device
-	(*JobAhead)(nil),           // 20: printq.queue.v1.JobAhead
-	(*AbandonedJob)(nil),       // 21: printq.queue.v1.AbandonedJob
-	(*Recall)(nil),             // 22: printq.queue.v1.Recall
-	(*Gap)(nil),                // 23: printq.queue.v1.Gap
-	(*RemovedDevice)(nil),      // 24: printq.queue.v1.RemovedDevice
-	(*Upload)(nil),             // 25: printq.queue.v1.Upload
-	(*Session)(nil),            // 26: printq.queue.v1.Session
-	(*SessionAnswer)(nil),      // 27: printq.queue.v1.SessionAnswer
-	(*Key)(nil),                // 28: printq.queue.v1.Key
-	(*Member)(nil),             // 29: printq.queue.v1.Member
-	(*Meta)(nil),               // 30: printq.queue.v1.Meta
-	(*Requests)(nil),           // 31: printq.queue.v1.Requests
-	(*Token)(nil),              // 32: printq.queue.v1.Token
-	(*Option)(nil),             // 33: printq.queue.v1.Option
-	(*Warning)(nil),            // 34: printq.queue.v1.Warning
-	(*CreateJob)(nil),          // 35: printq.queue.v1.CreateJob
-	(*Quantity)(nil),           // 36: printq.queue.v1.Quantity
-	(*PrinterSettings)(nil),    // 37: printq.queue.v1.PrinterSettings
-	(*Condition)(nil),          // 38: printq.queue.v1.Condition
-	(*LabelBatch)(nil),         // 39: printq.queue.v1.LabelBatch
-	(*Mark)(nil),               // 40: printq.queue.v1.Mark
-	(*ClockJump)(nil),          // 41: printq.queue.v1.ClockJump
+	(*PieceRange)(nil),         // 3: printq.queue.v1.PieceRange
+	(*Receipt)(nil),            // 4: printq.queue.v1.Receipt
+	(*Attempt)(nil),            // 5: printq.queue.v1.Attempt
+	(*Job)(nil),                // 6: printq.queue.v1.Job
+	(*Sender)(nil),             // 7: printq.queue.v1.Sender
+	(*Count)(nil),              // 8: printq.queue.v1.Count
+	(*Joined)(nil),             // 9: printq.queue.v1.Joined
+	(*Coming)(nil),             // 10: printq.queue.v1.Coming
+	(*RestoredJob)(nil),        // 11: printq.queue.v1.RestoredJob
+	(*Printer)(nil),            // 12: printq.queue.v1.Printer
+	(*UnstoredCancel)(nil),     // 13: printq.queue.v1.UnstoredCancel
+	(*Pause)(nil),              // 14: printq.queue.v1.Pause
+	(*PrinterDescription)(nil), // 15: printq.queue.v1.PrinterDescription
+	(*PrinterTimes)(nil),       // 16: printq.queue.v1.PrinterTimes
+	(*Unseen)(nil),             // 17: printq.queue.v1.Unseen
+	(*Subscription)(nil),       // 18: printq.queue.v1.Subscription
+	(*AccessToken)(nil),        // 19: printq.queue.v1.AccessToken
+	(*Device)(nil),             // 20: printq.queue.v1.Device
+	(*JobAhead)(nil),           // 21: printq.queue.v1.JobAhead
+	(*AbandonedJob)(nil),       // 22: printq.queue.v1.AbandonedJob
+	(*Recall)(nil),             // 23: printq.queue.v1.Recall
+	(*Gap)(nil),                // 24: printq.queue.v1.Gap
+	(*RemovedDevice)(nil),      // 25: printq.queue.v1.RemovedDevice
+	(*Upload)(nil),             // 26: printq.queue.v1.Upload
+	(*Session)(nil),            // 27: printq.queue.v1.Session
+	(*SessionAnswer)(nil),      // 28: printq.queue.v1.SessionAnswer
+	(*Key)(nil),                // 29: printq.queue.v1.Key
+	(*Member)(nil),             // 30: printq.queue.v1.Member
+	(*Meta)(nil),               // 31: printq.queue.v1.Meta
+	(*Requests)(nil),           // 32: printq.queue.v1.Requests
+	(*Token)(nil),              // 33: printq.queue.v1.Token
+	(*Option)(nil),             // 34: printq.queue.v1.Option
+	(*Warning)(nil),            // 35: printq.queue.v1.Warning
+	(*CreateJob)(nil),          // 36: printq.queue.v1.CreateJob
+	(*Quantity)(nil),           // 37: printq.queue.v1.Quantity
+	(*PrinterSettings)(nil),    // 38: printq.queue.v1.PrinterSettings
+	(*Condition)(nil),          // 39: printq.queue.v1.Condition
+	(*LabelBatch)(nil),         // 40: printq.queue.v1.LabelBatch
+	(*Mark)(nil),               // 41: printq.queue.v1.Mark
+	(*ClockJump)(nil),          // 42: printq.queue.v1.ClockJump
 }
 var file_records_proto_depIdxs = []int32{
-	32, // 0: printq.queue.v1.Attempt.token:type_name -> printq.queue.v1.Token
-	1,  // 1: printq.queue.v1.Job.submitted:type_name -> printq.queue.v1.Position
-	0,  // 2: printq.queue.v1.Job.document:type_name -> printq.queue.v1.Extent
-	33, // 3: printq.queue.v1.Job.options:type_name -> printq.queue.v1.Option
-	8,  // 4: printq.queue.v1.Job.joined:type_name -> printq.queue.v1.Joined
-	4,  // 5: printq.queue.v1.Job.attempts:type_name -> printq.queue.v1.Attempt
-	2,  // 6: printq.queue.v1.Job.in_doubt:type_name -> printq.queue.v1.Doubt
-	7,  // 7: printq.queue.v1.Job.unplanned:type_name -> printq.queue.v1.Count
-	3,  // 8: printq.queue.v1.Job.receipts:type_name -> printq.queue.v1.Receipt
-	34, // 9: printq.queue.v1.Job.warnings:type_name -> printq.queue.v1.Warning
-	33, // 10: printq.queue.v1.Job.moot:type_name -> printq.queue.v1.Option
-	35, // 11: printq.queue.v1.Job.asked:type_name -> printq.queue.v1.CreateJob
-	10, // 12: printq.queue.v1.Job.restored:type_name -> printq.queue.v1.RestoredJob
-	6,  // 13: printq.queue.v1.Job.sender:type_name -> printq.queue.v1.Sender
-	36, // 14: printq.queue.v1.Job.quantities:type_name -> printq.queue.v1.Quantity
-	9,  // 15: printq.queue.v1.Joined.coming:type_name -> printq.queue.v1.Coming
-	37, // 16: printq.queue.v1.Printer.settings:type_name -> printq.queue.v1.PrinterSettings
-	14, // 17: printq.queue.v1.Printer.description:type_name -> printq.queue.v1.PrinterDescription
-	3,  // 18: printq.queue.v1.Printer.receipts:type_name -> printq.queue.v1.Receipt
-	13, // 19: printq.queue.v1.Printer.pause:type_name -> printq.queue.v1.Pause
-	12, // 20: printq.queue.v1.Printer.unstored_cancels:type_name -> printq.queue.v1.UnstoredCancel
-	32, // 21: printq.queue.v1.Device.token:type_name -> printq.queue.v1.Token
-	32, // 22: printq.queue.v1.Device.last:type_name -> printq.queue.v1.Token
-	32, // 23: printq.queue.v1.Device.announced:type_name -> printq.queue.v1.Token
-	22, // 24: printq.queue.v1.Device.recall:type_name -> printq.queue.v1.Recall
-	38, // 25: printq.queue.v1.Device.condition:type_name -> printq.queue.v1.Condition
-	39, // 26: printq.queue.v1.Device.batch:type_name -> printq.queue.v1.LabelBatch
-	40, // 27: printq.queue.v1.Device.reached:type_name -> printq.queue.v1.Mark
-	21, // 28: printq.queue.v1.Device.abandoned:type_name -> printq.queue.v1.AbandonedJob
-	20, // 29: printq.queue.v1.Device.ahead:type_name -> printq.queue.v1.JobAhead
-	32, // 30: printq.queue.v1.JobAhead.announced:type_name -> printq.queue.v1.Token
-	39, // 31: printq.queue.v1.JobAhead.batch:type_name -> printq.queue.v1.LabelBatch
-	0,  // 32: printq.queue.v1.Upload.chunks:type_name -> printq.queue.v1.Extent
-	27, // 33: printq.queue.v1.Session.answers:type_name -> printq.queue.v1.SessionAnswer
-	23, // 34: printq.queue.v1.Meta.gaps:type_name -> printq.queue.v1.Gap
-	41, // 35: printq.queue.v1.Meta.clock_jump:type_name -> printq.queue.v1.ClockJump
-	36, // [36:36] is the sub-list for method output_type
-	36, // [36:36] is the sub-list for method input_type
-	36, // [36:36] is the sub-list for extension type_name
-	36, // [36:36] is the sub-list for extension extendee
-	0,  // [0:36] is the sub-list for field type_name
+	3,  // 0: printq.queue.v1.Doubt.earlier:type_name -> printq.queue.v1.PieceRange
+	33, // 1: printq.queue.v1.Attempt.token:type_name -> printq.queue.v1.Token
+	1,  // 2: printq.queue.v1.Job.submitted:type_name -> printq.queue.v1.Position
+	0,  // 3: printq.queue.v1.Job.document:type_name -> printq.queue.v1.Extent
+	34, // 4: printq.queue.v1.Job.options:type_name -> printq.queue.v1.Option
+	9,  // 5: printq.queue.v1.Job.joined:type_name -> printq.queue.v1.Joined
+	5,  // 6: printq.queue.v1.Job.attempts:type_name -> printq.queue.v1.Attempt
+	2,  // 7: printq.queue.v1.Job.in_doubt:type_name -> printq.queue.v1.Doubt
+	8,  // 8: printq.queue.v1.Job.unplanned:type_name -> printq.queue.v1.Count
+	4,  // 9: printq.queue.v1.Job.receipts:type_name -> printq.queue.v1.Receipt
+	35, // 10: printq.queue.v1.Job.warnings:type_name -> printq.queue.v1.Warning
+	34, // 11: printq.queue.v1.Job.moot:type_name -> printq.queue.v1.Option
+	36, // 12: printq.queue.v1.Job.asked:type_name -> printq.queue.v1.CreateJob
+	11, // 13: printq.queue.v1.Job.restored:type_name -> printq.queue.v1.RestoredJob
+	7,  // 14: printq.queue.v1.Job.sender:type_name -> printq.queue.v1.Sender
+	37, // 15: printq.queue.v1.Job.quantities:type_name -> printq.queue.v1.Quantity
+	10, // 16: printq.queue.v1.Joined.coming:type_name -> printq.queue.v1.Coming
+	38, // 17: printq.queue.v1.Printer.settings:type_name -> printq.queue.v1.PrinterSettings
+	15, // 18: printq.queue.v1.Printer.description:type_name -> printq.queue.v1.PrinterDescription
+	4,  // 19: printq.queue.v1.Printer.receipts:type_name -> printq.queue.v1.Receipt
+	14, // 20: printq.queue.v1.Printer.pause:type_name -> printq.queue.v1.Pause
+	13, // 21: printq.queue.v1.Printer.unstored_cancels:type_name -> printq.queue.v1.UnstoredCancel
+	33, // 22: printq.queue.v1.Device.token:type_name -> printq.queue.v1.Token
+	33, // 23: printq.queue.v1.Device.last:type_name -> printq.queue.v1.Token
+	33, // 24: printq.queue.v1.Device.announced:type_name -> printq.queue.v1.Token
+	23, // 25: printq.queue.v1.Device.recall:type_name -> printq.queue.v1.Recall
+	39, // 26: printq.queue.v1.Device.condition:type_name -> printq.queue.v1.Condition
+	40, // 27: printq.queue.v1.Device.batch:type_name -> printq.queue.v1.LabelBatch
+	41, // 28: printq.queue.v1.Device.reached:type_name -> printq.queue.v1.Mark
+	22, // 29: printq.queue.v1.Device.abandoned:type_name -> printq.queue.v1.AbandonedJob
+	21, // 30: printq.queue.v1.Device.ahead:type_name -> printq.queue.v1.JobAhead
+	33, // 31: printq.queue.v1.JobAhead.announced:type_name -> printq.queue.v1.Token
+	40, // 32: printq.queue.v1.JobAhead.batch:type_name -> printq.queue.v1.LabelBatch
+	0,  // 33: printq.queue.v1.Upload.chunks:type_name -> printq.queue.v1.Extent
+	28, // 34: printq.queue.v1.Session.answers:type_name -> printq.queue.v1.SessionAnswer
+	24, // 35: printq.queue.v1.Meta.gaps:type_name -> printq.queue.v1.Gap
+	42, // 36: printq.queue.v1.Meta.clock_jump:type_name -> printq.queue.v1.ClockJump
+	37, // [37:37] is the sub-list for method output_type
+	37, // [37:37] is the sub-list for method input_type
+	37, // [37:37] is the sub-list for extension type_name
+	37, // [37:37] is the sub-list for extension extendee
+	0,  // [0:37] is the sub-list for field type_name
 }
 
 func init() { file_records_proto_init() }
@@ -4739,14 +4809,14 @@ func file_records_proto_init() {
 	file_condition_proto_init()
 	file_decisions_proto_init()
 	file_facts_proto_init()
-	file_records_proto_msgTypes[5].OneofWrappers = []any{}
+	file_records_proto_msgTypes[6].OneofWrappers = []any{}
 	type x struct{}
 	out := protoimpl.TypeBuilder{
 		File: protoimpl.DescBuilder{
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_records_proto_rawDesc), len(file_records_proto_rawDesc)),
 			NumEnums:      0,
-			NumMessages:   32,
+			NumMessages:   33,
 			NumExtensions: 0,
 			NumServices:   0,
 		},

@@ -108,6 +108,13 @@ func doubtOf(j *queue.Job) *api.Doubt {
 	if batches != nil {
 		doubt.Indivisible = &batches
 	}
+	var earlier []api.Range
+	for _, r := range g.Earlier {
+		earlier = append(earlier, api.Range(r))
+	}
+	if earlier != nil {
+		doubt.Earlier = &earlier
+	}
 	if len(d.Together) > 0 {
 		doubt.Together = &d.Together
 	}

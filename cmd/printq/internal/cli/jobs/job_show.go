@@ -17,6 +17,7 @@ import (
 	"printq/cmd/printq/internal/cli"
 	"printq/http/api"
 	"printq/http/client"
+	"printq/queue"
 )
 
 func newJobShowCmd(a *cli.App) *cobra.Command {
@@ -178,12 +179,16 @@ func Doubt(j *api.Job) string {
 	return text + " may be missing or printed twice" + earlierDoubts(j)
 }
 
-// earlierDoubts returns a clause about the doubts before j.InDoubt, if there were any. Only the audit log has their ranges.
+// earlierDoubts returns a clause about the doubts before j.InDoubt, if there were any.
 func earlierDoubts(j *api.Job) string {
-	if !slices.ContainsFunc(j.Attempts, func(a api.Attempt) bool { return a.Outcome == "in-doubt" && a.Number < j.InDoubt.ID }) {
+	if j.InDoubt.Earlier == nil {
 		return ""
 	}
-	return fmt.Sprintf("; the job was also in doubt earlier, so more of it may be missing or printed twice: see printq job events %d", j.ID)
+	g := progressOf(j)
+	for _, r := range *j.InDoubt.Earlier {
+		g.Earlier = append(g.Earlier, queue.Range(r))
+	}
+	return "; from earlier attempts, " + g.InDoubtEarlier() + " may be missing or printed twice"
 }
 
 func newJobEventsCmd(a *cli.App) *cobra.Command {

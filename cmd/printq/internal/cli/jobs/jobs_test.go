@@ -48,16 +48,15 @@ func TestListsNameTheDoubtOfAnEndedJob(t *testing.T) {
 	}
 }
 
-func TestEarlierDoubtsAreMentioned(t *testing.T) {
-	for first, want := range map[string]bool{"in-doubt": true, "failed": false} {
+func TestEarlierDoubtsAreNamed(t *testing.T) {
+	for _, earlier := range []*[]api.Range{nil, {{First: 2, Last: 5}, {First: 9, Last: 9}}} {
 		for _, state := range []string{"completed", "canceled"} {
 			job := &api.Job{
-				State: state, Progress: &api.Progress{Unit: "label", Out: 20, Total: 20}, InDoubt: &api.Doubt{ID: 6, AtLeast: 11, AtMost: 20},
-				Attempts: []api.Attempt{{Number: 5, Outcome: first}, {Number: 6, Outcome: "in-doubt"}, {Number: 7, Outcome: state}},
+				State: state, Progress: &api.Progress{Unit: "label", Out: 20, Total: 20}, InDoubt: &api.Doubt{AtLeast: 11, AtMost: 20, Earlier: earlier},
 			}
 			for _, text := range []string{Doubt(job), whyAndWarnings(job)} {
-				if !strings.Contains(text, "labels 12 to 20") || strings.Contains(text, "also in doubt earlier") != want {
-					t.Errorf("%s, first attempt %s: %q", state, first, text)
+				if !strings.Contains(text, "labels 12 to 20") || strings.Contains(text, "labels 2 to 5, 9 may be") != (earlier != nil) {
+					t.Errorf("%s after %v: %q", state, earlier, text)
 				}
 			}
 		}
