@@ -10,13 +10,16 @@ import (
 // decided lists what was added to the Go API since the newest release, as apidiff names it: "./http/api.Job.Account" or
 // "package printq/printer/epl". Each entry is promised for good, so put it below an internal folder if you can.
 var decided = []string{
+	"./http/api.Doubt.Earlier",
 	"./http/api.Move.Ask",
+	"./http/api.Range",
 	"./http/ipp.Options.Tracker",
 	"./http/lpd.Options.Tracker",
 	"./integration/emulator.Copying",
 	"./integration/emulator.EndsAfterFirstCopy",
 	"./integration/emulator.EndsAfterLastCopy",
 	"./integration/emulator.IPPOptions.EmptyTray",
+	"./integration/emulator.IPPOptions.OnlyWarns",
 	"./integration/emulator.Mechanics.SaysReady",
 	"./integration/emulator.OneCopy",
 	"./integration/emulator.Options.Copying",
@@ -35,6 +38,9 @@ var decided = []string{
 	"./printer/document.ShiftsCuts",
 	"./printer/render.(*Document).Incomplete",
 	"./queue.OwnerVersion",
+	"./queue.Progress.Earlier",
+	"./queue.Progress.InDoubtEarlier",
+	"./queue.Range",
 	"./queue.WarningUnconfirmed",
 	"./queue.Work.ClearsBackground",
 	"./queue.Work.CutsGroups",
