@@ -63,6 +63,7 @@ func TestContractReprintOfABatch(t *testing.T) {
 	for name, fault := range map[string]func(*route){
 		"power cut": (*route).cutPower,
 		"blackout":  func(x *route) { x.lose(); x.cutPower(); x.restart() },
+		"failover":  func(x *route) { x.lose(); x.cutPower(); x.lead() }, // an agent keeps its power
 	} {
 		onAllWays(t, name, "zebra", func(x *route) {
 			x.setPolicy("reprint")
