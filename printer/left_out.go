@@ -1,7 +1,9 @@
 package printer
 
 import (
+	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"slices"
 
@@ -14,6 +16,8 @@ import (
 // until the log has the warning, because the next leader does not render a page again once it has printed.
 
 const warningLeftOut = ticket.Content + "left-out"
+
+var errUnwarned = errors.New("the claim ended before the warning about an incomplete page was recorded")
 
 func leftOutWarning(page int) ticket.Warning {
 	return ticket.Warning{Code: warningLeftOut, Message: fmt.Sprintf(
@@ -29,6 +33,7 @@ func warnsOfLeftOut(warnings []ticket.Warning) bool {
 type omission struct {
 	page    int
 	release chan struct{} // closed when the operation may continue
+	err     error         // set before that if the page must not be sent
 }
 
 // awaitLeftOut waits for the job's warning if a page that was rendered so far is incomplete.
@@ -36,12 +41,12 @@ func (r *documentReader) awaitLeftOut(ctx context.Context, op *Operation) error 
 	if op.Drawing == nil || op.Work.Edition == 0 || r.drawn == nil || r.drawn.Incomplete() == 0 {
 		return nil
 	}
-	o := &omission{r.drawn.Incomplete(), make(chan struct{})}
+	o := &omission{page: r.drawn.Incomplete(), release: make(chan struct{})}
 	op.omits(o)
 	if err := wait.For(ctx, o.release); err != nil {
 		return err
 	}
-	return ctx.Err() // it is also released when the leadership ends
+	return cmp.Or(ctx.Err(), o.err)
 }
 
 // noteOmission tells the core that the operation with that ID waits for a warning.
@@ -51,20 +56,28 @@ func (c *Core) noteOmission(id uint64, o *omission) {
 	}
 }
 
-// toldLeftOut reports whether no operation has to wait for a warning, and proposes the warning otherwise. An operation does not wait
-// for one that the log would refuse.
+// toldLeftOut reports whether no operation has to wait for a warning, and proposes the warning otherwise. An operation of an earlier
+// claim waits too, because its page would still print. If the log would refuse the warning, the operation fails instead.
 func (p *planner) toldLeftOut() bool {
 	op, w := p.op, p.drive.Work
 	if op == nil || op.omission == nil {
 		return true
 	}
-	bound := w != nil && w.Attempt == op.Work.Attempt && !p.drive.Removed
-	live := bound && p.current(op) && p.drive.Resumed
-	if live && !warnsOfLeftOut(w.Warnings) && !p.recorded(w, append(slices.Clone(w.Warnings), leftOutWarning(op.omission.page))) {
+	switch bound := w != nil && w.Attempt == op.Work.Attempt; {
+	case bound && warnsOfLeftOut(w.Warnings):
+	case !bound || !p.mayWarn(w):
+		op.omission.err = errUnwarned
+	case !p.recorded(w, append(slices.Clone(w.Warnings), leftOutWarning(op.omission.page))):
 		return false
 	}
 	p.todo.release, p.editOperation().omission = op.omission.release, nil
 	return true
+}
+
+// mayWarn reports whether the log accepts warnings for the current job from this member.
+func (c *Core) mayWarn(w *queue.Work) bool {
+	claimed := c.leads && !c.drive.Removed && c.drive.Token.Term == c.term
+	return claimed && (c.drive.Resumed || w.Watched)
 }
 
 // withLeftOut adds the job's warning about an incomplete page to the warnings of an inspection that has not reached that page.

@@ -2,10 +2,12 @@ package printer
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"strings"
 	"sync"
 	"testing"
+	"time"
 
 	"printq/printer/device"
 	"printq/printer/document"
@@ -16,16 +18,19 @@ import (
 )
 
 // A lateFlawLog replaces the document of job 1 when it is planned, so the inspection sees no flaw, however fast it is. It also
-// loses the first Warn.
+// loses the first Warn, and calls instead.
 type lateFlawLog struct {
 	*fakeLog
-	flawed []byte
-	lost   bool
+	flawed  []byte
+	lost    bool
+	instead func(l *fakeLog, term, device uint64) // may be nil
 }
 
 func (l *lateFlawLog) Decide(term uint64, c *queuepb.Command) bool {
 	if c.GetWarn() != nil && !l.lost {
-		l.lost = true
+		if l.lost = true; l.instead != nil {
+			l.instead(l.fakeLog, term, c.GetWarn().Device)
+		}
 		return true
 	}
 	if plan := c.GetPlan(); plan != nil {
@@ -36,6 +41,12 @@ func (l *lateFlawLog) Decide(term uint64, c *queuepb.Command) bool {
 	}
 	return l.fakeLog.Decide(term, c)
 }
+
+func claimAgain(l *fakeLog, term, device uint64) {
+	l.Decide(term, &queuepb.Command{Term: term, Body: &queuepb.Command_Claim{Claim: &queuepb.Claim{Device: device}}})
+}
+
+func leadAgain(l *fakeLog, _, _ uint64) { l.lead() }
 
 // A drawnFence is a fenced device that needs rendered pages.
 type drawnFence struct{ fakeDevice }
@@ -54,23 +65,28 @@ func TestLeftOutAfterInspection(t *testing.T) {
 	stream := func(s device.State) device.Device {
 		return &plainDevice{state: s, drawnPaper: drawnPaper{t: t, renderer: r}}
 	}
+	fenced := func() device.Device { return &drawnFence{fakeDevice{fence: device.NewFence("e", "c")}} }
 	for name, c := range map[string]struct {
 		device         device.Device
 		page, failover int // the flawed page, and the one before which the leader changes
+		instead        func(l *fakeLog, term, device uint64)
 	}{
-		"counted":         {stream(counted()), 4, 0},
-		"blind":           {stream(blind()), 1, 0},
-		"failover before": {stream(counted()), 4, 2},
-		"failover after":  {stream(counted()), 1, 3},
-		"spooler":         {&plainSpooler{state: whole, drawnPaper: drawnPaper{t: t, renderer: r}}, 4, 0},
-		"fenced":          {&drawnFence{fakeDevice{fence: device.NewFence("e", "c")}}, 4, 0},
+		"counted":         {stream(counted()), 4, 0, nil},
+		"blind":           {stream(blind()), 1, 0, nil},
+		"failover before": {stream(counted()), 4, 2, nil},
+		"failover after":  {stream(counted()), 1, 3, nil},
+		"spooler":         {&plainSpooler{state: whole, drawnPaper: drawnPaper{t: t, renderer: r}}, 4, 0, nil},
+		"fenced":          {fenced(), 4, 0, nil},
+		"new leader":      {fenced(), 4, 0, leadAgain},
+		"spooler, claim":  {&plainSpooler{state: whole, drawnPaper: drawnPaper{t: t, renderer: r}}, 4, 0, claimAgain},
+		"fenced, claim":   {fenced(), 4, 0, claimAgain},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			pages := make([]string, 4)
 			sound := rendertest.PDF(pages...)
 			pages[c.page-1] = farPath
-			l := &lateFlawLog{fakeLog: newFakeLog(t), flawed: rendertest.PDF(pages...)}
+			l := &lateFlawLog{fakeLog: newFakeLog(t), flawed: rendertest.PDF(pages...), instead: c.instead}
 			l.driver = New(l, Options{Member: 1, Renderer: r, Dir: t.TempDir(), Open: func(string) (device.Device, error) { return c.device, nil }})
 			if d, is := c.device.(*plainDevice); is {
 				var once sync.Once
@@ -101,5 +117,21 @@ func TestLeftOutAfterInspection(t *testing.T) {
 				t.Errorf("the warnings do not name page %d: %v", c.page, j.Warnings)
 			}
 		})
+	}
+}
+
+// A page is withheld if the log cannot accept its warning.
+func TestLeftOutWithoutClaim(t *testing.T) {
+	t.Parallel()
+	for name, d := range map[string]queue.Drive{
+		"claim ended":            {Work: &queue.Work{Attempt: 1, Watched: true}},
+		"new claim, old cluster": {Work: &queue.Work{Attempt: 1}, Token: queue.Token{Term: 1, Index: 9}},
+	} {
+		c, o := NewCore(1, 1), &omission{page: 1, release: make(chan struct{})}
+		c.Lead(1, d)
+		c.op = &Operation{Kind: SendWindow, Work: d.Work, Token: queue.Token{Term: 1, Index: 2}, leadership: c.leadership, omission: o}
+		if todo := c.Step(time.Now()); todo.release == nil || !errors.Is(o.err, errUnwarned) {
+			t.Errorf("%s: released: %t, with the error %v", name, todo.release != nil, o.err)
+		}
 	}
 }
