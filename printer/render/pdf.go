@@ -15,17 +15,18 @@ import (
 
 // A pdf is an open PDF.
 type pdf struct {
-	pdfium     pdfium.Pdfium
-	document   references.FPDF_DOCUMENT
-	content    *fpdf.Document
-	file       file
-	pages      int
-	hasForm    bool
-	units      userUnits
-	incomplete int          // the first page of which checkOmissions saw that a part is left out; 0: none
-	checked    map[int]bool // the pages that checkOmissions has seen
-	part       part         // from which pages were extracted last
-	sheet      *Sheet       // for which pages are drawn; nil: for a preview
+	pdfium       pdfium.Pdfium
+	document     references.FPDF_DOCUMENT
+	content      *fpdf.Document
+	file         file
+	pages        int
+	hasForm      bool
+	units        userUnits
+	incomplete   int          // the first page of which checkOmissions saw that a part is left out; 0: none
+	checked      map[int]bool // the pages that checkOmissions has seen
+	decompressed map[int]bool // those of them whose images it has decompressed
+	part         part         // from which pages were extracted last
+	sheet        *Sheet       // for which pages are drawn; nil: for a preview
 }
 
 func openPDF(p pdfium.Pdfium, f file) (*pdf, error) {
@@ -36,7 +37,8 @@ func openPDF(p pdfium.Pdfium, f file) (*pdf, error) {
 	case err != nil:
 		return nil, failure.Damaged
 	}
-	d := &pdf{pdfium: p, document: opened.Document, content: fpdf.Open(p.GetImplementation(), opened.Document), file: f, checked: map[int]bool{}}
+	d := &pdf{pdfium: p, document: opened.Document, content: fpdf.Open(p.GetImplementation(), opened.Document), file: f}
+	d.checked, d.decompressed = map[int]bool{}, map[int]bool{}
 	if err := d.check(); err != nil {
 		d.close()
 		return nil, err

@@ -40,12 +40,19 @@ func (d *pdf) load(page int) (missing failure.NoFont, err error) {
 	return missing, pageFailure(err)
 }
 
-// checkOmissions notes whether a part of the loaded page is left out.
+// checkOmissions notes whether a part of the loaded page is left out. An inspection decompresses only the images of the first page,
+// or a long scan would start late. Those of other pages are checked when they are rendered.
 func (d *pdf) checkOmissions(page int) {
-	if d.incomplete == 0 && !d.checked[page] && d.content.Omits() {
-		d.incomplete = page
+	once := func(seen map[int]bool, omits func() bool) {
+		if d.incomplete == 0 && !seen[page] && omits() {
+			d.incomplete = page
+		}
+		seen[page] = true
 	}
-	d.checked[page] = true
+	once(d.checked, d.content.Omits)
+	if page == 1 || d.sheet != nil {
+		once(d.decompressed, d.content.LacksSamples)
+	}
 }
 
 func pageFailure(err error) error {

@@ -47,21 +47,29 @@ func BrokenTables(file []byte) bool {
 	return false
 }
 
-// Truncated reports whether a baseline JPEG ends before the given number of lines. It decodes only files without an end marker, and
-// reports false for other kinds of JPEG.
+// Truncated reports whether a JPEG lacks its end marker. A baseline JPEG is then decoded, and counts only if it ends before the
+// given number of lines.
 func Truncated(file []byte, lines int) bool {
-	var h header
-	if _, whole := h.read(file); whole || bytes.HasSuffix(file, []byte(eoi)) {
+	if bytes.HasSuffix(file, []byte(eoi)) || bytes.Contains(skipHeader(file), []byte(eoi)) {
 		return false
 	}
-	h = header{}
+	var h header
 	scan, ok := h.read(slices.Concat(file, []byte(eoi)))
 	if !ok {
-		return false
+		return true
 	}
 	decoded := 0
 	h.walk(scan, func([]byte, []block) { decoded += 8 })
 	return decoded < min(lines, h.size.Y)
+}
+
+// skipHeader skips the segments before the first scan, as far as it can follow them. They may hold a thumbnail with its own end marker.
+func skipHeader(file []byte) []byte {
+	file = bytes.TrimPrefix(file, []byte(soi))
+	for len(file) >= 4 && file[0] == 0xff && (sof0 <= file[1] && file[1] < rst0 || sos < file[1] && file[1] <= com) {
+		file = file[min(len(file), 2+word(file[2:])):]
+	}
+	return file
 }
 
 // skipTable reports whether a lenient decoder accepts the Huffman table at the beginning of b.

@@ -16,7 +16,7 @@ const (
 // invalid color, an unreadable image, a band in a gradient, or all text in a Type 3 font.
 // A far path that could not be shortened counts, too, as do a stamp without an appearance and text below an overprinting object.
 func (d *Document) Omits() bool {
-	return d.flawed || d.omitsPath() || d.omitsText() || d.omitsImage() || d.omitsPaint() || d.overprintHidesText()
+	return d.flawed || d.omitsPath() || d.omitsText() || d.anyImage(d.unreadable) || d.omitsPaint() || d.overprintHidesText()
 }
 
 func (d *Document) omitsPath() (omits bool) {

@@ -10,48 +10,50 @@ import (
 // maxImages is how many different images of a page are checked.
 const maxImages = 64
 
-// omitsImage reports whether the page has an image that PDFium cannot begin to decode, or a truncated JPEG.
-func (d *Document) omitsImage() (omits bool) {
+// These functions copy the data of an image. The second applies all filters except image codecs such as JPEG.
+const rawData, decodedData = "FPDFImageObj_GetImageDataRaw", "FPDFImageObj_GetImageDataDecoded"
+
+// anyImage reports whether a visible image of the page, or its mask, is flawed.
+func (d *Document) anyImage(flawed func(object) bool) (found bool) {
 	seen := map[handle]bool{}
 	d.walk(imageObject, func(o object) {
 		stream := d.imageStream(o.handle).at
-		if omits || seen[stream] || len(seen) == maxImages {
+		if found || seen[stream] || len(seen) == maxImages {
 			return
 		}
 		if b := d.bounds(o.handle).transform(o.toPage).intersect(d.clip(&o)); b.width() > 0 && b.height() > 0 {
-			seen[stream], omits = true, d.unreadable(o) || d.unreadableMask(o, "Mask") || d.unreadableMask(o, "SMask")
+			seen[stream], found = true, flawed(o) || d.checkMask(o, "Mask", flawed) || d.checkMask(o, "SMask", flawed)
 		}
 	})
-	return omits
+	return found
 }
 
-// unreadable checks the headers of an image, and the end of a JPEG.
+// unreadable checks the headers of an image, and the end of a JPEG or JPEG 2000 file.
 func (d *Document) unreadable(o object) bool {
-	const raw, unwrapped = "FPDFImageObj_GetImageDataRaw", "FPDFImageObj_GetImageDataDecoded"
 	switch filter, alone := d.lastFilter(o.handle); filter {
 	case "JPXDecode": // to open it, PDFium would decode all of it
-		return d.oversized(o) || d.checkData(unwrapped, o.handle, lacksCodestream)
+		return d.oversized(o) || d.checkData(decodedData, o.handle, lacksCodestream)
 	case "LZWDecode": // likewise
 		return false
 	case "DCTDecode":
 		height := int(d.imageStream(o.handle).get("Height").number())
 		broken := func(file []byte) bool { return baseline.BrokenTables(file) || baseline.Truncated(file, height) }
-		return d.oversized(o) || !d.opens(o) || d.checkData(unwrapped, o.handle, broken)
+		return d.oversized(o) || !d.opens(o) || d.checkData(decodedData, o.handle, broken)
 	case "FlateDecode":
-		return !d.opens(o) || alone && d.checkData(raw, o.handle, lacksZlibHeader)
+		return !d.opens(o) || alone && d.checkData(rawData, o.handle, lacksZlibHeader)
 	}
 	return !d.opens(o)
 }
 
-// unreadableMask checks the headers of an image's mask, which briefly takes the place of the image.
-func (d *Document) unreadableMask(o object, key string) bool {
+// checkMask applies check to an image's mask, which briefly takes the place of the image.
+func (d *Document) checkMask(o object, key string, check func(object) bool) bool {
 	mask, at := d.imageStream(o.handle).get(key), d.peek(o.handle+imageAt)+streamAt
 	if mask.kind != streamEntry {
 		return false
 	}
 	defer d.poke(at, d.peek(at))
 	d.poke(at, mask.at)
-	return d.unreadable(o)
+	return check(o)
 }
 
 // oversized reports whether a decoder may ask for more than the module's address space of 2 GiB. Such a request fails before it reaches
@@ -62,8 +64,12 @@ func (d *Document) oversized(o object) bool {
 	return image.get("Width").number()*image.get("Height").number() > maxPixels
 }
 
-// lacksCodestream looks for the markers SOC and SIZ of JPEG 2000.
-func lacksCodestream(b []byte) bool { return !bytes.Contains(b, []byte("\xff\x4f\xff\x51")) }
+// lacksCodestream reports whether a JPEG 2000 file lacks its first markers (SOC and SIZ), or the end marker (EOC) after the header of its last
+// tile (SOT). Compressed data cannot contain the last two.
+func lacksCodestream(b []byte) bool {
+	lastTile := bytes.LastIndex(b, []byte("\xff\x90\x00\x0a"))
+	return !bytes.Contains(b, []byte("\xff\x4f\xff\x51")) || lastTile < 0 || !bytes.Contains(b[lastTile:], []byte("\xff\xd9"))
+}
 
 func lacksZlibHeader(b []byte) bool {
 	return len(b) < 2 || b[0]&15 != 8 || (int(b[0])<<8|int(b[1]))%31 != 0
