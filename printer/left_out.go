@@ -22,7 +22,7 @@ var errUnwarned = errors.New("the claim ended before the warning about an incomp
 func leftOutWarning(page int) ticket.Warning {
 	return ticket.Warning{Code: warningLeftOut, Message: fmt.Sprintf(
 		"a part of page %d may not print correctly, because an image, font, color, line, stamp or overprinting cannot be rendered: "+
-			"check the printout, or save the PDF again with another program", page)}
+			"check the printout, or save the file again with another program", page)}
 }
 
 func warnsOfLeftOut(warnings []ticket.Warning) bool {

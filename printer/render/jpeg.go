@@ -14,6 +14,7 @@ import (
 	"github.com/klippa-app/go-pdfium"
 
 	"printq/printer/render/failure"
+	"printq/printer/render/internal/baseline"
 )
 
 // A streamedPhoto is a JPEG that PDFium draws as the page of a PDF. PDFium decodes it line by line, so a photo of 200 megapixels
@@ -29,7 +30,7 @@ func (p streamedPhoto) resolution() resolution { return p.stated }
 // missing part in gray. Of other kinds it needs all lines in memory, and if there is too little, it draws a black picture without
 // an error.
 func canStream(s *source) bool {
-	const baseline, scan = 0xc0, 0xda // markers (ITU T.81 §B.1)
+	const frame, scan = 0xc0, 0xda // markers (ITU T.81 §B.1)
 	marker, colors := make([]byte, 4), 0
 	for at := int64(2); ; {
 		if _, err := s.ReadAt(marker, at); err != nil || marker[0] != 0xff {
@@ -37,7 +38,7 @@ func canStream(s *source) bool {
 		}
 		length := int(binary.BigEndian.Uint16(marker[2:]))
 		switch marker[1] {
-		case baseline:
+		case frame: // of the baseline process
 			colors = (length - 8) / 3
 		case scan:
 			_, _ = s.Seek(at, io.SeekStart) // a small picture before it has an end, too
@@ -88,7 +89,20 @@ func openStreamed(p pdfium.Pdfium, s *source) (streamedPhoto, error) {
 		fmt.Sprintf("<< /Type /Page /Parent 3 0 R /MediaBox [0 0 %g %g] /Rotate %d /Resources << /XObject << /Photo 1 0 R >> >> /Contents 5 0 R >>", width, height, turned),
 		fmt.Sprintf("<< /Length %d >>\nstream\n%s\nendstream", len(place), place),
 	))
+	if err == nil && isDamaged(s, config.Height) {
+		d.incomplete = 1
+	}
 	return streamedPhoto{d, stated}, err
+}
+
+// isDamaged reports whether the compressed data of a JPEG is known to be damaged. PDFium would draw it without an error.
+func isDamaged(s *source, lines int) bool {
+	if s.size > baseline.MaxBytes {
+		return false
+	}
+	file := make([]byte, s.size)
+	n, _ := s.ReadAt(file, 0)
+	return n == len(file) && baseline.Damaged(file, lines)
 }
 
 // wrap returns a PDF. Its object 1 is a stream with the data of s, and the others follow, from the catalog on.

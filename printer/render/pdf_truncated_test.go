@@ -5,6 +5,8 @@ import (
 	"compress/zlib"
 	"encoding/ascii85"
 	"fmt"
+	"image"
+	"image/jpeg"
 	"io"
 	"os"
 	"strings"
@@ -27,7 +29,7 @@ func encodedBy[W io.WriteCloser](newWriter func(io.Writer) W, data string) strin
 
 // cmykJPEG has 8 by 8 pixels of one color. Its comment looks like the end of a thumbnail.
 func cmykJPEG() string {
-	oneCode := "\x01" + strings.Repeat("\x00", 16)
+	oneCode := "\x00\x00\x00\x01" + strings.Repeat("\x00", 13)
 	return "\xff\xd8\xff\xfe\x00\x04\xff\xd9\xff\xdb\x00\x43\x00" + strings.Repeat("\x01", 64) +
 		"\xff\xc0\x00\x14\x08\x00\x08\x00\x08\x04\x01\x11\x00\x02\x11\x00\x03\x11\x00\x04\x11\x00" +
 		"\xff\xc4\x00\x26\x00" + oneCode + "\x10" + oneCode +
@@ -90,6 +92,23 @@ func TestPDFTruncatedImages(t *testing.T) {
 		"/Filter /JPXDecode":                         file("tiles.jp2"),
 	} {
 		check(entries, data+"\r\n", data[:len(data)-4])
+	}
+	cmyk := cmykJPEG()
+	check("/Filter /DCTDecode /ColorSpace /DeviceCMYK", cmyk[:len(cmyk)-2], cmyk[:len(cmyk)-4]+"\xff\xd9")
+}
+
+func TestTruncatedPhotoWithEndMarker(t *testing.T) {
+	testsize.NeedFull(t, "it starts a renderer")
+	t.Parallel()
+	r := rendertest.New(t, render.Options{Children: 1})
+	var b strings.Builder
+	_ = jpeg.Encode(&b, image.NewGray(image.Rect(0, 0, 80, 80)), nil)
+	sheet := render.Sheet{Setup: encode.Setup{Format: document.PWG, DPI: 100, Width: 7000, Height: 3500}, PerSide: 1, Pages: []int{1}}
+	for want, file := range []string{b.String(), b.String()[:b.Len()-30] + "\xff\xd9"} {
+		d := open(r, []byte(file))
+		if err := d.Print(t.Context(), sheet, io.Discard); d.Incomplete() != want || err != nil {
+			t.Errorf("the incomplete page is %d, want %d: %v", d.Incomplete(), want, err)
+		}
 	}
 }
 

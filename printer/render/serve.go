@@ -105,6 +105,8 @@ func (e *engine) serve(p pipe, q request) error {
 	}
 	if isPDF {
 		a.Incomplete = d.incomplete
+	} else if photo, is := e.pages.(streamedPhoto); is {
+		a.Incomplete = photo.incomplete
 	}
 	return p.send(a)
 }

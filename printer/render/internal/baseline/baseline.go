@@ -1,5 +1,6 @@
 // Package baseline prepares JPEG files for the firmware of printers. It accepts only the most common kind (ITU T.81): the baseline
 // process, in gray or YCbCr, with one scan. Every code of that scan is checked, and the header is written anew.
+// The package also detects damage in more kinds of JPEG.
 package baseline
 
 import (
@@ -16,8 +17,8 @@ const MaxBytes, maxSide = 24 << 20, 16_384
 
 // Markers, from table B.1.
 const (
-	sof0, dht, rst0, sos, dqt, dri = 0xc0, 0xc4, 0xd0, 0xda, 0xdb, 0xdd
-	app0, app14, app15, com        = 0xe0, 0xee, 0xef, 0xfe
+	sof0, sof1, dht, rst0, sos, dqt, dri = 0xc0, 0xc1, 0xc4, 0xd0, 0xda, 0xdb, 0xdd
+	app0, app14, app15, com              = 0xe0, 0xee, 0xef, 0xfe
 
 	soi, eoi = "\xff\xd8", "\xff\xd9"
 )
@@ -30,6 +31,7 @@ type header struct {
 	tables     [2 * acClass]*table // by class and number
 	interval   int                 // minimum coded units between restart markers; 0: there are none
 	rgb        bool
+	unusual    bool // firmware may not read it
 }
 
 type component struct {
@@ -42,7 +44,8 @@ type component struct {
 func Clean(file []byte, components int, color bool) *display.Image {
 	var h header
 	scan, whole := h.read(file)
-	if !whole || len(file) > MaxBytes || len(h.components) != components || h.rgb && components > 1 {
+	scan, _, ended := bytes.Cut(scan, []byte(eoi))
+	if !whole || !ended || h.unusual || len(file) > MaxBytes || len(h.components) != components || h.rgb && components > 1 {
 		return nil
 	}
 	if color || components == 1 {
@@ -58,7 +61,7 @@ func Clean(file []byte, components int, color bool) *display.Image {
 
 func word(b []byte) int { return int(binary.BigEndian.Uint16(b)) }
 
-// read fills the header, and returns the entropy-coded data.
+// read fills the header of a sequential JPEG with one scan, and returns the rest of the file.
 func (h *header) read(file []byte) (scan []byte, ok bool) {
 	file, ok = bytes.CutPrefix(file, []byte(soi))
 	for ok && len(file) >= 4 && file[0] == 0xff {
@@ -68,10 +71,11 @@ func (h *header) read(file []byte) (scan []byte, ok bool) {
 		}
 		body := file[4:end]
 		switch file = file[end:]; {
-		case marker == sof0:
+		case marker == sof0, marker == sof1:
+			h.unusual = h.unusual || marker == sof1
 			ok = h.components == nil && h.readFrame(body)
 		case marker == dqt:
-			ok = h.readQuantizers(body)
+			h.unusual = h.unusual || !h.readQuantizers(body)
 		case marker == dht:
 			ok = h.readTables(body)
 		case marker == dri && len(body) == 2:
@@ -79,8 +83,7 @@ func (h *header) read(file []byte) (scan []byte, ok bool) {
 		case marker == app14 && len(body) >= 12 && string(body[:5]) == "Adobe":
 			h.rgb = h.rgb || body[11] != 1
 		case marker == sos:
-			scan, _, ok = bytes.Cut(file, []byte(eoi))
-			return scan, ok && h.readScan(body)
+			return file, h.readScan(body)
 		default:
 			ok = app0 <= marker && marker <= app15 || marker == com
 		}
@@ -89,22 +92,25 @@ func (h *header) read(file []byte) (scan []byte, ok bool) {
 }
 
 func (h *header) readFrame(b []byte) bool {
-	if len(b) != 9 && len(b) != 15 || b[0] != 8 || len(b) != 6+3*int(b[5]) {
+	if len(b) < 9 || b[5] > 4 || b[0] != 8 || len(b) != 6+3*int(b[5]) {
 		return false
 	}
 	h.size, h.rgb = image.Pt(word(b[3:]), word(b[1:])), h.rgb || b[6] == 'R'
 	samplings := []byte{0x11, 0x21, 0x22} // 4:4:4, 4:2:2 and 4:2:0
 	for c := range slices.Chunk(b[6:], 3) {
-		if !slices.Contains(samplings, c[1]) || c[2] > 3 {
+		across, down := int(c[1]>>4), int(c[1]&15)
+		if min(across, down) < 1 || max(across, down) > 4 || c[2] > 3 {
 			return false
 		}
-		h.components = append(h.components, component{id: c[0], quantizer: c[2], across: int(c[1] >> 4), down: int(c[1] & 15)})
+		h.unusual = h.unusual || !slices.Contains(samplings, c[1])
+		h.components = append(h.components, component{id: c[0], quantizer: c[2], across: across, down: down})
 		samplings = samplings[:1]
 	}
 	if c := &h.components[0]; len(h.components) == 1 { // a single component is never interleaved
 		c.across, c.down = 1, 1
 	}
-	return min(h.size.X, h.size.Y) > 0 && max(h.size.X, h.size.Y) <= maxSide
+	h.unusual = h.unusual || b[5] != 1 && b[5] != 3 || max(h.size.X, h.size.Y) > maxSide
+	return min(h.size.X, h.size.Y) > 0
 }
 
 func (h *header) readQuantizers(b []byte) bool {
@@ -120,9 +126,10 @@ func (h *header) readQuantizers(b []byte) bool {
 func (h *header) readTables(b []byte) bool {
 	for len(b) > 0 {
 		t := newTable(b)
-		if t == nil || h.tables[b[0]] != nil {
+		if t == nil {
 			return false
 		}
+		h.unusual = h.unusual || h.tables[b[0]] != nil || b[0]&^acClass > 1
 		h.tables[b[0]], b = t, b[len(t.definition):]
 	}
 	return true
@@ -139,9 +146,10 @@ func (h *header) readScan(b []byte) bool {
 	for i := range n {
 		c := &h.components[i]
 		c.dc, c.ac = b[2+2*i]>>4, b[2+2*i]&15|acClass
-		if b[1+2*i] != c.id || h.tables[c.dc] == nil || h.tables[c.ac] == nil || h.quantizers[c.quantizer] == nil {
+		if b[1+2*i] != c.id || h.tables[c.dc] == nil || h.tables[c.ac] == nil {
 			return false
 		}
+		h.unusual = h.unusual || h.quantizers[c.quantizer] == nil
 	}
 	return true
 }

@@ -126,7 +126,11 @@ func FuzzClean(f *testing.F) {
 		f.Add([]byte(file), false)
 	}
 	f.Fuzz(func(t *testing.T, file []byte, color bool) {
+		damaged := Damaged(file, maxSide)
 		if m := Clean(file, 3, color); m != nil {
+			if damaged {
+				t.Error("a clean file counts as damaged")
+			}
 			if _, err := jpeg.Decode(bytes.NewReader(m.Data)); err != nil {
 				t.Fatal(err)
 			}

@@ -47,20 +47,14 @@ func BrokenTables(file []byte) bool {
 	return false
 }
 
-// Truncated reports whether a JPEG lacks its end marker. A baseline JPEG is then decoded, and counts only if it ends before the
-// given number of lines.
+// Truncated reports whether a JPEG lacks its end marker. A sequential JPEG with one scan counts only if it is also [Damaged].
 func Truncated(file []byte, lines int) bool {
 	if bytes.HasSuffix(file, []byte(eoi)) || bytes.Contains(skipHeader(file), []byte(eoi)) {
 		return false
 	}
 	var h header
-	scan, ok := h.read(slices.Concat(file, []byte(eoi)))
-	if !ok {
-		return true
-	}
-	decoded := 0
-	h.walk(scan, func([]byte, []block) { decoded += 8 })
-	return decoded < min(lines, h.size.Y)
+	scan, ok := h.read(file)
+	return !ok || !h.covers(scan, lines)
 }
 
 // skipHeader skips the segments before the first scan, as far as it can follow them. They may hold a thumbnail with its own end marker.

@@ -27,7 +27,7 @@ type code struct {
 
 // newTable returns the table at the beginning of b, or nil if it is invalid.
 func newTable(b []byte) *table {
-	if len(b) < 17 || b[0]&^acClass > 1 {
+	if len(b) < 17 || b[0]&^acClass > 3 {
 		return nil
 	}
 	t, next, end, seen := new(table), 0, 17, [256]bool{}

@@ -7,10 +7,12 @@ import (
 	"math"
 
 	"github.com/klauspost/compress/flate"
+
+	"printq/printer/render/internal/baseline"
 )
 
-// LacksSamples reports whether the page has an uncompressed, Flate or LZW image with less data than its size requires. PDFium paints
-// the rest white or black. Unlike [Document.Omits], this decompresses the images.
+// LacksSamples reports whether the page has an uncompressed, Flate, LZW or JPEG image with less data than its size requires. PDFium paints
+// the rest white, gray or black. Unlike [Document.Omits], this decompresses the images.
 func (d *Document) LacksSamples() bool { return d.anyImage(d.lacksSamples) }
 
 func (d *Document) lacksSamples(o object) bool {
@@ -20,6 +22,9 @@ func (d *Document) lacksSamples(o object) bool {
 	case "FlateDecode": // PDFium would hold all of it in memory, which it does not need to for rendering
 		size += d.predictorBytes(o.handle, size)
 		return d.checkLastInput(o.handle, func(data []byte) bool { return !inflatesTo(data, int64(size)) })
+	case "DCTDecode":
+		height := int(image.get("Height").number())
+		return d.checkLastInput(o.handle, func(file []byte) bool { return baseline.Damaged(file, height) })
 	case "", "LZWDecode", "ASCII85Decode", "ASCIIHexDecode":
 		return float64(d.call(decodedData, o.handle, 0, 0)) < size
 	}

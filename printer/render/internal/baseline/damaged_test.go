@@ -1,0 +1,51 @@
+package baseline
+
+import (
+	"strings"
+	"testing"
+)
+
+func TestDamaged(t *testing.T) {
+	const lines = 150
+	head, scan := noise(400, lines)
+	half, zeros := len(scan)/2, strings.Repeat("\x00", 4096)
+	extended := strings.Replace(head, "\xff\xc0", "\xff\xc1", 1)
+	restart := func(with string) string { return strings.Replace(restarting(), "\xff\xd3", with, 1) }
+	for want, files := range map[bool]map[string]string{
+		false: {
+			"whole":          head + scan + eoi + scan,
+			"extended":       extended + scan + eoi,
+			"no end":         head + scan,
+			"padding":        head + scan + scan[:200] + zeros + eoi,
+			"restarts":       restarting(),
+			"padded restart": restart("\x00\xff\xff\xd3"),
+		},
+		true: {
+			"half":          head + scan[:half] + eoi,
+			"half extended": extended + scan[:half] + eoi,
+			"hole":          head + scan[:half] + zeros + scan[half+len(zeros):] + eoi,
+			"too long":      head + scan[:half] + zeros + scan[half:] + eoi,
+			"invalid code":  head + "\xff\x00\xff\x00" + scan + eoi,
+			"lost restart":  restart(""),
+			"wrong restart": restart("\xff\xd4"),
+		},
+	} {
+		for name, file := range files {
+			if Damaged([]byte(file), lines) != want {
+				t.Errorf("%s: want %t", name, want)
+			}
+		}
+	}
+	if Damaged([]byte(head+scan[:half]+eoi), lines/3) {
+		t.Error("lines that are not shown count")
+	}
+}
+
+func BenchmarkDamaged(b *testing.B) {
+	head, scan := noise(1000, 1000)
+	file := []byte(head + scan + eoi)
+	b.SetBytes(int64(len(file)))
+	for b.Loop() {
+		Damaged(file, 1000)
+	}
+}
