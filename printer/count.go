@@ -47,7 +47,7 @@ func (r *documentReader) inspect(ctx context.Context, d *Driver, op *Operation) 
 		return 0, warnings, err
 	}
 	if document.Canonical(op.Work.Format) == document.Text && op.inspection.drawing.Format == "" {
-		warnings, err := longLineWarnings(r.document)
+		warnings, err := unrenderedWarnings(r.document)
 		return 0, warnings, err
 	}
 	pages, err := r.countPages(ctx, op)

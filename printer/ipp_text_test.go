@@ -25,6 +25,9 @@ func TestTextAtIPPPrinters(t *testing.T) {
 		"another printq":       {takes: office, says: "printer-make-and-model=printq", text: "a\n" + wide, want: "a\n" + wide},
 		"text only, LF":        {takes: textOnly, text: "a\nb\r\n\n", want: "a\r\nb\r\n\r\n"},
 		"text only, long line": {takes: textOnly, text: wide, want: wide, warnings: "content-lines-long"},
+		"text only, CR":        {takes: textOnly, text: "a\rb", want: "a\r\nb"},
+		"text only, mixed":     {takes: textOnly, text: "a\rb\n", want: "a\rb\r\n", warnings: "content-lines-overprinted"},
+		"PDF and text, UTF-8":  {takes: textOnly + " " + document.PDF, text: "5 µg\n", want: "5 µg\r\n", warnings: "content-not-ascii"},
 		"text only, raw":       {takes: textOnly, options: "raw=true", text: "a\n" + wide, want: "a\n" + wide},
 	} {
 		for _, blind := range []bool{false, true} {

@@ -39,7 +39,7 @@ func (c *Core) textMode() textMode {
 func printsAsIs(d Document, layout string, mode textMode) bool {
 	paper, err := paperOf(layout)
 	if err != nil || paper.Edition == 0 {
-		return allBytes(d, func(_, b byte) bool { return b < utf8.RuneSelf })
+		return isASCII(d)
 	}
 	// PCL's defaults are 10 cpi and 6 lpi, with margins of 1/4 inch at the sides and 1/2 inch at the ends. It cuts off long lines.
 	pcl := text.Paper{Width: paper.Width, Height: paper.Height, MarginX: 18, MarginY: 36, CPI: 10, LPI: 6}
@@ -83,15 +83,30 @@ func returnsCarriage(d Document) bool {
 	})
 }
 
-// longLineWarnings checks a text for a printer that printq cannot render for, and whose width it does not know.
-func longLineWarnings(d Document) ([]ticket.Warning, error) {
+// unrenderedWarnings checks a text for a printer that printq cannot render for, and whose width and character set it does not know.
+func unrenderedWarnings(d Document) (all []ticket.Warning, err error) {
 	const usualColumns = 80
 	s, err := lineprinter.Print(d, d.Size(), lineprinter.Options{}, func(string, lineprinter.Style) {})
-	if err != nil || s.Columns <= usualColumns {
+	if err != nil {
 		return nil, err
 	}
-	return []ticket.Warning{textWarning("", "lines-long",
-		"the text has lines of up to %d columns, which this printer may cut off: check the printout, or shorten the lines", s.Columns)}, nil
+	if s.Columns > usualColumns {
+		all = append(all, textWarning("", "lines-long",
+			"the text has lines of up to %d columns, which this printer may cut off: check the printout, or shorten the lines", s.Columns))
+	}
+	if s.Collisions.N > 0 {
+		all = append(all, textWarning("", "lines-overprinted",
+			"the text mixes CR and LF line ends, so lines may print on top of each other, first in line %d: check the printout, or use CR LF", s.Collisions.Line))
+	}
+	if !isASCII(d) {
+		all = append(all, textWarning("", "not-ascii",
+			"the text is not plain ASCII, and this printer may use another character set: check letters and units, or send a PDF if the printer reads it"))
+	}
+	return all, nil
+}
+
+func isASCII(d Document) bool {
+	return allBytes(d, func(_, b byte) bool { return b < utf8.RuneSelf })
 }
 
 // allBytes reports whether a document can be read, and ok accepts each of its bytes.

@@ -15,6 +15,9 @@ import (
 // maxConverted limits the texts that are converted in memory, so that their size is known.
 const maxConverted = 1 << 20
 
+// lookAhead is how far a text is searched for LF before CR counts as its line end.
+const lookAhead = 64 << 10
+
 // needsCRLF implements device.Choices.NeedsCRLF. CUPS and printq lay text out themselves. A raw CUPS queue does not, but the formats
 // that it lists say nothing about its printer, so rendering could print garbage.
 func (c *capabilities) needsCRLF() bool {
@@ -33,9 +36,9 @@ func (c *capabilities) prepare(body *documentBody, j device.Job) (err error) {
 	return err
 }
 
-// withCRLF returns a text with CR before each LF, and its new size. A size of -1 is unknown.
+// withCRLF returns a text with CR LF line ends, and its new size. A size of -1 is unknown.
 func withCRLF(text io.Reader, size int64) (io.Reader, int64, error) {
-	r := &crlfReader{text: bufio.NewReader(text)}
+	r := &crlfReader{text: bufio.NewReaderSize(text, lookAhead)}
 	if size < 0 || size > maxConverted {
 		return r, -1, nil
 	}
@@ -47,10 +50,17 @@ type crlfReader struct {
 	text     *bufio.Reader
 	previous byte
 	binary   bool // a printer command or UTF-16 has begun, in which the byte LF may be data
+	lineEnd  byte // LF, or CR in a text without LF; 0: not known yet
 }
 
 func (r *crlfReader) Read(p []byte) (int, error) {
 	for n := range p {
+		if feed, err := r.lacksLF(); err != nil {
+			return n, err
+		} else if feed {
+			p[n], r.previous = '\n', '\n'
+			continue
+		}
 		b, err := r.text.ReadByte()
 		if err != nil {
 			return n, err
@@ -63,4 +73,24 @@ func (r *crlfReader) Read(p []byte) (int, error) {
 		p[n], r.previous = b, b
 	}
 	return len(p), nil
+}
+
+// lacksLF reports whether the previous byte is a CR that ends a line by itself. In a text with LF, it overprints the line instead.
+func (r *crlfReader) lacksLF() (bool, error) {
+	if r.previous != '\r' || r.binary || r.lineEnd == '\n' {
+		return false, nil
+	}
+	next, err := r.text.Peek(1)
+	if r.lineEnd == 0 {
+		if err == nil && next[0] != '\n' {
+			next, err = r.text.Peek(lookAhead)
+		}
+		if r.lineEnd = '\r'; bytes.Contains(next, []byte("\n")) {
+			r.lineEnd = '\n'
+		}
+	}
+	if err != nil && err != io.EOF {
+		return false, err
+	}
+	return r.lineEnd == '\r' && (len(next) == 0 || next[0] != '\n' && next[0] != '\f'), nil
 }

@@ -8,6 +8,9 @@ import (
 
 func TestWithCRLF(t *testing.T) {
 	for text, want := range map[string]string{
+		"a\r\rb\r\fc\r":  "a\r\n\r\nb\r\fc\r\n",
+		"a\r_\nb\r_":     "a\r_\r\nb\r_",
+		"\x1b*b1W\r":     "\x1b*b1W\r",
 		"\na\n\nb\r\n":   "\r\na\r\n\r\nb\r\n",
 		"a\n\x1b*b1W\n":  "a\r\n\x1b*b1W\n",
 		"\xff\xfe\n\x00": "\xff\xfe\n\x00",

@@ -30,6 +30,7 @@ func (c *carriage) print(line, end string) {
 	}
 	for i, pass := range strings.Split(line, "\r") {
 		if i > 0 && c.row.collides(pass) { // nobody could read that: the text mixes its line ends
+			c.summary.Collisions.add(c.line)
 			c.endRow("\n")
 		}
 		c.row.strike(pass)

@@ -42,6 +42,8 @@ type Summary struct {
 	Invalid Count
 	// BadASA are the lines that begin with something other than a supported carriage control character.
 	BadASA Count
+	// Collisions are the CRs that start a new line only because different characters would overprint each other.
+	Collisions Count
 	// Skipped counts the printer commands that were not carried out.
 	Skipped int
 	// Condensed says that the text asks for more than 10 characters per inch.
