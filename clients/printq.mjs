@@ -159,6 +159,7 @@ export class Client {
 
   /**
    * Limits the time for each piece of the body, not for the whole upload. Earlier pieces may still be in network buffers, and extend the limit.
+   * The longer the upload has made progress, the slower the line is, and the longer those buffers may take to drain.
    * @param {number} member
    * @param {string} path
    * @param {{method: string, body: string, headers: Headers}} request
@@ -170,11 +171,12 @@ export class Client {
     const expire = () => connection.abort(new Error("timed out"));
     let timer = setTimeout(expire, 1000 * seconds);
     let sent = 0;
+    const began = now();
     /** @param {ReadableStreamDefaultController<Uint8Array>} stream */
     const pull = (stream) => {
       if (sent >= data.length || connection.signal.aborted) return stream.close();
       clearTimeout(timer);
-      timer = setTimeout(expire, 1000 * (seconds + Math.min(sent / piece, this.#timeout / 2)));
+      timer = setTimeout(expire, 1000 * (seconds + Math.min(sent / piece, this.#timeout / 2 + now() - began)));
       stream.enqueue(data.subarray(sent, sent + piece));
       sent += piece;
     };

@@ -158,9 +158,13 @@ class Client:
                 yield response
 
     def _pieces(self, data: bytes, connection: http.client.HTTPConnection, seconds: float) -> Iterator[bytes]:
-        """Limits the time for each piece, not for the whole upload. Earlier pieces may still be in network buffers, and extend the limit."""
+        """Limits the time for each piece, not for the whole upload. Earlier pieces may still be in network buffers, and extend the limit.
+
+        The longer the upload has made progress, the slower the line is, and the longer those buffers may take to drain.
+        """
+        began = time.monotonic()
         for sent in range(0, len(data), _PIECE):
-            connection.sock.settimeout(seconds + min(sent / _PIECE, self._timeout / 2))
+            connection.sock.settimeout(seconds + min(sent / _PIECE, self._timeout / 2 + time.monotonic() - began))
             yield data[sent : sent + _PIECE]
 
     def _leave(self, member: int, why: object) -> None:

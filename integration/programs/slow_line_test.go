@@ -13,13 +13,14 @@ import (
 	"printq/integration/internal/harness"
 )
 
-// The upload takes 16 seconds, far longer than the clients wait for a silent member.
+// The upload takes 8 seconds, and the response 6 more, as if network buffers were still draining. Each is longer than the clients wait
+// for a silent member.
 func TestClientsUploadOverSlowLine(t *testing.T) {
 	t.Parallel()
 	need(t, "python3", "node")
 	for language, submit := range map[string]string{
-		"python": `print(client.submit("labels", bytes(12 << 20), key="large")["state"])`,
-		"js":     `console.log((await client.submit("labels", new Uint8Array(12 << 20), { key: "large" })).state);`,
+		"python": `print(printq.Client(os.environ["PRINTQ_SERVER"], timeout=4).submit("labels", bytes(18 << 20), key="large")["state"])`,
+		"js":     `console.log((await new Client(process.env.PRINTQ_SERVER, "", { timeout: 4 }).submit("labels", new Uint8Array(18 << 20), { key: "large" })).state);`,
 	} {
 		t.Run(language, func(t *testing.T) {
 			t.Parallel()
@@ -28,11 +29,12 @@ func TestClientsUploadOverSlowLine(t *testing.T) {
 			slow := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 				var size int64
 				for n, first := int64(1), uploads.Add(1) == 1; n > 0; size += n {
-					if n, _ = io.CopyN(io.Discard, r.Body, 128<<10); first {
+					if n, _ = io.CopyN(io.Discard, r.Body, 128<<10); first && size < 8<<20 {
 						time.Sleep(time.Second / 8)
 					}
 				}
-				if size > 16<<20 && size == r.ContentLength {
+				time.Sleep(6 * time.Second)
+				if size > 24<<20 && size == r.ContentLength {
 					io.WriteString(w, `{"id":1,"state":"pending"}`)
 				}
 			}))
