@@ -93,6 +93,8 @@ func waitFacts(w io.Writer, j *api.Job) {
 	cli.Fact(w, "or", alternative)
 	if j.InDoubt != nil && (j.Reason != "in-doubt" || j.Waits == "") {
 		cli.Fact(w, "in doubt", Doubt(j))
+	} else if j.InDoubt != nil { // the cause has named the last doubt
+		cli.Fact(w, "in doubt", strings.TrimPrefix(earlierDoubts(j), "; "))
 	}
 	if j.Reserved != 0 && j.State == "held" {
 		cli.Fact(w, "meanwhile", fmt.Sprintf("other jobs wait for this one: printq job step-aside %d lets them go first", j.ID))

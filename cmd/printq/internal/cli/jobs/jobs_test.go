@@ -48,6 +48,19 @@ func TestListsNameTheDoubtOfAnEndedJob(t *testing.T) {
 	}
 }
 
+func TestHeldJobShowsEarlierDoubts(t *testing.T) {
+	var out bytes.Buffer
+	waitFacts(&out, &api.Job{
+		State: "held", Reason: "in-doubt", Waits: "in doubt, label 7 of 16", Progress: &api.Progress{Unit: "label", Out: 6, Total: 16},
+		InDoubt: &api.Doubt{AtLeast: 6, AtMost: 7, Earlier: &[]api.Range{{First: 2, Last: 2}, {First: 5, Last: 5}}},
+	})
+	for _, want := range []string{"label 7 of 16", "labels 2, 5 may be"} {
+		if strings.Count(out.String(), want) != 1 {
+			t.Errorf("want %q once in:\n%s", want, &out)
+		}
+	}
+}
+
 func TestEarlierDoubtsAreNamed(t *testing.T) {
 	for _, earlier := range []*[]api.Range{nil, {{First: 2, Last: 5}, {First: 9, Last: 9}}} {
 		for _, state := range []string{"completed", "canceled"} {
