@@ -84,6 +84,9 @@ func TestContractOwnCopies(t *testing.T) {
 			x.shows(c.output)
 			x.want(20, "completed")
 			x.wantUsage(c.sides)
+			if w := x.firstJob().Warnings; len(w) > 0 {
+				x.t.Errorf("warnings: %v", w)
+			}
 		})
 	}
 }
@@ -197,6 +200,25 @@ func TestContractOwnCopiesAreCounted(t *testing.T) {
 			x.submitFromDriver(c.format, c.data, 1)
 			x.shows(c.healthy)
 			x.want(8, "completed")
+		})
+	}
+}
+
+func TestContractOwnCopiesFallShort(t *testing.T) {
+	t.Parallel()
+	for printer, counts := range map[string]bool{"counted": true, "uncounted": false} {
+		model := func(o *emulator.Options) { o.Copying, o.NoPageCount, o.OtherPages = emulator.OneCopy, !counts, 4 }
+		onCopier(t, printer+", dropped", model, func(x *route) { // the model makes four pages of any PostScript
+			x.submitFromDriver(document.PostScript, "%!PS-Adobe-3.0\n/#copies 3 def\n%%Page: 1 1\nshowpage\n%%Page: 2 2\nshowpage\n", 1)
+			time.Sleep(time.Minute)
+			x.wantDoubtFromStart()
+		})
+		onCopier(t, printer+", one copy", model, func(x *route) {
+			x.submitFromDriver(document.PCL, threeByThree, 1)
+			x.shows("sent")
+			if w := x.firstJob().Warnings; len(w) != 1 || w[0].Code != "copies-unconfirmed" || !strings.Contains(w[0].Message, "3 of their 9 pages") {
+				x.t.Errorf("warnings: %v", w)
+			}
 		})
 	}
 }

@@ -183,7 +183,10 @@ func (c *Core) askPages(o *device.Opening) {
 // that may end the attempt, even the device's answer to a claim. An older cluster takes warnings only after that answer.
 func (p *planner) toldRisk() bool {
 	w := p.drive.Work
-	if w == nil || p.risk.Of(w.Attempt) == risk.None || w.Edition == 0 || p.session.token != p.drive.Token || !p.drive.Resumed && !w.Watched {
+	if w == nil || p.risk.Of(w.Attempt) == risk.None && !p.shortage.concerns(w) {
+		return true
+	}
+	if w.Edition == 0 || p.session.token != p.drive.Token || !p.drive.Resumed && !w.Watched {
 		return true
 	}
 	return p.recorded(w, p.withRisk(w, slices.Clone(w.Warnings)))
@@ -191,6 +194,7 @@ func (p *planner) toldRisk() bool {
 
 // withRisk adds the warning of the attempt's risk, unless the list has it. It leaves out printer-unwatched beside a more specific one.
 func (c *Core) withRisk(w *queue.Work, warnings []ticket.Warning) []ticket.Warning {
+	warnings = c.shortage.warn(w, warnings)
 	level := c.risk.Of(w.Attempt)
 	covers := func(x ticket.Warning) bool {
 		return x.Code == riskWarnings[level].Code || level == risk.Unwatched && isRisk(x)
@@ -211,7 +215,27 @@ func isRisk(x ticket.Warning) bool {
 // lossWarnings warns if a device may have dropped units that count as out, since the job last began at its first page.
 func (c *Core) lossWarnings(w *queue.Work) []ticket.Warning {
 	outdated := func(x ticket.Warning) bool {
-		return w.Printed == 0 || !isRisk(x) && x.Code != queue.WarningUnconfirmed
+		return w.Printed == 0 || !isRisk(x) && x.Code != queue.WarningUnconfirmed && x.Code != warningShortage
 	}
 	return c.withRisk(w, slices.DeleteFunc(slices.Clone(w.Warnings), outdated))
+}
+
+const warningShortage = "copies-unconfirmed"
+
+// A shortage is the last device.Sent.Shortage.
+type shortage struct {
+	attempt uint64
+	pages   risk.Shortage
+}
+
+func (s shortage) concerns(w *queue.Work) bool { return s.pages.Due > 0 && s.attempt == w.Attempt }
+
+// warn adds the warning of the attempt's shortage, unless the list has one.
+func (s shortage) warn(w *queue.Work, warnings []ticket.Warning) []ticket.Warning {
+	if !s.concerns(w) || slices.ContainsFunc(warnings, func(x ticket.Warning) bool { return x.Code == warningShortage }) {
+		return warnings
+	}
+	return append(warnings, ticket.Warning{
+		Code: warningShortage, Message: s.pages.String() + ": it may count them differently, so check that no copy is missing",
+	})
 }

@@ -32,6 +32,7 @@ var decided = []string{
 	"./node/consensus.JobStatus.Layered",
 	"./printer/device.Choices.NeedsCRLF",
 	"./printer/device.Sent.Reported",
+	"./printer/device.Sent.Shortage",
 	"./printer/document.CountOneCopy",
 	"./printer/document.Found.CutsGroups",
 	"./printer/document.Found.Layered",

@@ -139,6 +139,8 @@ type Sent struct {
 	NoPaper bool
 	// Risk says why a printer that confirms nothing may have lost units of the attempt that count as out.
 	Risk risk.Level
+	// Shortage gives the job a warning. It must be set by the time that Out includes the unit.
+	Shortage risk.Shortage
 	// Reported is how many of Out a laser without a counter has reported as printed; 0: unknown.
 	Reported int
 	// Sides is how many sides each copy of a document that is one unit has made, if the printer has reported that.

@@ -61,6 +61,9 @@ type dscScanner struct {
 	front          []byte // the lines before the first page
 	mayAsk         bool   // one of them needs the others to be understood
 	mentionsCopies bool
+
+	oneCopy bool // requests for copies are ignored
+	scope   copyScope
 }
 
 // A value belongs to a comment that may be deferred to the trailer.
@@ -124,6 +127,9 @@ func (s *dscScanner) endLine(unit func(Span)) {
 		s.mentionsCopies = s.mentionsCopies || asksForCopies(s.line)
 	} else {
 		s.copies = s.copies || asksForCopies(s.line)
+	}
+	if s.oneCopy {
+		s.scope.postScript(s.line, s.part)
 	}
 	s.checkPlace()
 	if !s.inside && bytes.HasPrefix(s.line, []byte("%%")) {
@@ -249,6 +255,7 @@ func (s *dscScanner) data(words [][]byte) {
 func (s *dscScanner) page(words []byte, unit func(Span)) {
 	s.endPage(unit)
 	s.count++
+	s.scope.page()
 	if s.count == 1 {
 		s.endFront()
 	}
@@ -270,7 +277,7 @@ func (s *dscScanner) rest() (Span, bool) { return Span{}, false }
 func (s *dscScanner) pages() int {
 	declared, err := strconv.Atoi(s.declared.text)
 	copies := s.copies || s.mentionsCopies && s.doubt
-	if !s.conforming || copies || s.depth > 0 || s.skipBytes > 0 || s.skipLines > 0 || err == nil && declared != s.count {
+	if !s.conforming || copies && !s.oneCopy || s.depth > 0 || s.skipBytes > 0 || s.skipLines > 0 || err == nil && declared != s.count {
 		return 0
 	}
 	return s.count

@@ -17,6 +17,7 @@ type pclCounter struct {
 	unknown bool
 	start   [8]byte
 	oneCopy bool // requests for copies are ignored
+	scope   copyScope
 }
 
 type pclState uint8
@@ -54,6 +55,7 @@ func (c *pclCounter) byte(b byte) {
 		c.state = pclText
 		if b == 'E' {
 			c.eject()
+			c.scope.copies = 0
 		} else if b >= '!' && b <= '/' {
 			c.prefix[0], c.value, c.state = b, 0, pclGroup
 		}
@@ -73,6 +75,7 @@ func (c *pclCounter) text(b byte) {
 	case b == 0x1b:
 		c.state, c.pjl = pclEscape, false
 	case b == '\f':
+		c.scope.page()
 		c.count++
 		c.dirty, c.lines, c.pjl = false, 0, false
 	case c.pjl:
@@ -104,6 +107,7 @@ func (c *pclCounter) command(b byte) {
 	case "&pX", "*bV", "*bW": // transparent text, raster data
 		c.skip, c.dirty = c.value, true
 	case "&lX": // copies
+		c.scope.copies = c.value
 		c.unknown = c.unknown || c.value > 1 && !c.oneCopy
 	case "&lA", "&lO", "&lH", "&lP", "&lS": // page size, orientation, paper source, page length, duplex eject the page
 		c.unknown = c.unknown || c.dirty
@@ -116,6 +120,7 @@ func (c *pclCounter) command(b byte) {
 	}
 	if c.prefix[0] == '%' && b == 'X' { // Universal Exit Language
 		c.eject()
+		c.scope.leave()
 		c.pjl = true
 	}
 	c.value = 0
@@ -123,6 +128,7 @@ func (c *pclCounter) command(b byte) {
 
 func (c *pclCounter) eject() {
 	if c.dirty {
+		c.scope.page()
 		c.count++
 	}
 	c.dirty, c.lines = false, 0
@@ -133,6 +139,7 @@ func (c *pclCounter) pages() int {
 		return 0
 	}
 	if c.dirty {
+		c.scope.page()
 		return c.count + 1
 	}
 	return c.count

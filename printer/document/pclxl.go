@@ -19,6 +19,7 @@ type xlCounter struct {
 	count             int
 	unknown           bool
 	oneCopy           bool // requests for copies are ignored
+	scope             copyScope
 }
 
 // An xlState says what the next byte belongs to.
@@ -114,6 +115,7 @@ func (c *xlCounter) tag(b byte) {
 		c.element = 1
 		c.expect(xlLength, 1)
 	case b == esc: // of the Universal Exit Language
+		c.scope.leave()
 		c.state, c.line, c.unknown = xlOutside, append(c.line, b), c.inSession
 	default:
 		c.unknown = b != 0 && b != ' ' && (b < '\t' || b > '\r')
@@ -141,6 +143,9 @@ func (c *xlCounter) digit(b byte) {
 		c.skip = int64(c.number) * c.element
 	case xlAttribute: // printers differ in how they report copies, and a maker's own data need not have a tag
 		c.unknown = c.number == xlPageCopies && c.value != 1 && !c.oneCopy || c.number == xlVendorDataLength && c.value != 0
+		if c.number == xlPageCopies {
+			c.scope.copies = int(c.value)
+		}
 	}
 	c.state = xlTag
 }
@@ -155,6 +160,8 @@ func (c *xlCounter) operator(b byte) {
 	case xlEndPage:
 		c.unknown, c.inPage = !c.inPage, false
 		c.count++
+		c.scope.page()
+		c.scope.copies = 0
 	case xlExecStream: // between pages, a stored stream may have pages of its own
 		c.unknown = !c.inPage
 	case xlPassThrough: // so may PCL 5

@@ -23,15 +23,22 @@ type labelReport struct {
 	NoPaper    bool       `json:"no_paper,omitempty"`
 	Sides      int        `json:"sides,omitempty"`
 	Risk       risk.Level `json:"risk,omitempty"`
+
+	Shortage risk.Shortage `json:"shortage,omitzero"`
 }
 
-// noteLabels keeps NoPaper and Risk from earlier windows, which the driver may not have heard of. The caller holds mu.
+// noteLabels keeps NoPaper, Risk and Shortage from earlier windows, which the driver may not have heard of. The caller holds mu.
 func (s *Server) noteLabels(attempt uint64, sent device.Sent) {
 	r := s.store.record
 	if r.Risk.Raise(attempt, sent.Risk) {
 		_ = s.save(r) // after an error the server stops
 	}
-	s.labels = labelReport{attempt, sent.Out, sent.Part, sent.Discarded, sent.PartAtMost, sent.NoPaper || r.NoPaper == attempt, sent.Sides, r.Risk.Of(attempt)}
+	if s.labels.Attempt == attempt && sent.Shortage.Due == 0 {
+		sent.Shortage = s.labels.Shortage
+	}
+	s.labels = labelReport{
+		attempt, sent.Out, sent.Part, sent.Discarded, sent.PartAtMost, sent.NoPaper || r.NoPaper == attempt, sent.Sides, r.Risk.Of(attempt), sent.Shortage,
+	}
 }
 
 // hasDropped reports whether the printer has probably lost units of an attempt that are in the mark.
@@ -65,7 +72,7 @@ func (s *Server) completeDrain(b *begun) {
 func (s *Server) reportLabels(h http.Header) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if l := s.labels; l.Part > 0 || l.Discarded || l.NoPaper || l.Sides > 0 || l.Risk != risk.None {
+	if l := s.labels; l.Part > 0 || l.Discarded || l.NoPaper || l.Sides > 0 || l.Risk != risk.None || l.Shortage.Due > 0 {
 		text, _ := json.Marshal(l) // it has only numbers
 		h.Set(labelsHeader, string(text))
 	}
@@ -86,7 +93,9 @@ func (d *Device) Labels(attempt uint64) device.Sent {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	if l := d.labels; l.Attempt == attempt {
-		return device.Sent{Out: l.Out, Part: l.Part, Discarded: l.Discarded, PartAtMost: l.PartAtMost, NoPaper: l.NoPaper, Sides: l.Sides, Risk: l.Risk}
+		return device.Sent{
+			Out: l.Out, Part: l.Part, Discarded: l.Discarded, PartAtMost: l.PartAtMost, NoPaper: l.NoPaper, Sides: l.Sides, Risk: l.Risk, Shortage: l.Shortage,
+		}
 	}
 	return device.Sent{}
 }

@@ -38,8 +38,8 @@ func (s *sending) follow(number int, p []byte, left int64) error {
 	if s.answers {
 		s.job.copies.scan(s.w.Job, p)
 	}
-	if j := s.w.Job; s.answers && s.d.counts && j.Units == 1 && j.PagesPerUnit() == 0 && number == s.w.From+1 {
-		s.job.copies.count(p)
+	if j := s.w.Job; s.answers && j.Units == 1 && j.PagesPerUnit() == 0 {
+		s.job.copies.count(number, p)
 	}
 	switch {
 	case !s.ending.Endless(left):

@@ -25,8 +25,9 @@ const (
 type ownCopies struct {
 	copyRequest
 
-	counter io.Writer  // nil: the document is not counted
-	perCopy func() int // its result
+	counter io.Writer                        // nil: the document is not counted
+	perCopy func() (pages int, uniform bool) // its result
+	first   int                              // the unit that it counts
 
 	named    int  // pages in the reports of a job's end
 	reported int  // pages in page statuses
@@ -41,12 +42,15 @@ type ownCopies struct {
 	last, step int // the number in the last page status, and the pages of a sheet
 }
 
-// count takes the next bytes of a document whose pages the job does not know.
-func (c *ownCopies) count(p []byte) {
+// count takes the next bytes of a document whose pages the job does not know. All units are the same, so it counts only the first.
+func (c *ownCopies) count(unit int, p []byte) {
 	if c.counter == nil {
 		c.counter, c.perCopy = document.CountOneCopy()
+		c.first = unit
 	}
-	_, _ = c.counter.Write(p) // it never fails
+	if unit == c.first {
+		_, _ = c.counter.Write(p) // it never fails
+	}
 }
 
 // pageStatus adds a page status. Its number may have begun again at the first sheet.
@@ -100,20 +104,21 @@ func (c *ownCopies) fits(pages int) bool {
 func (c *ownCopies) complete(j device.Job, units, pages int) bool {
 	perCopy := j.PagesPerUnit()
 	if c.counter != nil {
-		perCopy = c.perCopy()
+		perCopy, _ = c.perCopy()
 	}
-	duplex := c.duplex || c.step == 2 || sheetSides(j) == 2
 	switch {
 	case c.proves(pages):
 	case c.number == 0:
 		return c.single && c.fits(pages) && pages >= units*max(perCopy, 1)
 	case perCopy == 0, !c.fits(pages):
 		return false
-	case duplex && pages%2 == 0: // the total may include a blank back for each copy, and those could hide a missing copy
+	case c.twoSided(j) && pages%2 == 0: // the total may include a blank back for each copy, and those could hide a missing copy
 		perCopy += perCopy % 2
 	}
 	return pages/c.number >= units*perCopy
 }
+
+func (c *ownCopies) twoSided(j device.Job) bool { return c.duplex || c.step == 2 || sheetSides(j) == 2 }
 
 // dropped reports whether the printer has stopped, and so many pages do not show that it has made all copies.
 func (c *ownCopies) dropped(pages int) bool {
@@ -156,12 +161,15 @@ func (p *pjlPrinter) restsAfterCopies() bool {
 // lacksCopies reports whether copies appear to be missing. The job is then in doubt, unless more pages follow.
 func (p *pjlPrinter) lacksCopies() bool {
 	c := &p.s.job.copies
-	return c.short() || c.dropped(p.pagesCopied())
+	return c.short() || c.dropped(p.pagesCopied()) || p.shortageIsLoss()
 }
 
 func (p *pjlPrinter) lostCopies() error {
 	if c := &p.s.job.copies; c.short() {
 		return device.Lost(fmt.Sprintf("the document asks for %d copies, and the printer has reported %d of their %d pages", c.quantity, c.reported, c.due()))
+	}
+	if p.shortageIsLoss() {
+		return device.Lost(p.shortage().String())
 	}
 	return device.Lost("the document asks for copies, and the printer stopped and has not shown that it printed all of them")
 }

@@ -1,6 +1,7 @@
 package stream
 
 import (
+	"slices"
 	"testing"
 
 	"printq/printer/device"
@@ -63,10 +64,29 @@ func TestCopiesAreComplete(t *testing.T) {
 		own, job := ownCopies{named: c.named}, device.Job{Format: document.OctetStream, Units: 1, Copies: c.units}
 		for _, b := range []byte(c.data) {
 			own.scan(job, []byte{b})
-			own.count([]byte{b})
+			own.count(1, []byte{b})
 		}
 		if got := own.complete(job, c.units, c.pages); got != c.complete {
 			t.Errorf("%d times %q, %d pages at the end of the job and %d in all: complete is %v", c.units, c.data, c.named, c.pages, got)
+		}
+	}
+}
+
+func TestShortageIsExplained(t *testing.T) {
+	for name, c := range map[string]struct {
+		order copyOrder
+		lost  []int // the totals that no healthy printer shows
+	}{
+		"two pages":   {copyOrder{units: 1, copies: 3, pages: 2, uniform: true}, []int{4, 5}},
+		"sent twice":  {copyOrder{units: 2, copies: 3, pages: 2, uniform: true}, []int{1, 5, 7, 8, 9, 10, 11}},
+		"three pages": {copyOrder{units: 1, copies: 3, pages: 3, uniform: true}, []int{1, 7, 8}},
+		"two-sided":   {copyOrder{units: 1, copies: 3, pages: 4, uniform: true, bySheet: true}, []int{1, 5}},
+		"some pages":  {copyOrder{units: 1, copies: 3, pages: 4}, []int{1}},
+	} {
+		for total := 1; total < c.order.due(); total++ {
+			if got := c.order.explains(total); got == slices.Contains(c.lost, total) {
+				t.Errorf("%s: explains(%d) is %v", name, total, got)
+			}
 		}
 	}
 }

@@ -20,6 +20,9 @@ func (p *pjlPrinter) unitsUncounted() int {
 	if out == p.s.w.Job.Total() && (!p.finished() && !p.neverRests() || p.lacksPages() || p.lacksCopies()) {
 		return out - 1
 	}
+	if out == p.s.w.Job.Total() {
+		p.s.shortage = p.shortage()
+	}
 	return out
 }
 

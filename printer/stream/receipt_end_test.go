@@ -1,7 +1,9 @@
 package stream
 
 import (
+	"bytes"
 	"context"
+	"errors"
 	"io"
 	"strings"
 	"testing"
@@ -119,3 +121,46 @@ func TestImageEndsBeforeTheQuestion(t *testing.T) {
 		}
 	}
 }
+
+// The printer confirms the paper, but the drawer pulse after the query never arrives.
+func TestReceiptLosesItsTail(t *testing.T) {
+	const drawer = "\x1bp\x00\x19\xfa"
+	withEmulator(t, emulator.EpsonTMT88V, "status=escpos", func(x *labelRig) {
+		dial := x.d.dial
+		x.d.dial = func(ctx context.Context) (Conn, error) {
+			conn, err := dial(ctx)
+			return &breakingConn{Conn: conn, at: []byte(drawer)}, err
+		}
+		if _, err := x.d.Open(x.t.Context(), device.Opening{}); err != nil {
+			x.t.Fatal(err)
+		}
+		sent, err := x.print(document.ESCPOS, soup+drawer)
+		if !errors.Is(err, device.ErrUnclear) || sent.Out != 0 || !sent.Unclear || len(x.Pages()) != 1 {
+			x.t.Errorf("%+v, %v, with %d receipts", sent, err, len(x.Pages()))
+		}
+	})
+}
+
+// A breakingConn delivers nothing from a byte sequence on. It passes answers for ten more seconds, and then closes.
+type breakingConn struct {
+	Conn
+	at   []byte
+	lost int
+}
+
+func (c *breakingConn) Write(p []byte) (int, error) {
+	if c.lost > 0 {
+		c.lost += len(p)
+		return len(p), nil
+	}
+	before, _, found := bytes.Cut(p, c.at)
+	n, err := c.Conn.Write(before)
+	if !found || err != nil {
+		return n, err
+	}
+	c.lost = len(p) - n
+	time.AfterFunc(10*time.Second, func() { c.Close() })
+	return len(p), nil
+}
+
+func (c *breakingConn) Unacknowledged() (int, error) { return c.lost, nil }

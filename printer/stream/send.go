@@ -59,6 +59,7 @@ type sending struct {
 	passed       bool        // the job has made way for the next one
 	stopped      time.Time   // when Stop was seen closed; zero: it was not
 
+	shortage risk.Shortage // a monitor sets it for Sent.Shortage
 	progress progress
 	pulse    pulse
 }
@@ -236,7 +237,7 @@ func (s *sending) report() {
 		now.Out = max(s.monitor.out(s), now.Out)
 	}
 	now.Whole, now.NoPaper, now.Sides, now.Slides = max(now.Whole, now.Out), s.noPaper, s.sides, s.sliding
-	now.Reported = min(s.unitsReported(), now.Out)
+	now.Reported, now.Shortage = min(s.unitsReported(), now.Out), s.shortage
 	if now.Part = s.part; now.Out == s.sent.Out && time.Since(s.reported) < partInterval {
 		now.Part = s.sent.Part
 	}

@@ -120,7 +120,7 @@ func (p *pjlPrinter) unitsCounted() int {
 			s.d.traits |= queue.CountsShort
 			s.noPaper = s.noPaper || !job.succeeded // it may as well have lost half of the pages
 		}
-		s.noPaper = s.noPaper || p.copiesUnproven()
+		s.noPaper, s.shortage = s.noPaper || p.copiesUnproven(), p.shortage()
 		if copies := s.begun - units; copies > 0 && (perUnit == 0 || job.copies.asked) && s.w.Job.Units == 1 {
 			s.sides = p.pagesUsed() / copies
 		}
