@@ -7,36 +7,24 @@ import (
 	"github.com/OpenPrinting/goipp"
 	"google.golang.org/protobuf/proto"
 
+	"printq/http/internal/intake"
 	httpwire "printq/http/internal/wire"
 	"printq/node"
-	"printq/queue"
 	"printq/queue/queuepb"
 )
 
 // A client that has left may send its Print-Job to another member, which may commit it first. This file keeps the original from printing, too.
 
-// appliedIndex returns the last entry that is applied here, or 0 if the cluster cannot look for such retries.
-func (h *Handler) appliedIndex() uint64 {
-	n, ok := h.options.Node.(interface {
-		Applied() node.Position
-		Access() *queue.Access
-	})
-	if !ok || n.Access().Version() < queue.OwnerVersion {
-		return 0
-	}
-	return n.Applied().Index
-}
-
 // keeps reports whether a job is committed although its client has left.
 func (h *Handler) keeps(d httpwire.Departure) bool {
-	return d == httpwire.NeverWaited || d == httpwire.Unclear && h.appliedIndex() != 0
+	return d == httpwire.NeverWaited || d == httpwire.Unclear && intake.RetryIndex(h.options.Node) != 0
 }
 
 // commitUnlessRetried commits a Print-Job. Its client may leave while the command is on its way, so the first attempt makes no job
 // if an identical job overtakes it. By the second attempt, it is known whether the client has left.
 func (h *Handler) commitUnlessRetried(ctx context.Context, q *request, cmd *queuepb.Command, payload []byte) (node.Answer, error) {
-	q.sender.awaitQueuedClose()
-	for _, index := range []uint64{h.appliedIndex(), 0} {
+	q.sender.gaps.AwaitQueuedClose(q.sender.request.Context())
+	for _, index := range []uint64{intake.RetryIndex(h.options.Node), 0} {
 		d := q.sender.departure()
 		if ctx.Err() != nil || d != httpwire.Connected && !h.keeps(d) {
 			break

@@ -20,13 +20,12 @@ type sender struct {
 	socket  net.Conn       // of conn
 	sent    time.Time      // when the request reached this host
 	printer string         // once it is known to exist
+	gaps    httpwire.Gaps
 
 	mu        sync.Mutex                // guards the fields below
 	inTransit func() (yes, broken bool) // of the request; nil: the client is not being watched
 	hangup    httpwire.Hangup
-	lastRead  time.Time
-	resumed   time.Time // when reading last continued after a long pause
-	end       error     // of the body; io.EOF: it is complete
+	end       error // of the body; io.EOF: it is complete
 }
 
 func newSender(r *nethttp.Request) *sender {
@@ -38,12 +37,11 @@ func newSender(r *nethttp.Request) *sender {
 		}
 	}
 	s.sent = time.Now().Add(-httpwire.HangupOf(s.socket).Age)
-	s.lastRead = s.sent
+	s.gaps.Begin(s.sent)
 	return s
 }
 
 func (s *sender) Read(p []byte) (int, error) {
-	began := time.Now()
 	n, err := s.request.Body.Read(p)
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -51,10 +49,8 @@ func (s *sender) Read(p []byte) (int, error) {
 		s.conn.SkipContinue()
 	}
 	if s.end == nil {
-		if began.Sub(s.lastRead) > httpwire.PromptClose {
-			s.resumed = began
-		}
-		s.lastRead, s.end = time.Now(), err
+		s.gaps.Note()
+		s.end = err
 	}
 	return n, err
 }
@@ -68,22 +64,15 @@ func (s *sender) departure() httpwire.Departure {
 	}
 	h := httpwire.HangupOf(s.socket)
 	if !h.Closed && s.end == io.EOF {
-		h.Waited = time.Since(s.lastRead)
+		h.Waited = s.gaps.Idle()
 	}
 	if err := context.Cause(s.request.Context()); err != nil && !errors.Is(err, httpwire.ErrPortClosed) && !h.Reset {
 		_, h.Reset = s.inTransit()
 		h.Closed = !h.Reset
 	}
-	h.Backlog = !s.resumed.IsZero() && h.Age < time.Since(s.resumed)+httpwire.CloseLag
+	h.Backlog = s.gaps.Backlog(h.Age)
 	s.hangup = h
 	return h.Departure()
-}
-
-// awaitQueuedClose lets a close arrive that may have waited behind the document.
-func (s *sender) awaitQueuedClose() {
-	if !s.resumed.IsZero() {
-		_ = wait.Sleep(s.request.Context(), httpwire.CloseLag-time.Since(s.lastRead))
-	}
 }
 
 // watch returns the context for a Print-Job, which outlasts the request if the client may assume success. The caller calls stop before

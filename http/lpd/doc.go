@@ -26,7 +26,8 @@
 //
 // The member that sent an acknowledgement records in the log that it was received. If it fails first, and the client
 // sends the same label under the same number through another member within ten minutes, it prints once. Everything else
-// rests on idempotency keys, which all members share. A client that takes a new number for a repeat is not recognised.
+// rests on idempotency keys, which all members share. If a client leaves without the acknowledgement and takes a new number for its
+// repeat, the later job is held as a possible duplicate.
 //
 // # How a job is printed
 //

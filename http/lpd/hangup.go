@@ -13,7 +13,17 @@ import (
 
 var errMaybeRetried = errors.New("the same job was accepted while this member could not commit jobs")
 
-func (n *session) departure() wire.Departure { return wire.HangupOf(n.Conn.Conn).Departure() }
+func (n *session) departure() wire.Departure {
+	h := wire.HangupOf(n.Conn.Conn)
+	h.Backlog = n.gaps.Backlog(h.Age)
+	return h.Departure()
+}
+
+// Read reads from the connection, and notes pauses.
+func (n *session) Read(p []byte) (int, error) {
+	defer n.gaps.Note()
+	return n.Conn.Read(p)
+}
 
 // outlastPort returns a context that ends with ctx, unless the client may assume success. Its job then gets the
 // commit timeout, or the time until the server stops.

@@ -13,6 +13,7 @@ import (
 	"printq/internal/wait/turn"
 	"printq/node"
 	"printq/printer/document"
+	"printq/queue/queuepb"
 )
 
 var errNoTurn = errors.New("this member no longer accepts jobs: try again, or ask another member")
@@ -53,26 +54,44 @@ func (n *session) receive(ctx context.Context) error {
 		if err != nil || submitted == nil {
 			return err
 		}
-		left := n.departure()
-		if err := n.acknowledge(); err != nil {
+		if more, err := n.deliver(ctx, submitted); !more {
 			return err
 		}
-		missed := left == wire.GaveUp && (wire.Bounced(n.Conn.Conn) || !wire.Acknowledged(n.Conn.Conn)) // or it has closed only its sending side
-		// More data or an orderly end shows that the client has received the acknowledgement.
-		n.Busy(false)
-		turn.From(ctx).Rest()
-		if _, err = n.r.Peek(1); err != nil && (err != io.EOF || missed) {
-			return nil
-		}
-		n.Busy(true)
-		n.sent.confirm(submitted.identity, n.options.RepeatWindow)
-		if err == io.EOF {
-			turn.From(ctx).Leave()
-		}
-		if err == nil || wire.Acknowledged(n.Conn.Conn) { // a client that had closed before may have given up, to try another member
-			n.recordReceipt(ctx, submitted.first)
+	}
+}
+
+// deliver sends the last acknowledgement of a job, and records whether it has arrived. It reports whether the client continues.
+func (n *session) deliver(ctx context.Context, c *committed) (more bool, err error) {
+	left, receipt := n.departure(), &queuepb.Seen{}
+	if left.MayRetry() {
+		n.endStreak()
+	} else {
+		receipt.Jobs = c.unseen
+	}
+	if left == wire.Unclear && c.unseen != nil { // the same job may be wanted again, so it is held instead of being taken for a retry
+		n.sent.confirm(c.identity, n.options.RepeatWindow)
+	}
+	if err := n.acknowledge(); err != nil {
+		n.endStreak()
+		return false, err
+	}
+	missed := left == wire.GaveUp && (wire.Bounced(n.Conn.Conn) || !wire.Acknowledged(n.Conn.Conn)) // or it has closed only its sending side
+	// More data or an orderly end shows that the client has received the acknowledgement.
+	n.Busy(false)
+	turn.From(ctx).Rest()
+	_, err = n.r.Peek(1)
+	n.Busy(true)
+	if more = err == nil; more || err == io.EOF && !missed {
+		n.sent.confirm(c.identity, n.options.RepeatWindow)
+		if more || wire.Acknowledged(n.Conn.Conn) { // a client that had closed before may have given up, to try another member
+			receipt.Submitted = c.first
 		}
 	}
+	if !more {
+		turn.From(ctx).Leave()
+	}
+	n.recordReceipt(ctx, c.first, receipt)
+	return more, nil
 }
 
 // receiveJob takes one job. It returns nil if the client has no more jobs.

@@ -7,7 +7,9 @@ import (
 	"io"
 	"net"
 	"sync/atomic"
+	"time"
 
+	"printq/http/internal/wire"
 	"printq/http/tcpserver"
 	"printq/internal/wait/turn"
 	"printq/queue"
@@ -16,8 +18,10 @@ import (
 // A Server takes jobs for all printers.
 type Server struct {
 	options Options
-	ready   readyNode    // nil if the node cannot tell
-	waiting atomic.Int64 // bytes of documents in memory that wait for the rest of their jobs
+	member  Node          // unguarded, for its optional methods
+	streak  atomic.Uint64 // see Submit.Streak
+	ready   readyNode     // nil if the node cannot tell
+	waiting atomic.Int64  // bytes of documents in memory that wait for the rest of their jobs
 	sent    acknowledged
 	refused refusals
 	lines   turn.Lines // keep each host's jobs for a printer in order
@@ -25,11 +29,14 @@ type Server struct {
 
 // New returns a server that is not serving yet.
 func New(o Options) (*Server, error) {
-	ready, _ := o.Node.(readyNode) // before the node is guarded
+	member := o.Node // before it is guarded
+	ready, _ := member.(readyNode)
 	if err := o.fill(); err != nil {
 		return nil, err
 	}
-	return &Server{options: o, ready: ready, refused: refusals{jobs: map[refusedJob]refusedTimes{}}}, nil
+	s := &Server{options: o, member: member, ready: ready, refused: refusals{jobs: map[refusedJob]refusedTimes{}}}
+	s.endStreak()
+	return s, nil
 }
 
 // Serve takes jobs on l until ctx ends, and closes l. Jobs in progress then have Options.DrainTimeout to finish. If the
@@ -47,14 +54,16 @@ type session struct {
 	*Server
 	*tcpserver.Conn
 	r       *bufio.Reader
-	printer string // the command's queue
+	printer string    // the command's queue
+	gaps    wire.Gaps // since the last acknowledgement
 
 	serving   context.Context // of Serve
 	outlasted atomic.Bool     // the job was kept when the port closed
 }
 
 func (s *Server) serve(ctx, serving context.Context, c *tcpserver.Conn) {
-	n := &session{Server: s, Conn: c, serving: serving, r: bufio.NewReaderSize(c, 32<<10)}
+	n := &session{Server: s, Conn: c, serving: serving}
+	n.r = bufio.NewReaderSize(n, 32<<10)
 	// The answer to a keepalive would make a client's prompt close look like a timeout. The idle timeout ends dead connections.
 	if tcp, ok := c.Conn.(interface{ SetKeepAlive(bool) error }); ok {
 		_ = tcp.SetKeepAlive(false) // it fails only on a closed connection
@@ -80,6 +89,7 @@ func (n *session) refuse(err error) {
 }
 
 func (n *session) acknowledge() error {
+	n.gaps.Begin(time.Now()) // a client that continues has not timed out before
 	_, err := n.Write([]byte{0})
 	return err
 }

@@ -10,6 +10,7 @@ import (
 
 	"printq/http/access"
 	"printq/http/internal/intake"
+	"printq/http/internal/wire"
 	"printq/http/tcpserver"
 	"printq/node"
 	"printq/queue"
@@ -25,7 +26,8 @@ const receiptWait = time.Second
 // A committed job is in the log.
 type committed struct {
 	identity
-	first uint64 // the job of its first file
+	first  uint64   // the job of its first file
+	unseen []uint64 // the jobs that hold identical ones until a receipt names them
 }
 
 // submit submits one job for each file of a complete LPD job. If only some of them are committed and the client sends
@@ -33,8 +35,9 @@ type committed struct {
 func (n *session) submit(ctx context.Context, j *job) (*committed, error) {
 	id := identify(n.Host(), n.printer, j)
 	r := n.sent.next(id, n.options.RepeatWindow)
-	r.firstTry = j.firstTry
-	var first uint64
+	n.gaps.AwaitQueuedClose(ctx)
+	r.firstTry, r.index = j.firstTry, intake.RetryIndex(n.member)
+	c := &committed{identity: id}
 	var refused error // one unreadable file keeps all from printing
 	for _, p := range j.control.prints {
 		refused = cmp.Or(refused, j.files[p.file].Refused)
@@ -45,13 +48,16 @@ func (n *session) submit(ctx context.Context, j *job) (*committed, error) {
 		of.Request.Refused = refused
 		a, err := n.submitFile(ctx, of, j.files[p.file], &r, func(round int) string { return id.key(n.Host(), i, round) })
 		if err != nil {
+			n.endStreak()
 			return nil, n.refuseData(err)
 		}
-		first = cmp.Or(first, a.Job)
+		if c.first = cmp.Or(c.first, a.Job); r.index != 0 {
+			c.unseen = append(c.unseen, a.Job)
+		}
 		n.options.Logger.Debug("submitted a job over lpd", "printer", n.printer, "host", n.Host(), "job", a.Job, "repeated", a.Repeated)
 	}
 	n.sent.note(id, r.number, false, n.options.RepeatWindow)
-	return &committed{id, first}, nil
+	return c, nil
 }
 
 // A round counts how many times a client has sent the same job on purpose.
@@ -60,17 +66,19 @@ type round struct {
 	fixed  bool // the number is certain, because a file of the job has been submitted
 	// When the client began to send the job this time.
 	firstTry time.Time
+	index    uint64 // see intake.RetryIndex
 }
 
 // submitFile submits a file, and finds the round of the job unless it is fixed already. If the job of a round is older
 // than the repeat window or its client has the acknowledgement, this is a later round. Otherwise it is a repeat.
 func (n *session) submitFile(ctx context.Context, of tcpserver.Job, doc *tcpserver.Document, r *round, key func(int) string) (node.Answer, error) {
+	guarded := n.guardRetries(r)
 	for ; ; r.number++ {
 		if of.Key = key(r.number); r.number >= maxRounds {
 			of.Key = ""
 		}
 		of.Request.Excuse = func(refusal error) error { return n.ifUsed(ctx, of.Key, refusal) }
-		a, err := tcpserver.Submit(ctx, n.options.Node, of, doc, n.options.CommitTimeout)
+		a, err := tcpserver.Submit(ctx, guarded, of, doc, n.options.CommitTimeout)
 		if err == nil && a.Repeated && !r.fixed && !n.mayBeRetried(ctx, a.Job, r.firstTry) {
 			if n.outlasted.Load() { // a client that closed only its sending side may have retried elsewhere
 				return a, errMaybeRetried
@@ -93,10 +101,14 @@ func (n *session) ifUsed(ctx context.Context, key string, refusal error) error {
 }
 
 // mayBeRetried reports whether the job was submitted within the repeat window before a try, and its client may lack the acknowledgement.
+// If the client has left, the job may also be the retry of this try.
 func (n *session) mayBeRetried(ctx context.Context, id uint64, try time.Time) bool {
 	j, err := n.options.Node.Job(id)
 	if err != nil || try.Sub(time.Unix(0, j.GetSubmitted().GetTime())) >= n.options.RepeatWindow {
 		return false
+	}
+	if n.departure().MayRetry() && time.Unix(0, j.GetSubmitted().GetTime()).Sub(try) > wire.PromptClose {
+		return true
 	}
 	return !recordsReceipt(j) || !intake.AwaitJob(ctx, n.options.Node.Job, id, receiptWait, (*node.JobStatus).GetAcknowledged)
 }
@@ -104,14 +116,17 @@ func (n *session) mayBeRetried(ctx context.Context, id uint64, try time.Time) bo
 // recordsReceipt reports whether the cluster's version lets the log know that the client of a job has its acknowledgement.
 func recordsReceipt(j *node.JobStatus) bool { return j.Edition >= queue.Edition(queue.PaperVersion) }
 
-// recordReceipt tells the other members that the client of a job has its acknowledgement.
-func (n *session) recordReceipt(ctx context.Context, id uint64) {
+// recordReceipt tells the other members that the client of a job has its acknowledgement, or does not wait for it.
+func (n *session) recordReceipt(ctx context.Context, id uint64, m *queuepb.Seen) {
+	if m.Submitted == 0 && m.Jobs == nil {
+		return
+	}
 	if j, err := n.options.Node.Job(id); err != nil || !recordsReceipt(j) {
 		return
 	}
 	ctx, cancel := context.WithTimeout(ctx, n.options.CommitTimeout)
 	defer cancel()
-	if _, err := n.options.Node.Propose(ctx, &queuepb.Command{Body: &queuepb.Command_Seen{Seen: &queuepb.Seen{Submitted: id}}}, nil); err != nil {
+	if _, err := n.options.Node.Propose(ctx, &queuepb.Command{Body: &queuepb.Command_Seen{Seen: m}}, nil); err != nil {
 		n.options.Logger.Debug("cannot record that an acknowledgement was received", "job", id, "error", err)
 	}
 }

@@ -29,12 +29,15 @@ const (
 // Unaware reports whether the client may assume success. Its job must then be committed, or raise an alarm.
 func (d Departure) Unaware() bool { return d == NeverWaited || d == Unclear }
 
+// MayRetry reports whether the client has left and may send the job again.
+func (d Departure) MayRetry() bool { return d == GaveUp || d == Unclear }
+
 // A Hangup is what is known about the end of a connection. The zero value means that it is open.
 type Hangup struct {
 	Closed, Reset bool          // the client has closed its side in good order, or the connection is broken
 	Age           time.Duration // of the last data
 	Waited        time.Duration // from the last data to the end; 0: unknown
-	Backlog       bool          // the server has kept the last data waiting, and the close may have waited behind it
+	Backlog       bool          // the last data came after a long pause, and the close may have waited behind it
 }
 
 // Departure decides whether the client has waited for its result.

@@ -1,0 +1,37 @@
+package ipp
+
+import (
+	"context"
+	"io"
+	nethttp "net/http"
+	"net/http/httptest"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	httpwire "printq/http/internal/wire"
+)
+
+// A member may be stopped inside a read. A slow but steady upload is no such pause.
+func TestCloseAfterPauseInsideRead(t *testing.T) {
+	for pause, want := range map[time.Duration]httpwire.Departure{400 * time.Millisecond: httpwire.NeverWaited, 3 * time.Second: httpwire.Unclear} {
+		synctest.Test(t, func(t *testing.T) {
+			body, client := io.Pipe()
+			go func() {
+				defer client.Close()
+				for range 3 {
+					time.Sleep(pause)
+					_, _ = io.WriteString(client, "label")
+				}
+			}()
+			ctx, leave := context.WithCancel(t.Context())
+			s := newSender(httptest.NewRequestWithContext(ctx, nethttp.MethodPost, "/", body))
+			s.inTransit = new(idleConnection).InTransit()
+			_, err := io.ReadAll(s)
+			leave()
+			if got := s.departure(); got != want || err != nil {
+				t.Errorf("pauses of %v: departure %d, %v, want %d", pause, got, err, want)
+			}
+		})
+	}
+}
