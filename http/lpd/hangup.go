@@ -54,3 +54,10 @@ func (n *session) refuseData(cause error) error {
 	}
 	return refuse("%w", cause)
 }
+
+// trackCutOff tracks an incomplete job if a reset has cut it off. A client causes that by closing with unread acknowledgements.
+func (n *session) trackCutOff(cause error) {
+	if _, refused := errors.AsType[refusal](cause); !refused && n.options.Tracker != nil && wire.HangupOf(n.Conn.Conn).Reset {
+		n.options.Tracker.Track(n.Host(), n.printer+" over LPD")(cause)
+	}
+}

@@ -111,3 +111,45 @@ func TestSentAgainAfterLateClose(t *testing.T) {
 		})
 	}
 }
+
+// A client that closes with unread acknowledgements resets the connection, and may assume success.
+func TestIncompleteJob(t *testing.T) {
+	for name, c := range map[string]struct {
+		began, reset bool
+		alarms       int
+	}{
+		"cut off by a reset": {began: true, reset: true, alarms: 1},
+		"canceled":           {began: true},
+		"health check":       {reset: true},
+	} {
+		t.Run(name, func(t *testing.T) {
+			n, lost, logged := tcpservertest.New("labels"), make(lostJobs, 2), make(logLines, 8)
+			s, err := lpd.New(lpd.Options{Node: n, Access: nodetest.Open(n), Tracker: lost, Logger: slog.New(slog.NewTextHandler(logged, nil))})
+			if err != nil {
+				t.Fatal(err)
+			}
+			l, _ := tcpservertest.ServeListener(t, s.Serve)
+			client := dial(t, l.Addr().String())
+			client.begin("labels")
+			if c.began {
+				client.send("\x036 dfA001host\n")
+				client.wantOctet(0, "the data file")
+				client.send("^XA")
+			}
+			if c.reset {
+				_ = client.SetLinger(0)
+			}
+			client.Close()
+			if line := <-logged; len(lost) != c.alarms || n.Count() != 0 {
+				t.Errorf("%d alarms and %d jobs, want %d and 0: %s", len(lost), n.Count(), c.alarms, line)
+			}
+		})
+	}
+}
+
+type logLines chan string
+
+func (l logLines) Write(p []byte) (int, error) {
+	l <- string(p)
+	return len(p), nil
+}

@@ -95,9 +95,14 @@ func (n *session) deliver(ctx context.Context, c *committed) (more bool, err err
 }
 
 // receiveJob takes one job. It returns nil if the client has no more jobs.
-func (n *session) receiveJob(ctx context.Context) (*committed, error) {
-	j := &job{files: map[string]*tcpserver.Document{}}
-	defer func() { n.waiting.Add(-j.inMemory) }()
+func (n *session) receiveJob(ctx context.Context) (_ *committed, err error) {
+	j, began := &job{files: map[string]*tcpserver.Document{}}, false
+	defer func() {
+		n.waiting.Add(-j.inMemory)
+		if began && err != nil {
+			n.trackCutOff(err)
+		}
+	}()
 	for {
 		line, err := n.line()
 		if err == io.EOF && !j.empty() {
@@ -113,6 +118,7 @@ func (n *session) receiveJob(ctx context.Context) (*committed, error) {
 		if err != nil {
 			return nil, err
 		}
+		began = f.code != subAbort
 		if f.code == subAbort { // this ends the connection
 			return nil, n.acknowledge()
 		}
