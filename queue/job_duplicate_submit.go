@@ -26,8 +26,12 @@ func (t *transition) awaitDelivery(j *job, m *queuepb.Submit) {
 	t.touch(u)
 }
 
-// maxRetrySearch is how many jobs earlierRetry compares.
-const maxRetrySearch = 1 << 14
+const (
+	// maxRetrySearch is how many jobs earlierRetry compares.
+	maxRetrySearch = 1 << 14
+	// maxDeletedInSearch is how many deleted jobs it passes. Their printers may have a shorter retention than that of the retry.
+	maxDeletedInSearch = 1 << 10
+)
 
 // earlierRetry returns a job that may be a retry of the new job j, although it was committed first; 0: none. A canceled retry counts, too.
 // If there are too many jobs to compare, it returns the one at which it stopped, and identical is false.
@@ -35,7 +39,11 @@ func (t *transition) earlierRetry(j *job, m *queuepb.Submit) (id uint64, identic
 	if m.UnlessAfter == 0 && m.RetriedWithin <= 0 {
 		return 0, false
 	}
-	for id = t.nextJob - 1; ; id-- {
+	for id, deleted := t.nextJob-1, 0; id > 0 && deleted < maxDeletedInSearch; id-- {
+		if j := t.jobs[id]; (j == nil || j.gone) && t.ended.byID[id] == nil {
+			deleted++
+			continue
+		}
 		old := t.find(id)
 		if old == nil || old.Submitted.GetIndex() <= m.UnlessAfter || m.RetriedWithin > 0 && old.Submitted.GetTime() < t.time-m.RetriedWithin {
 			return 0, false
@@ -47,6 +55,7 @@ func (t *transition) earlierRetry(j *job, m *queuepb.Submit) (id uint64, identic
 			return id, identical
 		}
 	}
+	return 0, false
 }
 
 // originalOf returns the newest answer outside a streak whose loss may have caused the job, and that no job waits for; nil: none.

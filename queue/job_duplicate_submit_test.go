@@ -93,3 +93,19 @@ func TestOriginalAfterItsRetry(t *testing.T) {
 		}
 	}
 }
+
+// A job between the retry and its original has been deleted.
+func TestRetryBeforeADeletedJob(t *testing.T) {
+	w := traysAt(t, Version)
+	w.packed([]byte("x"), submit("p", 1, 1))
+	w.packed([]byte("y"), submit("p", 1, 1))
+	w.must(&queuepb.Command{Body: &queuepb.Command_Cancel{Cancel: &queuepb.Cancel{Job: 2}}})
+	w.now = w.now.Add(25 * time.Hour)
+	w.expire(t)
+	original := submit("p", 1, 1)
+	original.GetSubmit().RetriedWithin = int64(26 * time.Hour)
+	w.packed([]byte("x"), original)
+	if got := w.job(3).DuplicateOf; got != 1 {
+		t.Errorf("duplicate of %d, want 1", got)
+	}
+}
