@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"printq/integration/emulator"
+	"printq/integration/testsize"
 	"printq/printer/document"
 	"printq/queue"
 	"printq/queue/queuepb"
@@ -32,6 +33,7 @@ func TestContractUncountedFaultAroundHandover(t *testing.T) {
 			}
 			for after := 250 * time.Millisecond; after < 28*time.Second; after += 3 * time.Second {
 				t.Run(fmt.Sprint(how, "/", variant, "/", after), func(t *testing.T) {
+					testsize.Sample(t, fmt.Sprint(how, variant), int(after/(3*time.Second)), 10)
 					onWay(t, direct, model, withPJL, func(x *route) {
 						x.setPolicy("reprint")
 						x.submitSheets(1, 65, 0)
