@@ -133,7 +133,7 @@ func (r *documentReader) review(ctx context.Context, op *Operation) (warnings []
 			"the barcode or cheque font %q is not embedded, so it prints as ordinary characters that do not scan: embed it in the PDF", unscannable)})
 	}
 	if incomplete != 0 {
-		warnings = append(warnings, leftOutWarning(incomplete))
+		warnings = append(warnings, leftOutWarning(op.Work, incomplete))
 	}
 	layout, err := r.layoutWarnings(ctx, op)
 	return append(warnings, layout...), err

@@ -80,35 +80,33 @@ func (x *spoolerRig) addText(pages int) {
 	x.submitNew(setsEdition, document.Text, []byte(strings.Repeat("a\r\n\f", pages)), pages, 1, "")
 }
 
+// A warning never marks a printer as stopped. The watchdog raises its alarm after three minutes, plus 15 seconds for each page.
 func TestPaperOutWithOnlyAWarning(t *testing.T) {
 	t.Parallel()
-	for name, c := range map[string]struct {
-		emptyTray     bool
-		out, patience time.Duration
-	}{
-		"at once":              {false, 0, 3 * time.Minute},
-		"late in the job":      {false, 200 * time.Second, 3 * time.Minute},
-		"with a known warning": {true, 0, 6 * time.Minute},
-	} {
+	for name, emptyTray := range map[string]bool{"new warning": false, "known warning": true} {
 		t.Run(name, func(t *testing.T) {
-			withSpooler(t, "", emulator.IPPOptions{OnlyWarns: true, EmptyTray: c.emptyTray, NoImpressions: true}, func(x *spoolerRig) {
+			withSpooler(t, "", emulator.IPPOptions{OnlyWarns: true, EmptyTray: emptyTray, NoImpressions: true}, func(x *spoolerRig) {
+				wantAlarm := func(want bool) {
+					x.t.Helper()
+					x.mu.Lock()
+					defer x.mu.Unlock()
+					if got := x.state.Drive(1).Stalled; got != want {
+						x.t.Errorf("stalled is %t, want %t", got, want)
+					}
+				}
 				x.addText(1)
 				time.Sleep(time.Minute)
-				x.addText(250)
-				time.Sleep(c.out)
+				x.addText(30)
 				x.laser.PaperOut()
-				time.Sleep(c.patience - 10*time.Second)
-				x.expectNoTrouble()
-				time.Sleep(40 * time.Second)
-				expect(x.t, x.reason(1), "media-empty")
+				time.Sleep(10 * time.Minute)
+				wantAlarm(false)
+				time.Sleep(time.Minute)
+				wantAlarm(true)
 				x.laser.PaperIn()
-				time.Sleep(20 * time.Second)
-				if !c.emptyTray { // otherwise nothing shows the refill before the job ends
-					expect(x.t, x.reason(1), "")
-				}
-				time.Sleep(5 * time.Minute)
-				x.awaitUnits(2, 250)
-				expect(x.t, x.reason(1), "")
+				time.Sleep(time.Minute)
+				x.awaitUnits(2, 30)
+				wantAlarm(false)
+				x.expectNoTrouble()
 			})
 		})
 	}
@@ -116,7 +114,7 @@ func TestPaperOutWithOnlyAWarning(t *testing.T) {
 
 func TestLongUncountedJobDespiteAReason(t *testing.T) {
 	t.Parallel()
-	for reason, pages := range map[string]int{"media-empty-error": 300, "media-empty-warning": 300, "toner-low-warning": 400} {
+	for reason, pages := range map[string]int{"media-empty-error": 300, "media-empty-warning": 400, "toner-low-warning": 400} {
 		t.Run(reason, func(t *testing.T) {
 			withSpooler(t, "", emulator.IPPOptions{NoImpressions: true, Describe: saying("printer-state-reasons=" + reason)}, func(x *spoolerRig) {
 				x.addText(1)

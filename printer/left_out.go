@@ -9,6 +9,7 @@ import (
 
 	"printq/internal/ticket"
 	"printq/internal/wait"
+	"printq/printer/document"
 	"printq/queue"
 )
 
@@ -19,10 +20,14 @@ const warningLeftOut = ticket.Content + "left-out"
 
 var errUnwarned = errors.New("the claim ended before the warning about an incomplete page was recorded")
 
-func leftOutWarning(page int) ticket.Warning {
+func leftOutWarning(w *queue.Work, page int) ticket.Warning {
+	file := "PDF"
+	if document.Canonical(w.Format) == document.JPEG {
+		file = "image"
+	}
 	return ticket.Warning{Code: warningLeftOut, Message: fmt.Sprintf(
 		"a part of page %d may not print correctly, because an image, font, color, line, stamp or overprinting cannot be rendered: "+
-			"check the printout, or save the file again with another program", page)}
+			"check the printout, or save the %s again with another program", page, file)}
 }
 
 func warnsOfLeftOut(warnings []ticket.Warning) bool {
@@ -67,7 +72,7 @@ func (p *planner) toldLeftOut() bool {
 	case bound && warnsOfLeftOut(w.Warnings):
 	case !bound || !p.mayWarn(w):
 		op.omission.err = errUnwarned
-	case !p.recorded(w, append(slices.Clone(w.Warnings), leftOutWarning(op.omission.page))):
+	case !p.recorded(w, append(slices.Clone(w.Warnings), leftOutWarning(w, op.omission.page))):
 		return false
 	}
 	p.todo.release, p.editOperation().omission = op.omission.release, nil

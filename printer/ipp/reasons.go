@@ -3,12 +3,11 @@ package ipp
 import (
 	"maps"
 	"slices"
-	"strings"
 	"time"
 )
 
 // A printer that counts no pages and stays processing can look the same with one empty tray as with no paper at all. This file
-// limits how long it is believed, whatever the size of the job.
+// limits how long such a printer may list an error before it counts as stopped.
 
 const (
 	// newReasonLimit is how long a job may show no progress while the printer lists a reason that can stop it.
@@ -17,23 +16,12 @@ const (
 	knownReasonLimit = 6 * time.Minute
 )
 
-// canStop are the reasons that can stop a printer even if it lists them as a warning or report.
-var canStop = []string{
-	"media-empty", "media-needed", "media-jam", "input-tray-missing", "output-tray-missing", "output-area-full",
-	"cover-open", "door-open", "interlock-open", "toner-empty", "marker-supply-empty", "marker-waste-full",
-}
-
-// faultOf returns a value of printer-state-reasons without its severity, or the empty string if it cannot stop a printer.
-func faultOf(reason string) string {
-	if r := strings.TrimSuffix(strings.TrimSuffix(reason, "-warning"), "-report"); slices.Contains(canStop, r) {
-		return r
-	}
-	return stoppingReason([]string{reason})
-}
+// faultOf returns an error from printer-state-reasons without its suffix. It returns the empty string for warnings and harmless reasons.
+func faultOf(reason string) string { return stoppingReason([]string{reason}) }
 
 // A reasonHistory remembers how long a printer has listed each reason that can stop it.
 type reasonHistory struct {
-	since  map[string]time.Time // by reason with its severity, so a warning that becomes an error is new
+	since  map[string]time.Time // when each reason first appeared
 	worked time.Time            // when the last completed job was created; older reasons did not stop it
 }
 
