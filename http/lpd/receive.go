@@ -187,10 +187,11 @@ type readyNode interface{ Ready() error }
 
 // checkSpace refuses a job before its data, because some clients do not wait for the last acknowledgement.
 func (n *session) checkSpace() error {
-	if n.ready == nil {
+	member, ok := n.member.(readyNode)
+	if !ok {
 		return nil
 	}
-	if err := n.ready.Ready(); errors.Is(err, node.ErrDiskFull) && !ration.Spares(err, n.printer) {
+	if err := member.Ready(); errors.Is(err, node.ErrDiskFull) && !ration.Spares(err, n.printer) {
 		return refuse("%w", err)
 	}
 	return nil

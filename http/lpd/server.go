@@ -20,7 +20,6 @@ type Server struct {
 	options Options
 	member  Node          // unguarded, for its optional methods
 	streak  atomic.Uint64 // see Submit.Streak
-	ready   readyNode     // nil if the node cannot tell
 	waiting atomic.Int64  // bytes of documents in memory that wait for the rest of their jobs
 	sent    acknowledged
 	refused refusals
@@ -30,11 +29,10 @@ type Server struct {
 // New returns a server that is not serving yet.
 func New(o Options) (*Server, error) {
 	member := o.Node // before it is guarded
-	ready, _ := member.(readyNode)
 	if err := o.fill(); err != nil {
 		return nil, err
 	}
-	s := &Server{options: o, member: member, ready: ready, refused: refusals{jobs: map[refusedJob]refusedTimes{}}}
+	s := &Server{options: o, member: member, refused: refusals{jobs: map[refusedJob]refusedTimes{}}}
 	s.endStreak()
 	return s, nil
 }
