@@ -9,7 +9,8 @@ import (
 	"printq/queue/queuepb"
 )
 
-// A job that continues without an answer can be in doubt again. The new doubt then keeps the ranges of the earlier ones.
+// Under the policies reprint and skip, a job can be in doubt several times before anybody counts its pages. Each new doubt keeps the
+// page ranges of the earlier doubts.
 
 // maxEarlier limits Doubt.Earlier. It changes only with the cluster version.
 const maxEarlier = 16

@@ -33,8 +33,8 @@ const (
 	maxDeletedInSearch = 1 << 10
 )
 
-// earlierRetry returns a job that may be a retry of the new job j, although it was committed first; 0: none. A canceled retry counts, too.
-// If there are too many jobs to compare, it returns the one at which it stopped, and identical is false.
+// earlierRetry searches recent jobs, including canceled ones, for a retry of j that was committed before j. It returns 0 if there is none.
+// If the search reaches maxRetrySearch, it returns the last job that it compared, with identical set to false.
 func (t *transition) earlierRetry(j *job, m *queuepb.Submit) (id uint64, identical bool) {
 	if m.UnlessAfter == 0 && m.RetriedWithin <= 0 {
 		return 0, false

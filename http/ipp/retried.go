@@ -13,7 +13,8 @@ import (
 	"printq/queue/queuepb"
 )
 
-// A client that has left may send its Print-Job to another member, which may commit it first. This file keeps the original from printing, too.
+// A client that times out may retry its Print-Job at another member, and the retry may be committed before the original.
+// The code in this file prevents both from printing.
 
 // keeps reports whether a job is committed although its client has left.
 func (h *Handler) keeps(d httpwire.Departure) bool {

@@ -13,8 +13,8 @@ import (
 	"printq/queue/queuepb"
 )
 
-// A retry may have a new job number, and so another idempotency key. This file has the later of the two jobs held as a possible duplicate,
-// as with IPP's Print-Job. The job of a client that gave up is still committed, because CUPS reports success after a timeout.
+// A retry with a new job number has a different idempotency key. The later of the two jobs is then held as a possible duplicate, as with
+// IPP's Print-Job. The job of a client that gave up is still committed, because CUPS reports success after a timeout.
 
 // endStreak says that an acknowledgement may be lost, so that any job from now on may be the retry of an earlier one.
 func (s *Server) endStreak() { s.streak.Store(rand.Uint64() | 1) }

@@ -82,7 +82,7 @@ type batch struct {
 	reopen              string // replaces its ^XA when it is sent again
 }
 
-// after returns how many labels are left after so many, and how many of them the interrupted group lacks.
+// after returns how many labels remain once the given number has printed, and how many of those belong to the interrupted group.
 func (b batch) after(labels int) (left, open int) {
 	if b.group > 0 && labels%b.group > 0 {
 		open = b.group - labels%b.group
@@ -90,7 +90,7 @@ func (b batch) after(labels int) (left, open int) {
 	return b.quantity - labels, open
 }
 
-// ShiftsCuts reports whether a unit in ZPL cuts or pauses after other labels than it should when [Omit] leaves out so many.
+// ShiftsCuts reports whether the cuts or pauses of a ZPL unit move when [Omit] removes the given number of labels.
 func ShiftsCuts(unit io.Reader, labels int) (bool, error) {
 	b, err := firstBatch(unit)
 	left, open := b.after(labels)

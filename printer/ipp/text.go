@@ -36,7 +36,7 @@ func (c *capabilities) prepare(body *documentBody, j device.Job) (err error) {
 	return err
 }
 
-// withCRLF returns a text with CR LF line ends, and its new size. A size of -1 is unknown.
+// withCRLF converts the line ends of a text to CR LF. It also returns the new size, or -1 if that is unknown.
 func withCRLF(text io.Reader, size int64) (io.Reader, int64, error) {
 	r := &crlfReader{text: bufio.NewReaderSize(text, lookAhead)}
 	if size < 0 || size > maxConverted {

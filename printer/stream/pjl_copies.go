@@ -100,7 +100,7 @@ func (c *ownCopies) fits(pages int) bool {
 	return c.named == 0 || pages == c.named || uncollated
 }
 
-// complete reports whether so many pages are certainly all copies of so many units.
+// complete reports whether the page count proves that every copy has printed. units is how many times printq sent the document.
 func (c *ownCopies) complete(j device.Job, units, pages int) bool {
 	perCopy := j.PagesPerUnit()
 	if c.counter != nil {

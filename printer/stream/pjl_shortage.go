@@ -32,7 +32,7 @@ func (o copyOrder) explains(total int) bool {
 	return !o.uniform || total == allSheets || o.bySheet && total > allSheets
 }
 
-// order must not be called while the document is being sent.
+// order returns the pages and copies that the document asks for. Call it only after the whole document has been sent.
 func (p *pjlPrinter) order() copyOrder {
 	const maxCopies = 32767 // the limit of PCL 5
 	c := &p.s.job.copies

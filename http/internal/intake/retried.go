@@ -5,8 +5,8 @@ import (
 	"printq/queue"
 )
 
-// RetryIndex returns the last entry that a member has applied, for Submit.UnlessAfter. It returns 0 if the cluster cannot look for a
-// retry that was committed before its original.
+// RetryIndex returns the value for Submit.UnlessAfter: the index of the member's last applied entry. It returns 0 if the cluster's
+// version does not support that field.
 func RetryIndex(member any) uint64 {
 	n, ok := member.(interface {
 		Applied() node.Position

@@ -7,7 +7,8 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// HangupOf asks the kernel about a connection, which may be nil. The times are right even if this process was paused.
+// HangupOf returns the kernel's view of c, or the zero value if c is nil. The kernel measures the durations, so a pause of this process
+// does not distort them.
 func HangupOf(c net.Conn) (h Hangup) {
 	askSocket(c, func(fd int) bool {
 		info, err := unix.GetsockoptTCPInfo(fd, unix.IPPROTO_TCP, unix.TCP_INFO)

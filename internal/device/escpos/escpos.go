@@ -24,7 +24,7 @@ const (
 )
 
 // AskProcessed returns GS ( H, function 48. It gets a Processed answer with the same ID once the data before it is printed.
-// That holds only right after print data: see Scanner.Tail. After any other command, the answer does not wait for the paper.
+// The printer waits for the paper only if the query directly follows print data. [Scanner.Tail] finds that position.
 // The ID is four characters from 0x20 to 0x7E.
 func AskProcessed(id string) string { return "\x1d(H\x06\x0000" + id }
 

@@ -43,7 +43,8 @@ func (h *header) covers(scan []byte, lines int) bool {
 			}
 		}
 	}
-	// Zeros can decode to more blocks than they replaced. Data that is left over proves nothing by itself, because some scanners write it.
+	// A run of zeros can decode to extra blocks, which leaves data unread. Some scanners also write surplus data, so unread data counts
+	// as damage only after such a run.
 	read := scan[:len(scan)-len(s.scan)-len(s.data[s.at/8:])]
 	return lines != h.size.Y || s.skipPadding() || !bytes.Contains(read, make([]byte, minGap))
 }
@@ -92,7 +93,7 @@ func (s *skipper) skipBlock(dc, ac *table) bool {
 	}
 }
 
-// skipPadding reports whether only padding precedes the next marker.
+// skipPadding advances to the next marker, and reports whether it skipped only padding.
 func (s *skipper) skipPadding() bool {
 	for surplus := 0; ; s.fill() {
 		rest := s.data[s.at/8:]

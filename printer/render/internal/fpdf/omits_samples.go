@@ -55,7 +55,7 @@ func (d *Document) componentCount(space value) float64 {
 	return 1
 }
 
-// predictorBytes returns how many bytes a PNG predictor adds to size bytes of samples: one for each of its rows.
+// predictorBytes returns the overhead of a PNG predictor, which is one byte per row. size is the length of the samples in bytes.
 func (d *Document) predictorBytes(image handle, size float64) float64 {
 	const firstPNG = 10
 	parameters := d.imageStream(image).get("DecodeParms")
