@@ -33,7 +33,7 @@ func testUpgradeMidJob(t *testing.T, old build) {
 		for range burst {
 			p.Submit(ctx, c, 1)
 		}
-		harness.Until(ctx, t, p.Name+" has run empty", func() bool { return len(p.Pages()) >= 3 })
+		harness.Until(ctx, t, p.Name+" has run empty", func() bool { return !p.Printer.Status().Online })
 	}
 
 	upgradeAll(ctx, c)

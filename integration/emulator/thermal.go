@@ -268,6 +268,7 @@ func (s *session) awaitEnd() {
 const endless = -1
 
 // LoadRoll gives a thermal printer paper for n labels or receipts. It stops when it begins one more. PaperIn then loads an endless roll.
+// An earlier PaperIn has no effect, so wait until Status shows that the printer has stopped.
 func (p *JetDirect) LoadRoll(n int) { p.change(func() { p.roll, p.noPaper = n, false }) }
 
 // Feed presses the feed button of a thermal printer. The blank label is not one of the pages.

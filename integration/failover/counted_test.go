@@ -27,7 +27,7 @@ func TestLeaderKilledAtCountedPrinters(t *testing.T) {
 		p.Make(ctx, c)
 		p.Submit(ctx, c, pages)
 		p.Submit(ctx, c, 1)
-		harness.Until(ctx, t, p.Name+" is out of paper", func() bool { return len(p.Pages()) >= 3 })
+		harness.Until(ctx, t, p.Name+" is out of paper", func() bool { return !p.Printer.Status().Online })
 	}
 
 	leader := c.Leader(ctx)

@@ -39,6 +39,7 @@ type Press struct {
 type Emulated interface {
 	DuringPage(int, func())
 	Pages() []emulator.Page
+	Status() emulator.Status
 	PaperOut()
 	PaperIn()
 	Jam()
