@@ -191,5 +191,5 @@ func TestPrintJobRateOfCUPS(t *testing.T) {
 	s := startCUPS(ctx, t, harness.NewLauncher(t))
 	s.do(ctx, "lpadmin", "-p", "office", "-E", "-v", "ipp://127.0.0.1:9/ipp/print")
 	s.do(ctx, "cupsdisable", "office")
-	t.Logf("CUPS: %.0f/s", printJobRate(ctx, t, "/printers/office", s.addr))
+	t.Logf("CUPS: %.0f/s", printJobRate(ctx, t, "/printers/office", false, s.addr))
 }

@@ -228,7 +228,7 @@ func sendAndBreak(ctx context.Context, t *testing.T, addr string, d *harness.Doc
 // TestPrintJobRate measures Print-Job with documents of 64 KiB from 16 clients at a time.
 func TestPrintJobRate(t *testing.T) {
 	testsize.NeedLong(t, "it only measures")
-	ctx := harness.Within(t, 60*time.Second)
+	ctx := harness.Within(t, 3*time.Minute)
 	c := harness.StartCluster(ctx, t)
 	c.Printer(ctx, "office", "")
 	if err := c.Call(ctx, http.MethodPost, "/v1/printers/office/pause", struct{}{}, nil); err != nil {
@@ -238,11 +238,15 @@ func TestPrintJobRate(t *testing.T) {
 	for _, m := range c.Members {
 		addrs = append(addrs, m.Addr)
 	}
-	t.Logf("printq, three members, synced: %.0f/s", printJobRate(ctx, t, "/ipp/print/office", addrs...))
+	const path = "/ipp/print/office"
+	t.Logf("different documents at three members: %.0f/s", printJobRate(ctx, t, path, false, addrs...))
+	t.Logf("identical documents at one member: %.0f/s", printJobRate(ctx, t, path, true, c.Leader(ctx).Addr))
+	// These jobs look like retries of each other, so most of them need a second commit.
+	t.Logf("identical documents at three members: %.0f/s", printJobRate(ctx, t, path, true, addrs...))
 }
 
 // printJobRate sends documents with Print-Job, and returns how many were accepted per second.
-func printJobRate(ctx context.Context, t *testing.T, path string, addrs ...string) float64 {
+func printJobRate(ctx context.Context, t *testing.T, path string, identical bool, addrs ...string) float64 {
 	t.Helper()
 	const clients, each = 16, 100
 	raw := ippMessage(goipp.OpPrintJob, "office", goipp.MakeAttr("document-format", goipp.TagMimeType, goipp.String("application/vnd.cups-raw")))
@@ -254,8 +258,12 @@ func printJobRate(ctx context.Context, t *testing.T, path string, addrs ...strin
 			transport := &http.Transport{}
 			defer transport.CloseIdleConnections()
 			client := &http.Client{Transport: transport}
-			for range each {
-				if err := printJob(ctx, client, addrs[i%len(addrs)]+path, raw); err != nil {
+			for n := range each {
+				request := raw
+				if !identical {
+					request = fmt.Append(bytes.Clone(raw), i, n)
+				}
+				if err := printJob(ctx, client, addrs[i%len(addrs)]+path, request); err != nil {
 					errs <- err
 					return
 				}
