@@ -5,7 +5,7 @@
 //	PRINTQ_LONG=1 go test ./...    long, which includes full
 //
 // The race detector runs with PRINTQ_FULL=1 and -short. That run leaves out the tests that call [NeedFull], and includes the tests
-// that call [SkipQuick] or [Sample].
+// that call [SkipQuick].
 //
 // Call these functions inside a test. The result cache of go test does not notice variables that are read earlier.
 package testsize
@@ -50,11 +50,11 @@ func NeedLong(t testing.TB, why string) {
 	}
 }
 
-// Sample makes the quick run test only one of the n variants of a scenario. The test of variant i, counted from 0, is skipped
-// unless the scenario's name selects it. The choice is the same in every run.
+// Sample makes the quick run and the race detector test only one of the n variants of a scenario. The test of variant i, counted
+// from 0, is skipped unless the scenario's name selects it. The choice is the same in every run. The long run tests all variants.
 func Sample(t testing.TB, scenario string, i, n int) {
 	t.Helper()
-	if int(crc32.ChecksumIEEE([]byte(scenario))%uint32(n)) != i%n {
-		SkipQuick(t, "the quick run tests a sample of these variants")
+	if int(crc32.ChecksumIEEE([]byte(scenario))%uint32(n)) != i%n && !Long() {
+		NeedFull(t, "this run tests a sample of these variants")
 	}
 }
