@@ -14,7 +14,6 @@ import (
 	"github.com/klippa-app/go-pdfium"
 
 	"printq/printer/render/failure"
-	"printq/printer/render/internal/baseline"
 )
 
 // A streamedPhoto is a JPEG that PDFium draws as the page of a PDF. PDFium decodes it line by line, so a photo of 200 megapixels
@@ -89,20 +88,10 @@ func openStreamed(p pdfium.Pdfium, s *source) (streamedPhoto, error) {
 		fmt.Sprintf("<< /Type /Page /Parent 3 0 R /MediaBox [0 0 %g %g] /Rotate %d /Resources << /XObject << /Photo 1 0 R >> >> /Contents 5 0 R >>", width, height, turned),
 		fmt.Sprintf("<< /Length %d >>\nstream\n%s\nendstream", len(place), place),
 	))
-	if err == nil && isDamaged(s, config.Height) {
+	if err == nil && d.content.Load(1) == nil && d.content.LacksSamples() {
 		d.incomplete = 1
 	}
 	return streamedPhoto{d, stated}, err
-}
-
-// isDamaged reports whether the compressed data of a JPEG is known to be damaged. PDFium would draw it without an error.
-func isDamaged(s *source, lines int) bool {
-	if s.size > baseline.MaxBytes {
-		return false
-	}
-	file := make([]byte, s.size)
-	n, _ := s.ReadAt(file, 0)
-	return n == len(file) && baseline.Damaged(file, lines)
 }
 
 // wrap returns a PDF. Its object 1 is a stream with the data of s, and the others follow, from the catalog on.

@@ -95,6 +95,44 @@ func TestPDFTruncatedImages(t *testing.T) {
 	}
 	cmyk := cmykJPEG()
 	check("/Filter /DCTDecode /ColorSpace /DeviceCMYK", cmyk[:len(cmyk)-2], cmyk[:len(cmyk)-4]+"\xff\xd9")
+	progressive := file("progressive.jpg")
+	check("/Filter /DCTDecode /ColorSpace /DeviceGray", progressive, progressive[:len(progressive)/2]+"\xff\xd9")
+
+	for parameters, data := range map[string]string{ // eight white rows
+		"/K -1":                        "\xff",
+		"/K -1 /EncodedByteAlign true": strings.Repeat("\x80", 8),
+		"/K -2 /EncodedByteAlign true": "\xff", // the data is not aligned
+		"/K -1 /EndOfLine true":        strings.Repeat("\x00\x03", 8),
+		"/K 0":                         "\x9c\xe7\x39\xce\x73",
+		"/K 0 /EncodedByteAlign true":  strings.Repeat("\x98", 8),
+		"/K 2 /EndOfLine true":         strings.Repeat("\x00\x01\xcc\x00\x05", 4),
+	} {
+		check("/ImageMask true /Filter /CCITTFaxDecode /DecodeParms << /Columns 8 "+parameters+" >>", data, data[:len(data)/4]+"\x00")
+	}
+
+	const eightByEight = "\x00\x00\x00\x08\x00\x00\x00\x08"
+	page, region := zeros(4)+"\x30\x00\x01\x00\x00\x00\x13"+eightByEight+zeros(11), eightByEight+zeros(9)+"\x01\xff"
+	for _, rest := range []string{"\x00\x00\x00\x13" + region, "\xff\xff\xff\xff" + region + zeros(5) + "\x08"} { // with and without a length
+		data := page + "\x00\x00\x00\x01\x26\x00\x01" + rest
+		check("/ImageMask true /Filter /JBIG2Decode", data+"\r\n", data[:len(data)-1])
+		check("/ImageMask true /Filter /JBIG2Decode", data, data[:len(page)+6])
+	}
+
+	large := zeros(25 << 20) // more than the largest JPEG that is passed to a printer
+	check("/Filter /FlateDecode", flate+large, deflated(191)+large)
+}
+
+// PDFium stores an inline image, like an encrypted one, in another way than other streams.
+func TestPDFTruncatedInlineImage(t *testing.T) {
+	testsize.NeedFull(t, "it starts a renderer")
+	t.Parallel()
+	r := rendertest.New(t, render.Options{Children: 1})
+	for want, samples := range []string{"abcd", "abc"} {
+		content := "50 0 0 50 9 9 cm BI /W 2 /H 2 /BPC 8 /CS /G /F /Fl ID " + encodedBy(zlib.NewWriter, samples) + " EI"
+		if _, got, err := open(r, sample{content: content}.pdf()).Inspect(t.Context()); got != want || err != nil {
+			t.Errorf("the incomplete page is %d, want %d: %v", got, want, err)
+		}
+	}
 }
 
 func TestTruncatedPhotoWithEndMarker(t *testing.T) {
@@ -104,7 +142,7 @@ func TestTruncatedPhotoWithEndMarker(t *testing.T) {
 	var b strings.Builder
 	_ = jpeg.Encode(&b, image.NewGray(image.Rect(0, 0, 80, 80)), nil)
 	sheet := render.Sheet{Setup: encode.Setup{Format: document.PWG, DPI: 100, Width: 7000, Height: 3500}, PerSide: 1, Pages: []int{1}}
-	for want, file := range []string{b.String(), b.String()[:b.Len()-30] + "\xff\xd9"} {
+	for want, file := range []string{b.String(), b.String()[:b.Len()-30] + "\xff\xd9" + strings.Repeat("\x00", 25<<20)} {
 		d := open(r, []byte(file))
 		if err := d.Print(t.Context(), sheet, io.Discard); d.Incomplete() != want || err != nil {
 			t.Errorf("the incomplete page is %d, want %d: %v", d.Incomplete(), want, err)

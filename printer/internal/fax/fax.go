@@ -7,6 +7,7 @@ package fax
 
 import (
 	"bytes"
+	"encoding/binary"
 	"errors"
 	"image"
 )
@@ -25,6 +26,8 @@ const (
 type Format struct {
 	Coding      Coding
 	LowBitFirst bool
+	Aligned     bool // rows without an end-of-line code begin at a byte
+	Group4EOL   bool // rows may have end-of-line codes even in Group 4, as PDF allows
 }
 
 // ErrCorrupt means that a part of the picture is lost.
@@ -38,11 +41,21 @@ const white, black = 0xff, 0
 // Decode fills a picture. In Group 3, it replaces a corrupt row by the one above, as fax machines do, and returns how many
 // rows it has replaced.
 func (f Format) Decode(picture *image.Gray, data []byte) (bad int, err error) {
+	return f.decode(data, picture.Rect.Size(), func(y int) []byte { return picture.Pix[y*picture.Stride:] })
+}
+
+// Corrupt reports whether [Format.Decode] would fail for a picture of that size. It keeps only two rows of the picture.
+func (f Format) Corrupt(data []byte, size image.Point) bool {
+	rows := make([]byte, 2*size.X)
+	_, err := f.decode(data, size, func(y int) []byte { return rows[y%2*size.X:] })
+	return err != nil
+}
+
+func (f Format) decode(data []byte, size image.Point, rowAt func(y int) []byte) (bad int, err error) {
 	d := decoder{data: data, Format: f}
-	width, inARow := picture.Rect.Dx(), 0
-	above := bytes.Repeat([]byte{white}, width)
-	for y := range picture.Rect.Dy() {
-		row := picture.Pix[y*picture.Stride:][:width]
+	above, inARow := bytes.Repeat([]byte{white}, size.X), 0
+	for y := range size.Y {
+		row := rowAt(y)[:size.X]
 		if d.row(row, above) {
 			above, inARow = row, 0
 			continue
@@ -51,6 +64,7 @@ func (f Format) Decode(picture *image.Gray, data []byte) (bad int, err error) {
 			return bad, ErrCorrupt
 		}
 		copy(row, above)
+		above = row
 	}
 	return bad, nil
 }
@@ -64,11 +78,16 @@ type decoder struct {
 
 // row decodes the next row, and reports whether it was valid.
 func (d *decoder) row(row, above []byte) bool {
+	if d.Coding == Huffman || d.Aligned && !d.hasEOL {
+		d.at = (d.at + 7) &^ 7
+	}
 	switch d.Coding {
 	case Huffman:
-		d.at = (d.at + 7) &^ 7
 		return d.oneD(row)
 	case Group4:
+		if d.Group4EOL && d.atEOL() {
+			d.skipEOL()
+		}
 		return d.twoD(row, above)
 	}
 	if d.hasEOL = d.hasEOL || d.atEOL(); d.hasEOL { // some programs write none
@@ -154,6 +173,9 @@ func (d *decoder) run(row []byte, x int, color byte) int {
 func fill(row []byte, from, to int, color byte) int {
 	if to < from || to > len(row) {
 		return -1
+	}
+	for ; from+8 <= to; from += 8 {
+		binary.LittleEndian.PutUint64(row[from:], uint64(color)*0x0101010101010101)
 	}
 	for x := from; x < to; x++ {
 		row[x] = color

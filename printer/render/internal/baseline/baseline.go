@@ -17,8 +17,8 @@ const MaxBytes, maxSide = 24 << 20, 16_384
 
 // Markers, from table B.1.
 const (
-	sof0, sof1, dht, rst0, sos, dqt, dri = 0xc0, 0xc1, 0xc4, 0xd0, 0xda, 0xdb, 0xdd
-	app0, app14, app15, com              = 0xe0, 0xee, 0xef, 0xfe
+	sof0, sof1, sof2, dht, rst0, sos, dqt, dri = 0xc0, 0xc1, 0xc2, 0xc4, 0xd0, 0xda, 0xdb, 0xdd
+	app0, app14, app15, com                    = 0xe0, 0xee, 0xef, 0xfe
 
 	soi, eoi = "\xff\xd8", "\xff\xd9"
 )
@@ -32,11 +32,18 @@ type header struct {
 	interval   int                 // minimum coded units between restart markers; 0: there are none
 	rgb        bool
 	unusual    bool // firmware may not read it
+
+	progressive bool
+	scanned     []*component // those in the current scan
+	band        band         // of the current scan
 }
 
 type component struct {
 	id, quantizer, dc, ac byte
 	across, down          int // blocks in a minimum coded unit
+
+	complete uint64   // a bit for each coefficient whose last scan has been read
+	nonzero  []uint64 // for each block of a progressive JPEG, a bit for each coefficient that is not zero so far
 }
 
 // Clean returns a copy of a JPEG without metadata and trailing bytes, or nil if it is unusual, damaged, or has another number of
@@ -61,18 +68,25 @@ func Clean(file []byte, components int, color bool) *display.Image {
 
 func word(b []byte) int { return int(binary.BigEndian.Uint16(b)) }
 
-// read fills the header of a sequential JPEG with one scan, and returns the rest of the file.
+// read fills the header for the first scan, and returns the rest of the file.
 func (h *header) read(file []byte) (scan []byte, ok bool) {
-	file, ok = bytes.CutPrefix(file, []byte(soi))
-	for ok && len(file) >= 4 && file[0] == 0xff {
+	if file, ok = bytes.CutPrefix(file, []byte(soi)); !ok {
+		return nil, false
+	}
+	return h.readSegments(file)
+}
+
+// readSegments updates the header for the next scan, and returns the rest of the file.
+func (h *header) readSegments(file []byte) (scan []byte, ok bool) {
+	for ok = true; ok && len(file) >= 4 && file[0] == 0xff; {
 		marker, end := file[1], 2+word(file[2:])
 		if end < 4 || end > len(file) {
 			break
 		}
 		body := file[4:end]
 		switch file = file[end:]; {
-		case marker == sof0, marker == sof1:
-			h.unusual = h.unusual || marker == sof1
+		case marker == sof0, marker == sof1, marker == sof2:
+			h.unusual, h.progressive = h.unusual || marker != sof0, marker == sof2
 			ok = h.components == nil && h.readFrame(body)
 		case marker == dqt:
 			h.unusual = h.unusual || !h.readQuantizers(body)
@@ -129,7 +143,7 @@ func (h *header) readTables(b []byte) bool {
 		if t == nil {
 			return false
 		}
-		h.unusual = h.unusual || h.tables[b[0]] != nil || b[0]&^acClass > 1
+		h.unusual = h.unusual || h.tables[b[0]] != nil || b[0]&^acClass > 1 || slices.ContainsFunc(t.definition[17:], endsSeveralBlocks)
 		h.tables[b[0]], b = t, b[len(t.definition):]
 	}
 	return true
@@ -139,19 +153,28 @@ func (h *header) readTables(b []byte) bool {
 const allCoefficients = "\x00\x3f\x00"
 
 func (h *header) readScan(b []byte) bool {
-	n := len(h.components)
-	if n == 0 || len(b) != 4+2*n || int(b[0]) != n || string(b[1+2*n:]) != allCoefficients {
+	if len(b) < 6 || len(b) != 4+2*int(b[0]) {
 		return false
 	}
-	for i := range n {
+	selectors, end := b[1:len(b)-3], b[len(b)-3:]
+	h.scanned, h.band = nil, band{from: int(end[0]), to: int(end[1]), refines: end[2]>>4 != 0, last: end[2]&15 == 0}
+	for i := range h.components {
 		c := &h.components[i]
-		c.dc, c.ac = b[2+2*i]>>4, b[2+2*i]&15|acClass
-		if b[1+2*i] != c.id || h.tables[c.dc] == nil || h.tables[c.ac] == nil {
+		if len(selectors) == 0 || selectors[0] != c.id {
+			h.unusual = true
+			continue
+		}
+		c.dc, c.ac = selectors[1]>>4, selectors[1]&15|acClass
+		if h.band.needsDC() && h.tables[c.dc] == nil || h.band.to > 0 && h.tables[c.ac] == nil {
 			return false
 		}
 		h.unusual = h.unusual || h.quantizers[c.quantizer] == nil
+		h.scanned, selectors = append(h.scanned, c), selectors[2:]
 	}
-	return true
+	if h.progressive {
+		return len(selectors) == 0 && h.band.valid(len(h.scanned))
+	}
+	return len(selectors) == 0 && string(end) == allCoefficients
 }
 
 // write returns a JFIF header with the tables that are in use.

@@ -8,7 +8,6 @@ import (
 // BrokenTables reports whether the first scan of a sequential or progressive JPEG needs a table that is missing or invalid, so that
 // no pixel can be decoded. It reports false for a header that it cannot follow.
 func BrokenTables(file []byte) bool {
-	const progressive = sof0 + 2
 	var (
 		frame      []byte
 		onlyDC     bool
@@ -22,8 +21,8 @@ func BrokenTables(file []byte) bool {
 		}
 		b := file[4:end]
 		switch file = file[end:]; {
-		case marker <= progressive && len(b) > 6:
-			frame, onlyDC = b[6:], marker == progressive
+		case marker <= sof2 && len(b) > 6:
+			frame, onlyDC = b[6:], marker == sof2
 		case marker == dqt:
 			for ; len(b) > 0; b = b[min(len(b), 65+64*int(b[0]>>4)):] {
 				quantizers[b[0]&15] = true
@@ -47,14 +46,14 @@ func BrokenTables(file []byte) bool {
 	return false
 }
 
-// Truncated reports whether a JPEG lacks its end marker. A sequential JPEG with one scan counts only if it is also [Damaged].
+// Truncated reports whether a JPEG lacks its end marker. A sequential JPEG counts only if it is also [Damaged].
 func Truncated(file []byte, lines int) bool {
 	if bytes.HasSuffix(file, []byte(eoi)) || bytes.Contains(skipHeader(file), []byte(eoi)) {
 		return false
 	}
 	var h header
 	scan, ok := h.read(file)
-	return !ok || !h.covers(scan, lines)
+	return !ok || h.progressive || h.damaged(scan, lines)
 }
 
 // skipHeader skips the segments before the first scan, as far as it can follow them. They may hold a thumbnail with its own end marker.

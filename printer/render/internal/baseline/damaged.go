@@ -3,6 +3,8 @@ package baseline
 import (
 	"bytes"
 	"encoding/binary"
+	"math"
+	"slices"
 )
 
 const (
@@ -14,30 +16,76 @@ const (
 	minGap = 512
 )
 
-// Damaged reports whether the data of a sequential JPEG with one scan is too short for the given number of lines, has a gap of
-// zeros that makes it too long, or has an invalid code or restart marker. It reports false for other kinds of JPEG.
+// Damaged reports whether a sequential or progressive JPEG lacks a scan, or has a scan that is too short for the given number of lines, has
+// a gap of zeros that makes it too long, or has an invalid code or restart marker. It reports false for a header that it cannot follow.
 // Unlike [Clean], it computes no coefficients, and accepts the oddities that decoders accept.
 func Damaged(file []byte, lines int) bool {
 	var h header
 	scan, ok := h.read(file)
-	return ok && !h.covers(scan, lines)
+	return ok && h.damaged(scan, lines)
+}
+
+// damaged reads scans until every coefficient is complete.
+func (h *header) damaged(scan []byte, lines int) bool {
+	for h.covers(scan, lines) {
+		for _, c := range h.scanned {
+			if h.band.last {
+				c.complete |= h.band.coefficients()
+			}
+		}
+		if !slices.ContainsFunc(h.components, func(c component) bool { return c.complete != math.MaxUint64 }) {
+			return false
+		}
+		rest, ok := skipScan(scan), false
+		if scan, ok = h.readSegments(rest); !ok {
+			return !hasScan(rest)
+		}
+	}
+	return true
+}
+
+// skipScan advances to the next marker that is not a restart marker.
+func skipScan(b []byte) []byte {
+	for len(b) >= 2 && (b[0] != 0xff || b[1] == 0 || b[1] == 0xff || b[1]&^7 == rst0) {
+		b = b[1:]
+	}
+	return b
+}
+
+// hasScan reports whether the header of a scan and some data come before the end marker.
+func hasScan(b []byte) bool {
+	b, _, _ = bytes.Cut(b, []byte(eoi))
+	_, b, _ = bytes.Cut(b, []byte{0xff, sos})
+	return len(b) >= 2 && len(b) > word(b)
+}
+
+// units returns how many minimum coded units the current scan has for the first lines of the image (section A.2).
+func (h *header) units(lines int) int {
+	width, height := 0, 0
+	for _, c := range h.components {
+		width, height = max(width, 8*c.across), max(height, 8*c.down)
+	}
+	x, y := h.size.X, max(0, min(lines, h.size.Y))
+	if c := h.scanned[0]; len(h.scanned) == 1 { // each block is a unit
+		x, y = x*c.across, y*c.down
+	}
+	return (x + width - 1) / width * ((y + height - 1) / height)
 }
 
 // covers reports whether a scan has the blocks for the first lines of the image.
 func (h *header) covers(scan []byte, lines int) bool {
-	width, height := 0, 0 // of a minimum coded unit
-	for _, c := range h.components {
-		width, height = max(width, 8*c.across), max(height, 8*c.down)
-	}
-	across, down := (h.size.X+width-1)/width, (min(lines, h.size.Y)+height-1)/height
 	s := skipper{scan: scan, data: make([]byte, 0, window+3*maxBlock)}
-	for unit := range across * down {
+	for unit := range h.units(lines) {
 		if h.interval > 0 && unit > 0 && unit%h.interval == 0 && !s.restart(unit/h.interval-1) {
 			return false
 		}
-		for _, c := range h.components {
-			for range c.across * c.down {
-				if !s.skipBlock(h.tables[c.dc], h.tables[c.ac]) {
+		for _, c := range h.scanned {
+			blocks := c.across * c.down
+			if len(h.scanned) == 1 {
+				blocks = 1
+			}
+			for range blocks {
+				if !s.skipBlock(h, c, unit) {
 					return false
 				}
 			}
@@ -55,6 +103,7 @@ type skipper struct {
 	data  []byte // without stuffed bytes
 	at    uint   // the next bit of data
 	ended bool   // a marker or the end of the file follows data
+	empty int    // how many more blocks of a progressive scan have no new coefficients
 }
 
 // fill drops the data that has been read, and appends more.
@@ -69,10 +118,24 @@ func (s *skipper) fill() {
 }
 
 // skipBlock reports whether a whole block follows.
-func (s *skipper) skipBlock(dc, ac *table) bool {
+func (s *skipper) skipBlock(h *header, c *component, unit int) bool {
 	if !s.ended && len(s.data)-int(s.at/8) < maxBlock {
 		s.fill()
 	}
+	switch {
+	case !h.progressive:
+		return s.skipSequential(h.tables[c.dc], h.tables[c.ac])
+	case h.band.from == 0:
+		return s.skipDC(h.band, h.tables[c.dc]) && s.inData()
+	case unit == len(c.nonzero):
+		c.nonzero = append(c.nonzero, 0)
+	}
+	return s.skipAC(h.band, h.tables[c.ac], &c.nonzero[unit]) && s.inData()
+}
+
+func (s *skipper) inData() bool { return s.at <= uint(8*len(s.data)) }
+
+func (s *skipper) skipSequential(dc, ac *table) bool {
 	padded := s.data[:cap(s.data)]
 	c := dc.find(peek(padded, s.at))
 	if c.length == 0 {
@@ -87,7 +150,7 @@ func (s *skipper) skipBlock(dc, ac *table) bool {
 			at, next, k = at+n, next<<(n&63), k+int(c.symbol>>4)+1
 			if c.symbol == endOfBlock || k >= 64 {
 				s.at = at
-				return c.length != 0 && at <= uint(8*len(s.data))
+				return c.length != 0 && s.inData()
 			}
 		}
 	}
@@ -111,7 +174,7 @@ func (s *skipper) restart(index int) (ok bool) {
 			s.scan = s.scan[1:]
 		}
 		s.scan, ok = bytes.CutPrefix(s.scan, []byte{rst0 + byte(index%8)})
-		s.ended = false
+		s.ended, s.empty = false, 0
 	}
 	return ok
 }

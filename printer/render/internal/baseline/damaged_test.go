@@ -1,6 +1,7 @@
 package baseline
 
 import (
+	"os"
 	"strings"
 	"testing"
 )
@@ -38,6 +39,29 @@ func TestDamaged(t *testing.T) {
 	}
 	if Damaged([]byte(head+scan[:half]+eoi), lines/3) {
 		t.Error("lines that are not shown count")
+	}
+}
+
+// libjpeg wrote both files. Each has several scans, restart markers and subsampled colors.
+func TestDamagedScans(t *testing.T) {
+	const lines = 37
+	for _, name := range []string{"progressive.jpg", "separate-colors.jpg"} {
+		file, err := os.ReadFile("testdata/" + name)
+		if err != nil || Damaged(file, lines) || Damaged(file, lines/2) {
+			t.Fatalf("%s is damaged: %v", name, err)
+		}
+		if Clean(file, 3, true) != nil {
+			t.Errorf("%s is passed to printers", name)
+		}
+		scan, ok := new(header).read(file)
+		if !ok {
+			t.Fatalf("%s is not checked", name)
+		}
+		for n := len(file) - len(scan); n < len(file)-len(eoi); n++ {
+			if !Damaged(append(file[:n:n], eoi...), lines) {
+				t.Errorf("%s: %d of %d bytes are not damaged", name, n, len(file))
+			}
+		}
 	}
 }
 

@@ -54,8 +54,11 @@ func isSymbol(s byte, ac bool) bool {
 	if !ac {
 		return s <= 11
 	}
-	return s == endOfBlock || s == sixteenZeros || 1 <= s&15 && s&15 <= 10
+	return s&15 <= 10
 }
+
+// endsSeveralBlocks reports whether a symbol is an end-of-band run, which only a progressive JPEG may have.
+func endsSeveralBlocks(s byte) bool { return s&15 == 0 && s != endOfBlock && s != sixteenZeros }
 
 // find returns the code in the highest bits. Its length is 0 if there is none.
 func (t *table) find(next uint32) code {

@@ -68,7 +68,7 @@ func placeOf(m matrix) (p picture.Place, upright bool) {
 
 // passJPEG lists an image without decoding it. PDFium has removed any encryption and other filters.
 func (l *lister) passJPEG(o handle, p picture.Place, size image.Point, components int) bool {
-	return components != 0 && keepsSamples(l.imageStream(o), components) && l.checkData("FPDFImageObj_GetImageDataDecoded", o, func(file []byte) bool {
+	return components != 0 && keepsSamples(l.imageStream(o), components) && l.checkData(o, func(file []byte) bool {
 		item, ok := p.Pass(file, size, components)
 		if ok {
 			l.put(item)

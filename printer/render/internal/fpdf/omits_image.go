@@ -2,7 +2,6 @@ package fpdf
 
 import (
 	"bytes"
-	"strings"
 
 	"printq/printer/render/internal/baseline"
 )
@@ -10,49 +9,48 @@ import (
 // maxImages is how many different images of a page are checked.
 const maxImages = 64
 
-// These functions copy the data of an image. The second applies all filters except image codecs such as JPEG.
-const rawData, decodedData = "FPDFImageObj_GetImageDataRaw", "FPDFImageObj_GetImageDataDecoded"
-
 // anyImage reports whether a visible image of the page, or its mask, is flawed.
 func (d *Document) anyImage(flawed func(object) bool) (found bool) {
 	seen := map[handle]bool{}
 	d.walk(imageObject, func(o object) {
-		stream := d.imageStream(o.handle).at
-		if found || seen[stream] || len(seen) == maxImages {
+		image := d.imageStream(o.handle)
+		if found || seen[image.at] || len(seen) == maxImages {
 			return
 		}
 		if b := d.bounds(o.handle).transform(o.toPage).intersect(d.clip(&o)); b.width() > 0 && b.height() > 0 {
-			seen[stream], found = true, flawed(o) || d.checkMask(o, "Mask", flawed) || d.checkMask(o, "SMask", flawed)
+			seen[image.at], found = true, flawed(o) || d.checkStream(o, image.get("Mask"), flawed) || d.checkStream(o, image.get("SMask"), flawed)
 		}
 	})
 	return found
 }
 
-// unreadable checks the headers of an image, and the end of a JPEG or JPEG 2000 file.
+// unreadable checks the headers of an image, and the end of a JPEG, JPEG 2000 or JBIG2 file.
 func (d *Document) unreadable(o object) bool {
 	switch filter, alone := d.lastFilter(o.handle); filter {
 	case "JPXDecode": // to open it, PDFium would decode all of it
-		return d.oversized(o) || d.checkData(decodedData, o.handle, lacksCodestream)
+		return d.oversized(o) || d.checkData(o.handle, lacksCodestream)
 	case "LZWDecode": // likewise
 		return false
 	case "DCTDecode":
 		height := int(d.imageStream(o.handle).get("Height").number())
 		broken := func(file []byte) bool { return baseline.BrokenTables(file) || baseline.Truncated(file, height) }
-		return d.oversized(o) || !d.opens(o) || d.checkData(decodedData, o.handle, broken)
+		return d.oversized(o) || !d.opens(o) || d.checkData(o.handle, broken)
+	case "JBIG2Decode":
+		return !d.opens(o) || d.lacksSegments(o)
 	case "FlateDecode":
-		return !d.opens(o) || alone && d.checkData(rawData, o.handle, lacksZlibHeader)
+		return !d.opens(o) || alone && d.checkData(o.handle, lacksZlibHeader)
 	}
 	return !d.opens(o)
 }
 
-// checkMask applies check to an image's mask, which briefly takes the place of the image.
-func (d *Document) checkMask(o object, key string, check func(object) bool) bool {
-	mask, at := d.imageStream(o.handle).get(key), d.peek(o.handle+imageAt)+streamAt
-	if mask.kind != streamEntry {
+// checkStream applies check to a stream that belongs to an image, such as its mask. The stream briefly takes the place of the image.
+func (d *Document) checkStream(o object, stream value, check func(object) bool) bool {
+	at := d.peek(o.handle+imageAt) + streamAt
+	if stream.kind != streamEntry {
 		return false
 	}
 	defer d.poke(at, d.peek(at))
-	d.poke(at, mask.at)
+	d.poke(at, stream.at)
 	return check(o)
 }
 
@@ -83,22 +81,4 @@ func (d *Document) opens(o object) bool {
 		}
 	}
 	return !d.into(1, "FPDFImageObj_GetImageMetadata", o.handle, d.page) || d.word(4) != 0 // bits per pixel
-}
-
-// lastFilter returns the filter that yields the pixels of an image, and whether it is the only one.
-func (l *library) lastFilter(image handle) (name string, alone bool) {
-	filters := l.count("FPDFImageObj_GetImageFilterCount", image)
-	n := l.call("FPDFImageObj_GetImageFilter", image, filters-1, l.out, outSize)
-	return strings.TrimSuffix(string(l.bytes(l.out, min(n, outSize))), "\x00"), filters == 1
-}
-
-// checkData applies check to the data that a function copies out of an image. It returns false if there is no room for a copy.
-func (l *library) checkData(function string, image handle, check func([]byte) bool) bool {
-	n := l.call(function, image, 0, 0)
-	if n > baseline.MaxBytes {
-		return false
-	}
-	data := l.call("malloc", n+1)
-	defer l.call("free", data)
-	return data != 0 && l.call(function, image, data, n) == n && check(l.bytes(data, n))
 }

@@ -11,7 +11,7 @@ import (
 	"printq/printer/render/internal/baseline"
 )
 
-// LacksSamples reports whether the page has an uncompressed, Flate, LZW or JPEG image with less data than its size requires. PDFium paints
+// LacksSamples reports whether the page has an uncompressed, Flate, LZW, fax or JPEG image with less data than its size requires. PDFium paints
 // the rest white, gray or black. Unlike [Document.Omits], this decompresses the images.
 func (d *Document) LacksSamples() bool { return d.anyImage(d.lacksSamples) }
 
@@ -21,10 +21,12 @@ func (d *Document) lacksSamples(o object) bool {
 	switch filter, _ := d.lastFilter(o.handle); filter {
 	case "FlateDecode": // PDFium would hold all of it in memory, which it does not need to for rendering
 		size += d.predictorBytes(o.handle, size)
-		return d.checkLastInput(o.handle, func(data []byte) bool { return !inflatesTo(data, int64(size)) })
+		return d.checkData(o.handle, func(data []byte) bool { return !inflatesTo(data, int64(size)) })
 	case "DCTDecode":
 		height := int(image.get("Height").number())
-		return d.checkLastInput(o.handle, func(file []byte) bool { return baseline.Damaged(file, height) })
+		return d.checkData(o.handle, func(file []byte) bool { return baseline.Damaged(file, height) })
+	case "CCITTFaxDecode":
+		return d.lacksFaxRows(o)
 	case "", "LZWDecode", "ASCII85Decode", "ASCIIHexDecode":
 		return float64(d.call(decodedData, o.handle, 0, 0)) < size
 	}
@@ -58,10 +60,7 @@ func (d *Document) componentCount(space value) float64 {
 // predictorBytes returns the overhead of a PNG predictor, which is one byte per row. size is the length of the samples in bytes.
 func (d *Document) predictorBytes(image handle, size float64) float64 {
 	const firstPNG = 10
-	parameters := d.imageStream(image).get("DecodeParms")
-	if parameters.kind == arrayEntry {
-		parameters = d.element(parameters, d.count("FPDFImageObj_GetImageFilterCount", image)-1)
-	}
+	parameters := d.lastParameters(image)
 	get := func(key string, fallback float64) float64 {
 		return max(1, cmp.Or(parameters.get(key).number(), fallback))
 	}
@@ -69,18 +68,6 @@ func (d *Document) predictorBytes(image handle, size float64) float64 {
 		return 0
 	}
 	return math.Ceil(size / rowBytes(get("Columns", 1), get("Colors", 1)*get("BitsPerComponent", 8)))
-}
-
-// checkLastInput applies check to the input of an image's last filter. That filter is briefly removed, so that PDFium applies only the others.
-func (d *Document) checkLastInput(image handle, check func([]byte) bool) bool {
-	filters := d.imageStream(image).get("Filter")
-	if _, alone := d.lastFilter(image); alone || filters.kind != arrayEntry {
-		return d.checkData(rawData, image, check)
-	}
-	end := filters.at + valueAt + 4
-	defer d.poke(end, d.peek(end))
-	d.poke(end, d.peek(end)-4)
-	return d.checkData(decodedData, image, check)
 }
 
 // inflatesTo reports whether a zlib stream yields at least size bytes. Like PDFium, it ignores the checksum.
