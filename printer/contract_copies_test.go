@@ -215,10 +215,30 @@ func TestContractOwnCopiesFallShort(t *testing.T) {
 		})
 		onCopier(t, printer+", one copy", model, func(x *route) {
 			x.submitFromDriver(document.PCL, threeByThree, 1)
-			x.shows("sent")
-			if w := x.firstJob().Warnings; len(w) != 1 || w[0].Code != "copies-unconfirmed" || !strings.Contains(w[0].Message, "3 of their 9 pages") {
-				x.t.Errorf("warnings: %v", w)
-			}
+			x.wantOneCopyOfThree()
+		})
+	}
+}
+
+func (x *route) wantOneCopyOfThree() {
+	x.t.Helper()
+	x.shows("sent")
+	if w := x.firstJob().Warnings; len(w) != 1 || w[0].Code != "copies-unconfirmed" || !strings.Contains(w[0].Message, "3 of their 9 pages") {
+		x.t.Errorf("warnings: %v", w)
+	}
+}
+
+// The job ends while there is no leader, so only the agent knows of the missing copies.
+func TestAgentRemembersShortage(t *testing.T) {
+	t.Parallel()
+	for _, way := range []string{behindHead, atShop} {
+		onWay(t, way, emulator.Options{Copying: emulator.OneCopy, PageTime: time.Second}, withPJL, func(x *route) {
+			x.submitFromDriver(document.PCL, threeByThree, 1)
+			time.Sleep(2 * time.Second)
+			x.lose()
+			time.Sleep(time.Minute)
+			x.restart()
+			x.wantOneCopyOfThree()
 		})
 	}
 }

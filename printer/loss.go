@@ -81,7 +81,7 @@ func (c *Core) inheritRisk(o device.Opening) {
 	if c.foundOff = 0; w == nil {
 		return
 	}
-	c.risk.Raise(w.Attempt, s.Risk.Of(w.Attempt))
+	c.risk.Merge(s.Risk.For(w.Attempt))
 	out, marked := w.Printed, s.Mark.Attempt == w.Attempt
 	if marked {
 		out = s.Mark.Units(w.Units)
@@ -183,7 +183,7 @@ func (c *Core) askPages(o *device.Opening) {
 // that may end the attempt, even the device's answer to a claim. An older cluster takes warnings only after that answer.
 func (p *planner) toldRisk() bool {
 	w := p.drive.Work
-	if w == nil || p.risk.Of(w.Attempt) == risk.None && !p.shortage.concerns(w) {
+	if w == nil || !p.risk.For(w.Attempt).Warns() {
 		return true
 	}
 	if w.Edition == 0 || p.session.token != p.drive.Token || !p.drive.Resumed && !w.Watched {
@@ -194,7 +194,7 @@ func (p *planner) toldRisk() bool {
 
 // withRisk adds the warning of the attempt's risk, unless the list has it. It leaves out printer-unwatched beside a more specific one.
 func (c *Core) withRisk(w *queue.Work, warnings []ticket.Warning) []ticket.Warning {
-	warnings = c.shortage.warn(w, warnings)
+	warnings = withShortage(c.risk.For(w.Attempt).Shortage, warnings)
 	level := c.risk.Of(w.Attempt)
 	covers := func(x ticket.Warning) bool {
 		return x.Code == riskWarnings[level].Code || level == risk.Unwatched && isRisk(x)
@@ -222,20 +222,12 @@ func (c *Core) lossWarnings(w *queue.Work) []ticket.Warning {
 
 const warningShortage = "copies-unconfirmed"
 
-// A shortage is the last device.Sent.Shortage.
-type shortage struct {
-	attempt uint64
-	pages   risk.Shortage
-}
-
-func (s shortage) concerns(w *queue.Work) bool { return s.pages.Due > 0 && s.attempt == w.Attempt }
-
-// warn adds the warning of the attempt's shortage, unless the list has one.
-func (s shortage) warn(w *queue.Work, warnings []ticket.Warning) []ticket.Warning {
-	if !s.concerns(w) || slices.ContainsFunc(warnings, func(x ticket.Warning) bool { return x.Code == warningShortage }) {
+// withShortage adds the warning of a shortage, unless the list has one.
+func withShortage(s risk.Shortage, warnings []ticket.Warning) []ticket.Warning {
+	if s.Due == 0 || slices.ContainsFunc(warnings, func(x ticket.Warning) bool { return x.Code == warningShortage }) {
 		return warnings
 	}
 	return append(warnings, ticket.Warning{
-		Code: warningShortage, Message: s.pages.String() + ": it may count them differently, so check that no copy is missing",
+		Code: warningShortage, Message: s.String() + ": it may count them differently, so check that no copy is missing",
 	})
 }

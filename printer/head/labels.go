@@ -30,14 +30,12 @@ type labelReport struct {
 // noteLabels keeps NoPaper, Risk and Shortage from earlier windows, which the driver may not have heard of. The caller holds mu.
 func (s *Server) noteLabels(attempt uint64, sent device.Sent) {
 	r := s.store.record
-	if r.Risk.Raise(attempt, sent.Risk) {
+	if r.Risk.Merge(risk.Note{Attempt: attempt, Level: sent.Risk, Shortage: sent.Shortage}) {
 		_ = s.save(r) // after an error the server stops
 	}
-	if s.labels.Attempt == attempt && sent.Shortage.Due == 0 {
-		sent.Shortage = s.labels.Shortage
-	}
 	s.labels = labelReport{
-		attempt, sent.Out, sent.Part, sent.Discarded, sent.PartAtMost, sent.NoPaper || r.NoPaper == attempt, sent.Sides, r.Risk.Of(attempt), sent.Shortage,
+		attempt, sent.Out, sent.Part, sent.Discarded, sent.PartAtMost, sent.NoPaper || r.NoPaper == attempt, sent.Sides,
+		r.Risk.Of(attempt), r.Risk.For(attempt).Shortage,
 	}
 }
 

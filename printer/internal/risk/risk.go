@@ -1,6 +1,8 @@
 // Package risk names the reasons why a printer that confirms nothing may have lost units that count as out.
 package risk
 
+import "cmp"
+
 // A Level is a reason why units may be lost. A higher level replaces a lower one. Print heads store and send the values.
 type Level uint8
 
@@ -17,25 +19,37 @@ const (
 	Dropped
 )
 
-// A Note is the highest level of the last attempt that had one.
+// A Note is the highest level and the latest shortage of the last attempt that had either.
 type Note struct {
-	Attempt uint64 `json:"attempt"`
-	Level   Level  `json:"level"`
+	Attempt  uint64   `json:"attempt"`
+	Level    Level    `json:"level"`
+	Shortage Shortage `json:"shortage,omitzero"`
 }
+
+// For returns the note if it is about the given attempt, or else an empty note for that attempt.
+func (n Note) For(attempt uint64) Note {
+	if n.Attempt != attempt {
+		return Note{Attempt: attempt}
+	}
+	return n
+}
+
+// Warns reports whether the note calls for a warning.
+func (n Note) Warns() bool { return n.Level != None || n.Shortage.Due > 0 }
 
 // Of returns the level of an attempt. One that only a newer program knows counts as the highest.
-func (n Note) Of(attempt uint64) Level {
-	if n.Attempt != attempt {
-		return None
-	}
-	return min(n.Level, Dropped)
-}
+func (n Note) Of(attempt uint64) Level { return min(n.For(attempt).Level, Dropped) }
 
 // Raise records a level, and reports whether it is higher than the attempt's previous one.
-func (n *Note) Raise(attempt uint64, l Level) bool {
-	if l <= n.Of(attempt) {
+func (n *Note) Raise(attempt uint64, l Level) bool { return n.Merge(Note{Attempt: attempt, Level: l}) }
+
+// Merge records what another note says, and reports whether any of it is new.
+func (n *Note) Merge(other Note) bool {
+	old := n.For(other.Attempt)
+	merged := Note{other.Attempt, max(old.Level, other.Level), cmp.Or(other.Shortage, old.Shortage)}
+	if merged == old {
 		return false
 	}
-	*n = Note{attempt, l}
+	*n = merged
 	return true
 }
