@@ -35,10 +35,15 @@ func (a *App) Run(ctx context.Context, root *cobra.Command, args []string) int {
 	root.SetErr(a.Stderr)
 	cmd, err := root.ExecuteContextC(ctx)
 	err = a.suggestServers(a.suggestLogin(cmd, a.Flags.suggestStale(cmd, err)))
-	if err != nil && !isSilent(err) {
-		fmt.Fprintln(a.Stderr, "printq: "+Printable(OneLine(err)))
-	}
+	PrintError(a.Stderr, err)
 	return ExitCode(err)
+}
+
+// PrintError prints the error that ends a command, unless it is nil or was printed before.
+func PrintError(w io.Writer, err error) {
+	if err != nil && !isSilent(err) {
+		fmt.Fprintln(w, "printq: "+Printable(OneLine(err)))
+	}
 }
 
 // Hint prints a line that only a person at a terminal needs.

@@ -99,6 +99,8 @@ type Config struct {
 
 	// Version is what this program calls itself.
 	Version string
+	// DroppedMessages returns how many of the logger's messages were lost. Nil means none.
+	DroppedMessages func() uint64
 
 	certificates *expiry.Servers // of those that the member connects to; set by New
 }

@@ -45,3 +45,13 @@ func tunnelMetric(hub *sitehub.Hub) prometheus.Collector {
 	return prometheus.NewGaugeFunc(prometheus.GaugeOpts{Name: "printq_site_tunnels", Help: "Sites that have a tunnel to this member."},
 		func() float64 { return float64(len(hub.Connected())) })
 }
+
+func droppedMessagesMetric(dropped func() uint64) prometheus.Collector {
+	opts := prometheus.CounterOpts{Name: "printq_stderr_dropped_total", Help: "Log messages that were dropped, because standard error did not accept them."}
+	return prometheus.NewCounterFunc(opts, func() float64 {
+		if dropped == nil {
+			return 0
+		}
+		return float64(dropped())
+	})
+}

@@ -58,7 +58,7 @@ func (m *Member) newHTTPServer() error {
 		MaxDocument: m.MaxDocument, AllowedHosts: m.hostNames(), AllowedOrigins: m.Origins, TLS: m.clientTLS(),
 		Detect: detection.Detect, DetectAtSite: detection.DetectAtSite, SiteConnections: m.sites.Connections,
 		SessionEndsWithBrowser: m.SessionEndsWithBrowser,
-		Insecure:               m.Insecure, Collectors: []prometheus.Collector{driverMetrics{m.driver}, conditionMetrics{m.node.Conditions}, rawMetrics{m.rawRefusals}, targetMetrics{m.notifier}, tunnelMetric(m.sites), &m.expiries},
+		Insecure:               m.Insecure, Collectors: []prometheus.Collector{driverMetrics{m.driver}, conditionMetrics{m.node.Conditions}, rawMetrics{m.rawRefusals}, targetMetrics{m.notifier}, tunnelMetric(m.sites), droppedMessagesMetric(m.DroppedMessages), &m.expiries},
 		Tunnels: m.sites, Notifier: m.notifier, OpenID: openID, Version: m.Version, Logger: m.logger,
 	})
 	return err

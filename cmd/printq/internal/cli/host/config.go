@@ -14,6 +14,7 @@ import (
 
 	"printq/cmd/printq/internal/cli"
 	"printq/cmd/printq/internal/config"
+	"printq/cmd/printq/internal/logbuffer"
 )
 
 // settingsHelp ends the help of the commands that have --config.
@@ -54,10 +55,7 @@ func configured(a *cli.App, log *loggingFlags, run func(ctx context.Context, std
 		if err == nil {
 			err = configure(c.LocalFlags(), a.Getenv, file)
 		}
-		if err == nil {
-			err = run(c.Context(), c.ErrOrStderr())
-		}
-		return log.report(c.ErrOrStderr(), err)
+		return log.serve(c.ErrOrStderr(), err, func(messages *logbuffer.Buffer) error { return run(c.Context(), messages) })
 	}
 }
 

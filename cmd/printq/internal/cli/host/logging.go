@@ -1,15 +1,20 @@
 package host
 
 import (
+	"bytes"
 	"encoding"
 	"fmt"
 	"io"
 	"log/slog"
+	"os"
+	"os/signal"
 	"strings"
+	"syscall"
 
 	"github.com/spf13/pflag"
 
 	"printq/cmd/printq/internal/cli"
+	"printq/cmd/printq/internal/logbuffer"
 )
 
 // loggingFlags say how a server writes its messages.
@@ -35,12 +40,41 @@ func (f *loggingFlags) logger(w io.Writer) (*slog.Logger, error) {
 	return nil, cli.Usage("--log-format must be text or json, got %q", f.format)
 }
 
-// report logs the error that ends a server if the format is JSON, so that every line is JSON.
-func (f *loggingFlags) report(w io.Writer, err error) error {
-	if err == nil || !strings.EqualFold(f.format, "json") {
-		return err
+// serve runs a server, unless err says that its configuration is invalid. All output goes through a buffer, including the final
+// error, so that the reader of stderr can neither delay nor end the server.
+func (f *loggingFlags) serve(stderr io.Writer, err error, run func(*logbuffer.Buffer) error) error {
+	signal.Notify(make(chan os.Signal, 1), syscall.SIGPIPE) // otherwise Go exits when stderr has lost its reader
+	messages := logbuffer.New(stderr, f.dropNotice)
+	defer messages.Close()
+	if logger, err := f.logger(messages); err == nil { // run reports invalid flags
+		slog.SetDefault(logger) // for libraries, such as the client of net/http
 	}
-	slog.New(slog.NewJSONHandler(w, nil)).Error("exiting", "error", cli.OneLine(err))
+	if err == nil {
+		err = run(messages)
+	}
+	return f.report(messages, err)
+}
+
+// dropNotice returns the message about dropped messages. No --log-level hides it.
+func (f *loggingFlags) dropNotice(count uint64) []byte {
+	var line bytes.Buffer
+	unfiltered := loggingFlags{level: "warn", format: f.format}
+	if logger, err := unfiltered.logger(&line); err == nil {
+		logger.Warn("log messages were dropped, because standard error did not accept them", "count", count)
+	}
+	return line.Bytes()
+}
+
+// report writes the error that ends a server, if there is one.
+func (f *loggingFlags) report(w io.Writer, err error) error {
+	switch {
+	case err == nil:
+		return nil
+	case strings.EqualFold(f.format, "json"):
+		slog.New(slog.NewJSONHandler(w, nil)).Error("exiting", "error", cli.OneLine(err))
+	default:
+		cli.PrintError(w, err)
+	}
 	return &cli.SilentError{Err: err}
 }
 

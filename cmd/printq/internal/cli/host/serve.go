@@ -19,6 +19,7 @@ import (
 
 	"printq/cmd/printq/internal/cli"
 	"printq/cmd/printq/internal/config"
+	"printq/cmd/printq/internal/logbuffer"
 	"printq/cmd/printq/internal/member"
 	"printq/cmd/printq/internal/secret"
 	"printq/http/access"
@@ -56,10 +57,10 @@ Later starts need neither --join nor --id, --cluster and the secret: the data di
 			if err == nil {
 				err = f.configure(c.LocalFlags(), a.Getenv, file)
 			}
-			if err == nil {
-				err = f.run(c.Context(), c.InOrStdin(), c.ErrOrStderr())
-			}
-			return f.log.report(c.ErrOrStderr(), err)
+			return f.log.serve(c.ErrOrStderr(), err, func(messages *logbuffer.Buffer) error {
+				f.DroppedMessages = messages.Dropped
+				return f.run(c.Context(), c.InOrStdin(), messages)
+			})
 		},
 	}
 	f.register(c)
