@@ -28,6 +28,7 @@ func (p *Policy) Dialer(timeout time.Duration) *net.Dialer {
 }
 
 // Dial connects to HOST:PORT by TCP, like Dialer, or through the site of a policy that [Policy.At] has made.
+// The connection is closed if a change of this host's address breaks it.
 func (p *Policy) Dial(ctx context.Context, address string, timeout time.Duration) (net.Conn, error) {
 	return p.DialFrom(ctx, Ports{}, address, timeout)
 }

@@ -36,3 +36,9 @@ func (o *ownAddresses) include(ip netip.Addr) (bool, error) {
 		return ok && own.IP.Equal(ip.AsSlice())
 	}), nil
 }
+
+// lack reports whether an address is known not to lead to this host.
+func (o *ownAddresses) lack(ip netip.Addr) bool {
+	here, err := o.include(ip)
+	return err == nil && !here
+}

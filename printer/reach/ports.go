@@ -19,10 +19,17 @@ const maxPortTries = 32
 // DialFrom connects like Dial, from a free port of a range unless that is empty. A port may serve several servers at once, and need not wait
 // out its last connection: a small range would otherwise allow only a few connections a minute.
 func (p *Policy) DialFrom(ctx context.Context, from Ports, address string, timeout time.Duration) (conn net.Conn, err error) {
-	switch {
-	case p.forward != nil:
+	if p.forward != nil {
 		return p.forward(ctx, from, address, timeout)
-	case from.Count == 0:
+	}
+	if conn, err = p.dialDirectly(ctx, from, address, timeout); err == nil {
+		p.watchAddress(conn.(*net.TCPConn))
+	}
+	return conn, err
+}
+
+func (p *Policy) dialDirectly(ctx context.Context, from Ports, address string, timeout time.Duration) (conn net.Conn, err error) {
+	if from.Count == 0 {
 		return p.Dialer(timeout).DialContext(ctx, "tcp", address)
 	}
 	d := p.dialerWith(timeout, reuseAddress)

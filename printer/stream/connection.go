@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"net"
 	"os"
 	"sync"
 	"sync/atomic"
@@ -139,10 +140,13 @@ func (c *connection) unacknowledged() (n int, known bool, err error) {
 	return unacknowledged(c.conn)
 }
 
-// readable replaces io.EOF, which says little to people.
+// readable replaces errors that say little to people.
 func readable(err error) error {
 	if errors.Is(err, io.EOF) {
 		return errors.New("the printer closed the connection")
+	}
+	if errors.Is(err, net.ErrClosed) { // by reach.Policy
+		return errors.New("the connection was lost when the sending computer's network address changed")
 	}
 	return err
 }

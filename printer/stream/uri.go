@@ -47,7 +47,7 @@ func Socket(address string, options url.Values, policy *reach.Policy) (*Device, 
 		return nil, err
 	}
 	dial := func(ctx context.Context) (Conn, error) {
-		conn, err := policy.Dialer(0).DialContext(ctx, "tcp", hostPort)
+		conn, err := policy.Dial(ctx, hostPort, 0)
 		if err != nil {
 			return nil, err
 		}
