@@ -13,13 +13,15 @@ type Health struct {
 	Starting bool
 	// Leader is the member that leads; 0: none is known.
 	Leader uint64
+	// DriverStalled says that the driver's loop has made no progress for 20 seconds. It is also valid when Health returns an error.
+	DriverStalled bool
 }
 
 // Health returns when the loop has answered, or at once if there is no loop yet. A member without a quorum answers, too.
 func (n *Node) Health(ctx context.Context) (Health, error) {
 	if wait.Closed(n.started) {
 		err := n.ask(ctx, func(*consensus.Core) {})
-		return Health{Leader: n.leader.Load()}, err
+		return Health{Leader: n.leader.Load(), DriverStalled: n.driverStalled.Load()}, err
 	}
 	n.mu.Lock()
 	defer n.mu.Unlock()

@@ -31,6 +31,7 @@ func (n *Node) run(ctx context.Context, c *consensus.Core) error {
 	n.work.Go(func() { n.watchDisk(background) })
 	n.work.Go(func() { n.watchReads(background) })
 	n.work.Go(func() { n.watchSyncs(background) })
+	n.work.Go(func() { n.watchDriver(background) })
 	n.work.Go(func() { n.pollSilent(background) })
 	n.work.Go(func() { n.keepAuthority(background) })
 	n.work.Go(func() { n.scrub(background) })

@@ -9,6 +9,7 @@ import (
 
 	"printq/printer/device"
 	"printq/printer/internal/motion"
+	"printq/printer/internal/unsent"
 	"printq/printer/render/failure"
 	"printq/queue"
 )
@@ -125,6 +126,7 @@ func (l *loop) worker(id uint64) *worker {
 
 // step asks the core of a device what to do next, and does it.
 func (l *loop) step(w *worker) {
+	l.steps.Add(1) // one event may release many devices, and each may take seconds
 	l.expectSite(w)
 	l.noteUnfinished(w)
 	if l.claims.holds(w) {
@@ -202,7 +204,7 @@ func (l *loop) start(w *worker, op *Operation) {
 	}
 	op.waits = func(reason, detail string) {
 		l.post(func(l *loop) {
-			w.waited = waited{op.ID, trouble{reason, detail}}
+			w.waited = waited{op.ID, trouble{reason, w.core.withAdvice(detail)}}
 			l.tellWaits(w)
 			l.step(w)
 		})
@@ -229,6 +231,14 @@ func (l *loop) start(w *worker, op *Operation) {
 		abort(nil)
 		l.post(func(l *loop) { l.ended(w, op, r) })
 	})
+}
+
+// withAdvice completes what a device that this member drives itself says about a wait. Behind an agent, another leader would not help.
+func (c *Core) withAdvice(detail string) string {
+	if detail == unsent.PacketsLost && c.options.member == 0 {
+		return detail + ". Try printq leader transfer, which sends them from another member"
+	}
+	return detail
 }
 
 func (l *loop) ended(w *worker, op *Operation, r Result) {

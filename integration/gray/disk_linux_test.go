@@ -1,8 +1,6 @@
 package gray
 
 import (
-	"bytes"
-	"fmt"
 	"os"
 	"path/filepath"
 	"regexp"
@@ -34,25 +32,11 @@ func TestPagesUnwritable(t *testing.T) {
 }
 
 // delay makes a system call of a member take longer: on the given files, or else on all.
-func (c *cluster) delay(h *host, call string, by time.Duration, files ...string) {
+func (c *cluster) delay(h *host, call string, by time.Duration, files ...string) (stop func()) {
 	c.T.Helper()
-	need(c.T, "strace")
-	args := []string{"-f", "-p", fmt.Sprint(h.pid()), "-o", os.DevNull, "-e", call, "-e", fmt.Sprintf("inject=%s:delay_enter=%dms", call, by.Milliseconds())}
-	for _, file := range files {
-		args = append(args, "-P", file)
-	}
-	output := filepath.Join(c.Dir, fmt.Sprint("strace-", h.ID))
-	p, err := h.launcher.Start("strace", output, args...)
-	must(c.T, err)
-	c.T.Cleanup(p.Kill)
-	harness.Until(c.ctx, c.T, "strace has attached", func() bool {
-		if !p.Running() {
-			harness.Missing(c.T, "PRINTQ_NETWORK", harness.TailOf(output, 3))
-		}
-		b, _ := os.ReadFile(output) // Start has made it
-		return bytes.Contains(b, []byte("attached"))
-	})
+	stop = h.launcher.Delay(c.ctx, c.T, h.Process, call, by, files...)
 	c.began = time.Now()
+	return stop
 }
 
 // files returns the files in the data directory that match a pattern, by the host's names for them.

@@ -42,6 +42,7 @@ type alarms struct {
 	reads    bool
 	starved  bool
 	renderer bool
+	driver   bool
 	slow     bool // see pace.go
 	printers bool // see reach.go
 	members  string

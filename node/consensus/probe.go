@@ -69,7 +69,7 @@ type selfTest struct {
 }
 
 func showsOnlyAtWork(s nodepb.Health_Shortage) bool {
-	return s == nodepb.Health_PAGES || s == nodepb.Health_RENDERER || s == nodepb.Health_READS
+	return s == nodepb.Health_PAGES || s == nodepb.Health_RENDERER || s == nodepb.Health_READS || s == nodepb.Health_DRIVER
 }
 
 // testSelf is called at every tick.

@@ -180,7 +180,7 @@ func TestFaultThatFollowsTheLeader(t *testing.T) {
 }
 
 func TestSharedShortageMovesNothing(t *testing.T) {
-	for _, set := range []func(*Core, bool){(*Core).SetPagesUnwritable, (*Core).SetNoRenderer, (*Core).SetReadHangs} {
+	for _, set := range []func(*Core, bool){(*Core).SetPagesUnwritable, (*Core).SetNoRenderer, (*Core).SetReadHangs, (*Core).SetDriverStalled} {
 		w, leader, a, b := three(t)
 		a.failTest, b.failTest = func() { set(a.core, true) }, func() { set(b.core, true) }
 		set(leader.core, true)

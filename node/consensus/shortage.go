@@ -10,7 +10,7 @@ import (
 )
 
 // A shortage is whatever makes a running member unfit to lead (R32): it lacks disk space or open files, and so refuses
-// documents; entries do not pass its links (stall.go); it cannot read, render or store pages; its disk is slow (pace.go); or it
+// documents; entries do not pass its links (stall.go); it cannot read, render or store pages; its driver is stalled; its disk is slow (pace.go); or it
 // misses printers (reach.go). It has an alarm, and the member is not ready. If it leads, it hands leadership to a voter that has
 // no shortage. Nothing moves leadership back: if all are short, it stays where it is.
 
@@ -35,6 +35,8 @@ func (c *Core) shortage() nodepb.Health_Shortage {
 		return nodepb.Health_READS
 	case c.alarms.renderer:
 		return nodepb.Health_RENDERER
+	case c.alarms.driver:
+		return nodepb.Health_DRIVER
 	case c.alarms.printers:
 		return nodepb.Health_PRINTERS
 	case c.alarms.lowDisk:
@@ -77,6 +79,9 @@ func (c *Core) SetNoRenderer(on bool) { c.setShortage(&c.alarms.renderer, on) }
 
 // SetReadHangs tells whether the read of a document hangs.
 func (c *Core) SetReadHangs(on bool) { c.setShortage(&c.alarms.reads, on) }
+
+// SetDriverStalled tells whether the driver's loop is stalled.
+func (c *Core) SetDriverStalled(on bool) { c.setShortage(&c.alarms.driver, on) }
 
 func (c *Core) shortageOf(id uint64) nodepb.Health_Shortage {
 	if id == c.id {

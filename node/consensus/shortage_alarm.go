@@ -20,6 +20,8 @@ func (c *Core) whyUnfit(id uint64) string {
 		return fmt.Sprintf("member %d is unfit to lead: a read from its disk hangs: check the disk", id)
 	case nodepb.Health_RENDERER:
 		return fmt.Sprintf("member %d is unfit to lead: it cannot start a renderer: its own log says why", id)
+	case nodepb.Health_DRIVER:
+		return fmt.Sprintf("member %d is unfit to lead: the loop that drives its printers is stalled: check its disks and local devices, and restart it", id)
 	case nodepb.Health_SLOW:
 		return fmt.Sprintf("member %d is unfit to lead: its disk syncs far more slowly than the others': check the disk", id)
 	case nodepb.Health_PRINTERS:

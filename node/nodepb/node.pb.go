@@ -80,28 +80,30 @@ const (
 	Health_NONE       Health_Shortage = 0
 	Health_DISK       Health_Shortage = 1
 	Health_OPEN_FILES Health_Shortage = 2
-	Health_STALLED    Health_Shortage = 3 // its entries do not reach a majority
-	Health_STARVED    Health_Shortage = 4 // the leader's entries do not reach it
-	Health_PAGES      Health_Shortage = 5 // it cannot store rendered pages
-	Health_READS      Health_Shortage = 6 // a read from its disk hangs
-	Health_RENDERER   Health_Shortage = 7 // it cannot start a renderer
-	Health_SLOW       Health_Shortage = 8 // its syncs take much longer than a majority's
-	Health_PRINTERS   Health_Shortage = 9 // it misses devices that others reach
+	Health_STALLED    Health_Shortage = 3  // its entries do not reach a majority
+	Health_STARVED    Health_Shortage = 4  // the leader's entries do not reach it
+	Health_PAGES      Health_Shortage = 5  // it cannot store rendered pages
+	Health_READS      Health_Shortage = 6  // a read from its disk hangs
+	Health_RENDERER   Health_Shortage = 7  // it cannot start a renderer
+	Health_SLOW       Health_Shortage = 8  // its syncs take much longer than a majority's
+	Health_PRINTERS   Health_Shortage = 9  // it misses devices that others reach
+	Health_DRIVER     Health_Shortage = 10 // the loop that drives its printers is stalled
 )
 
 // Enum value maps for Health_Shortage.
 var (
 	Health_Shortage_name = map[int32]string{
-		0: "NONE",
-		1: "DISK",
-		2: "OPEN_FILES",
-		3: "STALLED",
-		4: "STARVED",
-		5: "PAGES",
-		6: "READS",
-		7: "RENDERER",
-		8: "SLOW",
-		9: "PRINTERS",
+		0:  "NONE",
+		1:  "DISK",
+		2:  "OPEN_FILES",
+		3:  "STALLED",
+		4:  "STARVED",
+		5:  "PAGES",
+		6:  "READS",
+		7:  "RENDERER",
+		8:  "SLOW",
+		9:  "PRINTERS",
+		10: "DRIVER",
 	}
 	Health_Shortage_value = map[string]int32{
 		"NONE":       0,
@@ -114,6 +116,7 @@ var (
 		"RENDERER":   7,
 		"SLOW":       8,
 		"PRINTERS":   9,
+		"DRIVER":     10,
 	}
 )
 
@@ -1741,7 +1744,7 @@ const file_node_proto_rawDesc = "" +
 	"\amembers\x18\x06 \x03(\fR\amembers\x121\n" +
 	"\ahistory\x18\a \x01(\v2\x17.printq.node.v1.HistoryR\ahistory\x12.\n" +
 	"\x06health\x18\b \x01(\v2\x16.printq.node.v1.HealthR\x06health\x12\x1a\n" +
-	"\bsoftware\x18\t \x01(\tR\bsoftware\"\xec\x03\n" +
+	"\bsoftware\x18\t \x01(\tR\bsoftware\"\xf8\x03\n" +
 	"\x06Health\x12\x1a\n" +
 	"\breceives\x18\x01 \x03(\x04R\breceives\x12\x16\n" +
 	"\x06leader\x18\x02 \x01(\x04R\x06leader\x12;\n" +
@@ -1753,7 +1756,7 @@ const file_node_proto_rawDesc = "" +
 	"\buntested\x18\x16 \x01(\bR\buntested\x12#\n" +
 	"\rleader_alarms\x18\x17 \x03(\tR\fleaderAlarms\x12(\n" +
 	"\x04disk\x18\x1e \x01(\v2\x14.printq.node.v1.DiskR\x04disk\x12\x14\n" +
-	"\x05tight\x18\x1f \x01(\bR\x05tight\"\x84\x01\n" +
+	"\x05tight\x18\x1f \x01(\bR\x05tight\"\x90\x01\n" +
 	"\bShortage\x12\b\n" +
 	"\x04NONE\x10\x00\x12\b\n" +
 	"\x04DISK\x10\x01\x12\x0e\n" +
@@ -1765,7 +1768,10 @@ const file_node_proto_rawDesc = "" +
 	"\x05READS\x10\x06\x12\f\n" +
 	"\bRENDERER\x10\a\x12\b\n" +
 	"\x04SLOW\x10\b\x12\f\n" +
-	"\bPRINTERS\x10\tB\v\n" +
+	"\bPRINTERS\x10\t\x12\n" +
+	"\n" +
+	"\x06DRIVER\x10\n" +
+	"B\v\n" +
 	"\t_arrivals\"Z\n" +
 	"\x04Disk\x12\x12\n" +
 	"\x04free\x18\x01 \x01(\x03R\x04free\x12\x10\n" +

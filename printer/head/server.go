@@ -164,6 +164,9 @@ func (s *Server) Failed() <-chan struct{} { return s.ctx.Done() }
 // Err returns why Failed is closed.
 func (s *Server) Err() error { return context.Cause(s.ctx) }
 
+// Ping blocks while the server is stalled, as when a write to its store hangs. A server that waits for its printer is not stalled.
+func (s *Server) Ping() { s.status() }
+
 // state returns the record as a response. The caller holds mu.
 func (s *Server) state() *State {
 	f := s.store.record.fence()

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"time"
 
+	"printq/printer/internal/unsent"
 	"printq/queue"
 )
 
@@ -14,7 +15,7 @@ const timedOut = "timed-out"
 func (p *progress) reportWaiting() {
 	reason, detail := p.cause()
 	if reason == timedOut && p.s.losesPackets() {
-		detail = packetsLost
+		detail = unsent.PacketsLost
 	} else if reason == timedOut && p.s.monitor.warmsUp() {
 		reason, detail = "", ""
 	}
@@ -30,10 +31,6 @@ func (p *progress) reportWaiting() {
 	p.s.d.warned = reason != "" && !queue.Blocking(reason) && detail != noPages
 	p.s.w.Waits(reason, detail)
 }
-
-// packetsLost is the detail for a connection that loses packets.
-const packetsLost = "data does not reach the printer: if it is on and plugged in, the network drops packets, as with an MTU mismatch. " +
-	"Try printq leader transfer, which sends them from another member"
 
 // cause returns what the printer waits for, as a printer-state-reasons keyword and a sentence. Both are empty if
 // it waits for nothing.

@@ -27,6 +27,7 @@ import (
 
 	"printq/internal/device/detect"
 	"printq/internal/site/tunnel"
+	"printq/printer/head"
 	"printq/printer/reach"
 )
 
@@ -162,6 +163,9 @@ func (a *Agent) Run(ctx context.Context) error {
 	a.keepLines(lines)
 	return a.heads.close()
 }
+
+// Ping blocks while the head of any printer is stalled.
+func (a *Agent) Ping() { a.heads.each((*head.Server).Ping) }
 
 // handler returns what answers the members.
 func (a *Agent) handler() http.Handler {

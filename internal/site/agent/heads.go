@@ -80,12 +80,17 @@ func (h *heads) close() error {
 
 // dismiss lets go of all printers, so that the site's next agent can have them.
 func (h *heads) dismiss(ctx context.Context) {
-	var dismissing sync.WaitGroup
-	defer dismissing.Wait()
+	h.each(func(s *head.Server) { s.Dismiss(ctx) })
+}
+
+// each calls do for all heads at once, and waits for the calls without holding mu.
+func (h *heads) each(do func(*head.Server)) {
+	var calls sync.WaitGroup
+	defer calls.Wait()
 	h.mu.Lock()
 	defer h.mu.Unlock()
 	for _, s := range h.servers {
-		dismissing.Go(func() { s.Dismiss(ctx) })
+		calls.Go(func() { do(s) })
 	}
 }
 

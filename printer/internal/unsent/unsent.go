@@ -3,6 +3,9 @@ package unsent
 
 import "io"
 
+// PacketsLost describes a connection on which the printer has room for data, but acknowledges none.
+const PacketsLost = "data does not reach the printer: if it is on and plugged in, the network drops packets, as with an MTU mismatch"
+
 // Drop discards what the printer has not received yet. The caller closes the connection next, which resets a socket.
 func Drop(conn io.Closer) {
 	if tcp, ok := conn.(interface{ SetLinger(int) error }); ok {

@@ -37,11 +37,19 @@ func (m *Member) Run(ctx context.Context) error {
 	stopServers()
 	err = errors.Join(err, <-servers, <-service, <-addresses)
 	stopSupport()
-	err = errors.Join(err, <-memory, <-transport, <-driver, <-sites, <-pictures, <-notifier)
+	err = errors.Join(err, <-memory, <-transport, m.awaitDriver(ctx, driver), <-sites, <-pictures, <-notifier)
 	if err == nil {
 		m.logger.Info("stopped")
 	}
 	return err
+}
+
+// awaitDriver returns the result of the driver's Run. It does not wait for a stalled driver, which would keep the process from exiting.
+func (m *Member) awaitDriver(ctx context.Context, ended <-chan error) error {
+	if h, _ := m.node.Health(ctx); h.DriverStalled { // the error says that the node has stopped
+		return errDriverStalled
+	}
+	return <-ended
 }
 
 // start calls run in a goroutine. The channel gets its error.

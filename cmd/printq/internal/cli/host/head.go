@@ -136,7 +136,8 @@ func (f *headFlags) serve(ctx context.Context, server *head.Server, c tls.Certif
 	logger.Info("print head", "version", f.version, "listen", l.Addr(), "device", f.device, "data", f.data, "identity", identity)
 	done := make(chan error, 1)
 	go func() { done <- h.ServeTLS(l, "", "") }()
-	defer notify(ctx, logger, func() (string, error) { // a head has no loop to ask, and may rightly wait for its printer
+	defer notify(ctx, logger, func() (string, error) {
+		server.Ping()
 		return fmt.Sprintf("listening on %s for %s", l.Addr(), f.device), server.Err()
 	})()
 	select {

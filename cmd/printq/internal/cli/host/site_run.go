@@ -106,7 +106,10 @@ func (f *siteFlags) run(ctx context.Context, stderr io.Writer) error {
 		return err
 	}
 	// The agent is ready before it is connected, or a line that is down would hold up the boot and every upgrade.
-	defer notify(ctx, f.Logger, func() (string, error) { return statusLine(a.Status()), nil })()
+	defer notify(ctx, f.Logger, func() (string, error) {
+		a.Ping()
+		return statusLine(a.Status()), nil
+	})()
 	return a.Run(ctx)
 }
 
