@@ -24,6 +24,9 @@ func (s *State) Drain() []Change {
 	clear(s.dirty)
 	s.dirty = s.dirty[:0]
 	s.written = s.index
+	if len(s.order)-s.live > s.live/16 { // the list keeps ended jobs in memory
+		s.order = slices.DeleteFunc(s.order, func(j *job) bool { return j.state().Ended() })
+	}
 	return sorted(append(changes, Change{Meta, []byte(Meta), s.meta()}))
 }
 

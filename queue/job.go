@@ -23,6 +23,7 @@ type job struct {
 	timerSlot    int32 // in State.timers
 	shelfSlot    int32 // in printer.shelved[shelf]
 	shelf        shelf
+	memory       int32 // bytes that the job adds to printer.memory
 }
 
 func (j *job) bucket() Bucket {
@@ -124,6 +125,7 @@ func (t *transition) withdraw(j *job) {
 	t.counts[j.State]--
 	t.countWaiting(j, -1)
 	j.State = 0
+	t.countMemory(j)
 	j.shelve()
 }
 
@@ -138,7 +140,10 @@ func (t *transition) retire(j *job) {
 	if j.isCheck() {
 		t.devices[j.ChecksDevice].check = nil
 	}
-	t.ended.add(&finished{id: j.Id, ended: t.time, printer: j.Printer, document: extentsOf(j.Document), bytes: ownBytes(&j.Job), canceled: j.state() == Canceled})
+	t.ended.add(&finished{
+		id: j.Id, ended: t.time, printer: j.Printer, document: extentsOf(j.Document), bytes: ownBytes(&j.Job),
+		memory: memoryOfEnded(&j.Job), canceled: j.state() == Canceled,
+	})
 	t.endKey(j)
 	t.countEnd(j)
 }

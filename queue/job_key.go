@@ -51,6 +51,7 @@ func ownedKey(owner, key string) string { return owner + "\x00" + key }
 
 // countKey adds n to the numbers of keys of ended jobs.
 func (s *State) countKey(name string, n int) {
+	s.memory += int64(n * (keyMemory + allocated(len(name))))
 	if s.keys += n; !strings.Contains(name, "\x00") {
 		s.sharedKeys += n
 	}

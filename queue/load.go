@@ -186,6 +186,7 @@ func (l *loader) job(key, value []byte) error {
 	l.admit(j)
 	j.printer.counts[j.State]++
 	j.printer.bytes += ownBytes(&j.Job)
+	l.countMemory(j)
 	l.counts[j.State]++
 	l.countWaiting(j, +1)
 	if j.inDoubt() {
@@ -220,6 +221,7 @@ func (l *loader) finished(key, value []byte) error {
 		return err
 	}
 	f := &finished{id: m.Id, ended: m.Ended, printer: m.Printer, sum: l.count(key, value), bytes: ownBytes(&m), canceled: JobState(m.State) == Canceled}
+	f.memory = memoryOfEnded(&m)
 	if !m.DocumentGone {
 		f.document = extentsOf(m.Document)
 	}

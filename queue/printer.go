@@ -26,6 +26,7 @@ type printer struct {
 	shelved      [shelves]jobHeap
 	counts       [Completed + 1]int // of live jobs, by state
 	bytes        int64              // of their documents; see ownBytes
+	memory       int64              // bytes that they take in memory
 	considered   bool               // in transition.consider
 }
 

@@ -44,13 +44,7 @@ func (s *State) footprintOfJobs(printer string) (f Footprint) {
 
 // Footprints returns those of all printers that have one, by name.
 func (s *State) Footprints() map[string]Footprint {
-	all := map[string]Footprint{}
-	for name := range s.printers {
-		all[name] = s.footprintOfJobs(name)
-	}
-	for _, p := range s.ended.byPrinter {
-		all[p.printer] = s.footprintOfJobs(p.printer)
-	}
+	all := s.footprints(s.footprintOfJobs)
 	for _, u := range s.uploads {
 		if f, ok := all[u.Printer]; ok {
 			f.Bytes += int64(u.Bytes)
@@ -58,6 +52,18 @@ func (s *State) Footprints() map[string]Footprint {
 		}
 	}
 	maps.DeleteFunc(all, func(_ string, f Footprint) bool { return f.Jobs+f.Bytes+f.KeptJobs == 0 })
+	return all
+}
+
+// footprints calls of for each printer that exists or has ended jobs.
+func (s *State) footprints(of func(printer string) Footprint) map[string]Footprint {
+	all := map[string]Footprint{}
+	for name := range s.printers {
+		all[name] = of(name)
+	}
+	for _, p := range s.ended.byPrinter {
+		all[p.printer] = of(p.printer)
+	}
 	return all
 }
 
