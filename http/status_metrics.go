@@ -18,7 +18,7 @@ func statusMetrics() (list []nodeMetric) {
 
 	gauge("ready", "1 if this member exchanges messages with a leader and both accept documents, else 0.",
 		func(r *reading) float64 { return oneIf(r.ready == nil) })
-	gauge("refusing_documents", "1 if this member or its leader is short of disk space or open files, else 0.",
+	gauge("refusing_documents", "1 if this member or its leader is short of disk space or open files, or any member is short of memory, else 0.",
 		func(r *reading) float64 {
 			return oneIf(errors.Is(r.ready, node.ErrDiskFull) || errors.Is(r.ready, node.ErrOpenFiles))
 		})

@@ -22,8 +22,8 @@ func (n *Node) Backup(ctx context.Context, w io.Writer) error {
 	if err := n.awaitStored(ctx); err != nil {
 		return err
 	}
-	return n.serveChecked(ctx, w, func(copied *boltStore, state *queue.State) error {
-		return n.currentStore().noteDamage(copied.checkChainTo(ctx, state))
+	return n.serveChecked(ctx, w, func(copied *boltStore, c *contents) error {
+		return n.currentStore().noteDamage(copied.checkChainTo(ctx, c.seq, c.chain))
 	})
 }
 
@@ -95,7 +95,7 @@ func Verify(backup io.Reader) (Contents, error) {
 		return Contents{}, err
 	}
 	if err = s.documents(func(*raftpb.Entry) error { return nil }); err == nil {
-		if err = s.store.checkChainTo(context.Background(), s.state); err != nil {
+		if err = s.store.checkChainTo(context.Background(), s.state.Seq(), s.state.Chain()); err != nil {
 			err = fmt.Errorf("%w; this backup restores all jobs, but keeps that damage: make one at another member if there is any", err)
 		}
 	}

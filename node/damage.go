@@ -90,10 +90,10 @@ func (s *boltStore) checkChain(ctx context.Context, pause time.Duration) (last q
 }
 
 // checkChainTo is checkChain for a store that nobody writes to, whose lines must end where its state says.
-func (s *boltStore) checkChainTo(ctx context.Context, state *queue.State) error {
+func (s *boltStore) checkChainTo(ctx context.Context, seq uint64, chain [32]byte) error {
 	last, err := s.checkChain(ctx, 0)
-	if err == nil && state.Seq() > 0 && !bytes.HasSuffix(last.JSON, fmt.Appendf(nil, `%x"}`, state.Chain())) {
-		return fmt.Errorf("%w: it does not end with the hash of line %d", consensus.ErrDamagedLine, state.Seq())
+	if err == nil && seq > 0 && !bytes.HasSuffix(last.JSON, fmt.Appendf(nil, `%x"}`, chain)) {
+		return fmt.Errorf("%w: it does not end with the hash of line %d", consensus.ErrDamagedLine, seq)
 	}
 	return err
 }

@@ -34,11 +34,11 @@ import (
 // Options.EraseWithin: the stream fails if it comes to a document that was erased.
 func (n *Node) serveSnapshot(ctx context.Context, w io.Writer) error {
 	// Damaged lines must not keep a member from catching up. It repairs them by itself.
-	return n.serveChecked(ctx, w, func(*boltStore, *queue.State) error { return nil })
+	return n.serveChecked(ctx, w, func(*boltStore, *contents) error { return nil })
 }
 
 // serveChecked is serveSnapshot with a check of the copy.
-func (n *Node) serveChecked(ctx context.Context, w io.Writer, check func(*boltStore, *queue.State) error) error {
+func (n *Node) serveChecked(ctx context.Context, w io.Writer, check func(*boltStore, *contents) error) error {
 	if err := n.ask(context.WithoutCancel(ctx), (*consensus.Core).Pin); err != nil { // or the pin could come without its Unpin
 		return err
 	}
@@ -53,11 +53,11 @@ func (n *Node) serveChecked(ctx context.Context, w io.Writer, check func(*boltSt
 		return err
 	}
 	defer store.Close()
-	state, err := queue.Load(store.Each)
+	c, err := n.readContents(store)
 	if err != nil {
 		return err
 	}
-	if err := check(store, state); err != nil {
+	if err := check(store, c); err != nil {
 		return err
 	}
 	f, err := os.Open(path)
@@ -65,7 +65,29 @@ func (n *Node) serveChecked(ctx context.Context, w io.Writer, check func(*boltSt
 		return err
 	}
 	defer f.Close()
-	return n.sendSnapshot(ctx, w, f, store.Head(), state)
+	return n.sendSnapshot(ctx, w, f, store.Head(), c)
+}
+
+// contents are what the sender of a snapshot needs of its state.
+type contents struct {
+	seq, digest uint64
+	chain       [32]byte
+	parts       map[uint64][]log.Part // of live documents, by entry
+}
+
+// readContents loads one store at a time, because there is memory for only one copy of the jobs beside the member's own (R33).
+func (n *Node) readContents(store *boltStore) (*contents, error) {
+	n.loading.Lock()
+	defer n.loading.Unlock()
+	state, err := queue.Load(store.Each)
+	if err != nil {
+		return nil, err
+	}
+	c := &contents{state.Seq(), state.Digest(), state.Chain(), map[uint64][]log.Part{}}
+	for e := range state.Documents() {
+		c.parts[e.Index] = append(c.parts[e.Index], log.Part{Offset: e.Offset, Length: e.Length})
+	}
+	return c, nil
 }
 
 func (n *Node) copyStore() (path string, err error) {
@@ -80,20 +102,15 @@ func (n *Node) copyStore() (path string, err error) {
 	return f.Name(), nil
 }
 
-func (n *Node) sendSnapshot(ctx context.Context, w io.Writer, file *os.File, head consensus.Head, state *queue.State) error {
+func (n *Node) sendSnapshot(ctx context.Context, w io.Writer, file *os.File, head consensus.Head, c *contents) error {
 	info, err := file.Stat()
 	if err != nil {
 		return err
 	}
-	parts := map[uint64][]log.Part{}
-	for e := range state.Documents() {
-		parts[e.Index] = append(parts[e.Index], log.Part{Offset: e.Offset, Length: e.Length})
-	}
-	indexes := slices.Sorted(maps.Keys(parts))
-	chain := state.Chain()
+	indexes := slices.Sorted(maps.Keys(c.parts))
 	if _, err := protodelim.MarshalTo(w, &nodepb.SnapshotHeader{
 		Index: head.Applied.Index, Term: head.Applied.Term, StateBytes: info.Size(), Entries: uint64(len(indexes)),
-		Chain: chain[:], Digest: state.Digest(),
+		Chain: c.chain[:], Digest: c.digest,
 	}); err != nil {
 		return err
 	}
@@ -105,7 +122,7 @@ func (n *Node) sendSnapshot(ctx context.Context, w io.Writer, file *os.File, hea
 		if ctx.Err() != nil {
 			return ctx.Err()
 		}
-		e, err := n.soundEntry(ctx, lg, index, parts[index])
+		e, err := n.soundEntry(ctx, lg, index, c.parts[index])
 		if err != nil {
 			return fmt.Errorf("entry %d, which holds a live document: %w", index, err)
 		}

@@ -15,6 +15,7 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	"printq/internal/disk/boltfile"
+	"printq/internal/disk/ration/memlimit"
 	"printq/log"
 	"printq/node/consensus"
 	"printq/queue"
@@ -125,9 +126,21 @@ func valueOf(tx *bbolt.Tx, bucket, key []byte) []byte {
 	return nil
 }
 
-// Each calls fn for every record of a bucket, in the order of the keys.
+// Each calls fn for every record of a bucket, in the order of the keys. It fails before loading the records would exhaust memory.
 func (s *boltStore) Each(bucket queue.Bucket, fn func(key, value []byte) error) error {
-	return s.db.ViewBucket([]byte(bucket), func(b *bbolt.Bucket) error { return b.ForEach(fn) })
+	const checkBytes = 256 << 10
+	unchecked := 0
+	return s.db.ViewBucket([]byte(bucket), func(b *bbolt.Bucket) error {
+		return b.ForEach(func(key, value []byte) error {
+			if unchecked += len(key) + len(value); unchecked > checkBytes {
+				unchecked = 0
+				if err := memlimit.Get().Check(); err != nil {
+					return err
+				}
+			}
+			return fn(key, value)
+		})
+	})
 }
 
 // Commit writes a batch in one transaction and syncs it.

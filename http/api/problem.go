@@ -84,5 +84,5 @@ const (
 	ProblemFull         = prefix + "full"           // 503: a limit is reached for now; outcome none
 	ProblemStopping     = prefix + "stopping"       // 503: the member is shutting down; outcome none
 	ProblemNoUpload     = prefix + "upload-expired" // 503: the upload expired before it was complete; outcome none
-	ProblemDiskFull     = prefix + "disk-full"      // 507: outcome none
+	ProblemDiskFull     = prefix + "disk-full"      // 507: outcome none; also for low memory
 )

@@ -12,7 +12,7 @@ import (
 	"printq/queue/queuepb"
 )
 
-var errExpired = errors.New("the printer's ttl passed while it waited for disk space")
+var errExpired = errors.New("the printer's ttl passed while it waited for disk space or memory")
 
 // An unstoredJob is a job that may have to wait for disk space, or behind a job that does.
 type unstoredJob struct {

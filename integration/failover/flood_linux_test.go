@@ -25,7 +25,7 @@ import (
 	"printq/integration/testsize"
 )
 
-// A floodedCluster has small disks, the paused printer "reports" and the printer "bands".
+// A floodedCluster has small disks or little memory, the paused printer "reports" and the printer "bands".
 type floodedCluster struct {
 	*harness.Cluster
 	ports map[*harness.Member][]string // raw for bands, raw for reports, LPD
@@ -40,11 +40,19 @@ const (
 // startFlooded starts a cluster whose first member leads, and has a disk of the given size.
 func startFlooded(ctx context.Context, t *testing.T, leaderDisk int) floodedCluster {
 	c := floodedCluster{harness.NewCluster(t, "--low-disk", fmt.Sprint(floodLimit)), map[*harness.Member][]string{}}
-	addrs := harness.FreeAddrs(t, 3*len(c.Members))
 	for i, m := range c.Members {
 		mountSmallDisk(t, c.Launcher, m.Dir, []int{leaderDisk, floodDisk, floodDisk}[i])
+		m.Dir = filepath.Join(m.Dir, "data")
+	}
+	c.start(ctx)
+	return c
+}
+
+func (c floodedCluster) start(ctx context.Context) {
+	addrs := harness.FreeAddrs(c.T, 3*len(c.Members))
+	for i, m := range c.Members {
 		p := addrs[3*i:]
-		m.Dir, m.Args, c.ports[m] = filepath.Join(m.Dir, "data"), []string{"--raw", p[0] + "=bands", "--raw", p[1] + "=reports,end=label", "--lpd", p[2]}, p
+		m.Args, c.ports[m] = []string{"--raw", p[0] + "=bands", "--raw", p[1] + "=reports,end=label", "--lpd", p[2]}, p
 	}
 	c.Start(c.Members...)
 	c.Ready(ctx, c.Members...)
@@ -52,7 +60,6 @@ func startFlooded(ctx context.Context, t *testing.T, leaderDisk int) floodedClus
 	c.Printer(ctx, "bands", "")
 	c.Printer(ctx, "reports", "")
 	pausePrinter(ctx, c.Cluster, "reports", true)
-	return c
 }
 
 func (c floodedCluster) free(m *harness.Member) int {

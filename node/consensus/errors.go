@@ -12,6 +12,8 @@ var (
 	ErrFull = errors.New("too many requests are under way")
 	// ErrDiskFull: documents are refused until disk space is freed. Printing goes on.
 	ErrDiskFull = errors.New("disk space is low")
+	// ErrLowMemory: jobs are refused until others have ended. Printing goes on. It matches ErrDiskFull, because callers handle both alike.
+	ErrLowMemory error = lowMemoryError{}
 	// ErrOpenFiles: documents are refused until fewer files are open. Printing goes on.
 	ErrOpenFiles = errors.New("too many files are open")
 	// ErrLeaderRefuses: the leader refuses some or all documents, so every member does. It comes together with ErrDiskFull or
@@ -30,3 +32,9 @@ var (
 
 	errFrame = errors.New("malformed frame")
 )
+
+type lowMemoryError struct{}
+
+func (lowMemoryError) Error() string { return "memory is low" }
+
+func (lowMemoryError) Unwrap() error { return ErrDiskFull }

@@ -63,10 +63,14 @@ func (c *Core) takeForwarded(from uint64, m *nodepb.Forward) {
 			reason = nodepb.Refused_BUSY
 		case c.alarms.lowDisk && c.space.disk == nil && len(r.GetPayload()) > 0: // no reserve is known
 		default:
-			var redundant bool
-			if detail, redundant = c.grantEncoded(r.GetCommand(), len(r.GetPayload())); redundant {
+			refusal, redundant := c.grantEncoded(r.GetCommand(), len(r.GetPayload()))
+			if redundant {
 				continue
-			} else if detail != "" {
+			}
+			if refusal != nil {
+				if detail = refusal.detail; refusal.res == memory {
+					reason = nodepb.Refused_LOW_MEMORY
+				}
 				break
 			}
 			c.proposals.push(proposal{command: r.GetCommand(), payload: r.GetPayload()})
@@ -87,8 +91,10 @@ func (c *Core) refused(m *nodepb.Refused) {
 	c.counts.Refused++
 	err := fmt.Errorf("%w on the leader: retry in a second", ErrFull)
 	switch {
+	case m.GetReason() == nodepb.Refused_LOW_MEMORY:
+		err = noRoom(r, &roomError{memory, m.GetDetail()}, r.sends > 1)
 	case m.GetDetail() != "":
-		err = noRoom(r, m.GetDetail(), r.sends > 1)
+		err = noRoom(r, &roomError{diskSpace, m.GetDetail()}, r.sends > 1)
 	case r.sends > 1: // an earlier copy may still be on its way
 		err = fmt.Errorf("%w: the leader is busy; retry with the same idempotency key", ErrUnknown)
 	case m.GetReason() == nodepb.Refused_DISK_FULL:

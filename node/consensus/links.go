@@ -18,6 +18,7 @@ const linkTicks = 3 * statusTicks
 type report struct {
 	health     *nodepb.Health // nil: none, or its program is too old to tell
 	lastDisk   *nodepb.Disk   // outlasts its connection; nil: it has never told
+	lastBudget int64          // of memory for jobs; it also outlasts the connection
 	reportedAt uint64         // tick
 	fitAt      uint64         // the tick from which a shortage that it had is forgotten
 }
@@ -29,7 +30,7 @@ func (c *Core) Health() *nodepb.Health {
 	}
 	h := &nodepb.Health{Receives: filter(c.contacts(), c.receives), Leader: c.leader, Shortage: c.shortage(), Arrivals: new(c.stall.arrivals)}
 	h.SyncNanos, h.Untested = int64(c.pace.typical()), !c.selfTest.passed
-	h.Disk, h.Tight = c.space.disk, c.space.tightUntil != 0
+	h.Disk, h.Tight, h.JobMemory = c.space.disk, c.tight(diskSpace), c.space.budgets.own
 	h.LeaderAlarms = c.leaderAlarms()
 	if c.alarms.printers {
 		h.Unreached = c.unreached.detail
@@ -50,6 +51,9 @@ func (c *Core) NoteHealth(id uint64, h *nodepb.Health) {
 	p.health, p.reportedAt = h, c.ticks
 	if d := h.GetDisk(); d != nil {
 		p.lastDisk = d
+	}
+	if h != nil {
+		p.lastBudget = h.JobMemory
 	}
 	if h.GetShortage() != nodepb.Health_NONE {
 		p.fitAt = c.ticks + recoveryTicks

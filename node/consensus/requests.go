@@ -205,7 +205,7 @@ func (c *Core) sendRequest(r *Request) {
 	switch c.leader {
 	case raft.None:
 	case c.id:
-		if refusal := c.grant(r.decoded, len(r.payload)); refusal != "" {
+		if refusal := c.grant(r.decoded, len(r.payload)); refusal != nil {
 			c.counts.Refused++
 			c.finish(r, Answer{}, noRoom(r, refusal, r.sends > 0))
 			return

@@ -190,7 +190,7 @@ func (c *Core) Hindrance() error {
 	case c.shortage() != nodepb.Health_NONE && c.shortageOf(c.leader) != nodepb.Health_NONE && c.hasFitFollower():
 		return errors.New(c.whyUnfit(c.id))
 	}
-	return nil
+	return c.memoryHindrance()
 }
 
 // hasFitFollower reports whether another voter works with the leader, and is known to have no shortage.

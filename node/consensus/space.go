@@ -25,13 +25,13 @@ const (
 	unlimited  = math.MaxInt64 / 2
 )
 
-// space is what a member knows about the use of the disks.
+// space is what a member knows about the use of the disks and of memory.
 type space struct {
-	disk   *nodepb.Disk // this member's; nil: it was not measured
-	growth growth
-	// The shortage lasts at most until this tick; 0: there is none.
-	tightUntil uint64
-	rations
+	disk    *nodepb.Disk // this member's; nil: it was not measured
+	growth  growth
+	budgets budgets
+	rations [resources]rations
+	granted grants
 	reclaiming
 }
 
@@ -126,9 +126,13 @@ func (r room) less(bytes int64) room {
 
 // roomOn returns the room on a disk. The reserve ends at two thirds of its limit, or of atMost.
 func (c *Core) roomOn(d *nodepb.Disk, atMost int64) room {
-	free := d.Free - c.grownSince(d) - c.space.granted.bytes - cancelBytes*int64(c.queue.Live())
-	low := min(d.Low, atMost)
-	return room{free - d.Low - min(d.Low, ampleBytes)/4, free - d.Low, free - low/6*5, free - low/3*2, free - low/2}
+	free := d.Free - c.grownSince(d) - c.space.granted.bytes[diskSpace] - cancelBytes*int64(c.queue.Live())
+	return roomAbove(free, d.Low, atMost)
+}
+
+func roomAbove(free, limit, atMost int64) room {
+	low := min(limit, atMost)
+	return room{free - limit - min(limit, ampleBytes)/4, free - limit, free - low/6*5, free - low/3*2, free - low/2}
 }
 
 // grownSince returns what a disk has to store beyond its report. The growth misses what came before a restart or in a snapshot,
@@ -193,14 +197,17 @@ func (c *Core) majorityRoom() room {
 			}
 		}
 	}
-	ofMajority := func(bytes []int64) int64 {
-		if len(bytes) == 0 {
-			return unlimited
-		}
-		slices.Sort(bytes)
-		return bytes[max(0, len(bytes)-len(voters)/2-1)]
+	n := len(voters)
+	return room{ofMajority(easy, n), ofMajority(all, n), ofMajority(admitted, n), ofMajority(shared, n), ofMajority(grace, n)}
+}
+
+// ofMajority returns the most that a majority of so many voters has. If too few are listed, it returns the least in the list.
+func ofMajority(bytes []int64, voters int) int64 {
+	if len(bytes) == 0 {
+		return unlimited
 	}
-	return room{ofMajority(easy), ofMajority(all), ofMajority(admitted), ofMajority(shared), ofMajority(grace)}
+	slices.Sort(bytes)
+	return bytes[max(0, len(bytes)-voters/2-1)]
 }
 
 // stores reports whether another member takes entries, and has said of its disk what its program can.
@@ -214,30 +221,38 @@ func (c *Core) clusterRoom() room {
 	return c.majorityRoom().within(c.roomToAccept(cmp.Or(c.leader, c.id)))
 }
 
-// watchSpace begins and ends a shortage. A sender that was refused may leave the disks just above their limit, which does not end it.
 func (c *Core) watchSpace() error {
-	s := &c.space
-	if s.disk == nil {
+	c.forgetGrants()
+	c.compareBudgets()
+	c.watchRoom(memory, c.memoryRoom())
+	if c.space.disk == nil {
 		return nil
 	}
-	c.forgetGrants()
 	c.judgeDisk()
-	switch r := c.clusterRoom().within(c.ownRoom()); {
-	case r.any < 0:
-		c.tighten()
-	case r.easy >= 0 || c.ticks >= s.tightUntil:
-		s.tightUntil, s.before, s.largest, s.graced = 0, nil, nil, nil
-	}
-	if s.tightUntil != 0 && c.ticks%(statusTicks/4) == 0 {
-		c.rankConsumers()
-	}
+	c.watchRoom(diskSpace, c.clusterRoom().within(c.ownRoom()))
 	return c.reclaimSpace()
 }
 
-func (c *Core) tighten() {
-	if c.space.tightUntil == 0 {
-		c.space.before, c.space.graced = c.queue.Footprints(), map[string]int64{}
-		c.rankConsumers()
+// watchRoom begins and ends a shortage. A sender that was refused may leave a little room, which does not end it.
+func (c *Core) watchRoom(res resource, r room) {
+	switch s := &c.space.rations[res]; {
+	case r.any < 0:
+		c.tighten(res)
+	case r.easy >= 0 || c.ticks >= s.tightUntil:
+		s.tightUntil, s.before, s.largest, s.graced = 0, nil, nil, nil
 	}
-	c.space.tightUntil = c.ticks + tightTicks
+	if c.tight(res) && c.ticks%(statusTicks/4) == 0 {
+		c.rankConsumers(res)
+	}
+}
+
+func (c *Core) tight(res resource) bool { return c.space.rations[res].tightUntil != 0 }
+
+func (c *Core) tighten(res resource) {
+	s := &c.space.rations[res]
+	if !c.tight(res) {
+		s.before, s.graced = c.footprints(res), map[string]int64{}
+		c.rankConsumers(res)
+	}
+	s.tightUntil = c.ticks + tightTicks
 }

@@ -8,7 +8,7 @@ import (
 	"printq/node/nodepb"
 )
 
-// What people and load balancers are told while space is short (R33).
+// What people and load balancers are told while disk space or memory is short (R33).
 
 // String names the printer with the command that frees most of its space.
 func (x consumer) String() string {
@@ -27,33 +27,56 @@ func (x consumer) String() string {
 	return fmt.Sprintf("printer %s has %s of waiting jobs (printq job cancel --all --printer %[1]s)", x.printer, mebibytes(x.Bytes+jobBytes*x.Jobs))
 }
 
+// describeUse is String for either resource.
+func (c *Core) describeUse(res resource, x consumer) string {
+	switch {
+	case res == diskSpace:
+		return x.String()
+	case c.endedJobsCount() && x.KeptBytes > x.Bytes:
+		return fmt.Sprintf("printer %s has %d ended jobs in %s of memory (wait until they expire, or add memory)", x.printer, x.KeptJobs, mebibytes(x.KeptBytes))
+	case x.Jobs == 0: // they are not applied yet
+		return consumer{printer: x.printer}.String()
+	}
+	return fmt.Sprintf("printer %s has %d waiting jobs in %s of memory (printq job cancel --all --printer %[1]s)", x.printer, x.Jobs, mebibytes(x.Bytes))
+}
+
 func mebibytes(n int64) string { return fmt.Sprintf("%.1f MiB", float64(n)/(1<<20)) }
 
 // culprits names the largest consumers. If something else has filled the disk, nobody is told to cancel a few labels.
-func (c *Core) culprits() string {
+func (c *Core) culprits(res resource) string {
 	const most = 3
 	var names []string
-	list := c.space.largest
+	list := c.space.rations[res].largest
 	for _, x := range list[:min(most, len(list))] {
-		if weight(x.Footprint) >= max(weight(list[0].Footprint)/partOfLargest, min(c.space.disk.GetLow()/64, 1<<20)) {
-			names = append(names, x.String())
+		if c.weight(res, x.Footprint) >= max(c.weight(res, list[0].Footprint)/partOfLargest, min(c.lowMark(res)/64, 1<<20)) {
+			names = append(names, c.describeUse(res, x))
 		}
 	}
 	return strings.Join(names, ", ")
 }
 
-func (c *Core) remedy() string {
-	if names := c.culprits(); names != "" {
+func (c *Core) remedy(res resource) string {
+	switch names := c.culprits(res); {
+	case names != "":
 		return names
+	case res == memory:
+		return "restart that member with more memory"
 	}
 	return "free some space"
 }
 
-func (c *Core) whereShort() string {
-	if c.roomToAccept(c.leader).any < 0 {
-		return "on the leader"
+func (c *Core) memoryAlarms() (texts []string) {
+	if c.tight(memory) {
+		refused := "jobs are refused for the printers that use the most"
+		if c.memoryRoom().shared < labelMemory {
+			refused = "all new jobs are refused"
+		}
+		texts = append(texts, c.lowOn(memory, refused+"; "+c.remedy(memory)).Error())
 	}
-	return "on members that a majority needs"
+	if c.ticks < c.space.rations[memory].rawWaitsUntil {
+		texts = append(texts, "raw jobs wait at this member because memory is low: cancel other jobs, and do not restart it before")
+	}
+	return texts
 }
 
 func (c *Core) spaceAlarms() (texts []string) {
@@ -62,7 +85,7 @@ func (c *Core) spaceAlarms() (texts []string) {
 		texts = append(texts, "disk space is low: this member refuses new documents until some is freed")
 	case c.alarms.lowDisk:
 		texts = append(texts, "disk space is low: this member accepts only small jobs, and none for the printers that use the most")
-	case c.space.tightUntil == 0:
+	case !c.tight(diskSpace):
 	case c.majorityRoom().shared < 0:
 		texts = append(texts, "disk space is low on members that a majority needs: new documents are refused until some is freed")
 	case c.majorityRoom().any < 0:
@@ -71,26 +94,30 @@ func (c *Core) spaceAlarms() (texts []string) {
 	if c.space.disk != nil && c.ownRoom().shared < 0 && c.clusterRoom().any >= 0 {
 		texts = append(texts, "disk space is low, but the others have room: this member stores what they accept, and exits when its disk is full")
 	}
-	if c.ticks < c.space.rawWaitsUntil {
+	if c.ticks < c.space.rations[diskSpace].rawWaitsUntil {
 		texts = append(texts, "raw jobs wait in this member's memory for disk space: free some, and do not restart it before")
 	}
-	if names := c.culprits(); names != "" {
+	if names := c.culprits(diskSpace); names != "" {
 		texts = append(texts, "disk space is low, and "+names)
 	}
-	return texts
+	return append(texts, c.memoryAlarms()...)
 }
 
 // rationed is the hindrance of a member that still accepts small jobs, except for some printers.
 type rationed struct {
+	res     resource
 	where   string
 	refused []string
 }
 
 func (e *rationed) Error() string {
+	if e.res == memory {
+		return fmt.Sprintf("%v %s: jobs are refused for the printers that use the most", ErrLowMemory, e.where)
+	}
 	return fmt.Sprintf("%v %s: only small jobs are accepted, and none for the printers that use the most", ErrDiskFull, e.where)
 }
 
-func (*rationed) Unwrap() []error { return []error{ErrLeaderRefuses, ErrDiskFull} }
+func (e *rationed) Unwrap() []error { return []error{ErrLeaderRefuses, e.res.err()} }
 
 // Spares reports whether small jobs for a printer are accepted.
 func (e *rationed) Spares(printer string) bool {
@@ -99,7 +126,7 @@ func (e *rationed) Spares(printer string) bool {
 
 // spaceHindrance returns the hindrance of a cluster that is short of space, unless this member or the leader refuses all documents.
 func (c *Core) spaceHindrance() error {
-	if c.space.tightUntil == 0 || c.leader == 0 || c.alarms.overfull || c.shortageOf(c.leader) == nodepb.Health_OPEN_FILES {
+	if !c.tight(diskSpace) || c.leader == 0 || c.alarms.overfull || c.shortageOf(c.leader) == nodepb.Health_OPEN_FILES {
 		return nil
 	}
 	r := c.clusterRoom()
@@ -107,16 +134,38 @@ func (c *Core) spaceHindrance() error {
 	case r.any >= 0 && c.shortageOf(c.leader) != nodepb.Health_DISK, c.roomToAccept(c.leader).shared < jobBytes:
 		return nil
 	case r.shared < jobBytes:
-		return fmt.Errorf("%w: %w %s", ErrLeaderRefuses, ErrDiskFull, c.whereShort())
+		return fmt.Errorf("%w: %w %s", ErrLeaderRefuses, ErrDiskFull, c.whereShort(diskSpace))
 	case c.ownRoom().shared < jobBytes:
 		return nil
 	}
-	e := &rationed{where: c.whereShort()}
-	r = r.within(c.ownRoom())
-	for _, x := range c.space.largest {
-		if c.overShare(x, r.share()) {
-			e.refused = append(e.refused, x.printer)
+	return c.rationing(diskSpace, c.overShares(diskSpace, r.within(c.ownRoom())))
+}
+
+// memoryHindrance returns the hindrance of a cluster that is short of memory.
+func (c *Core) memoryHindrance() error {
+	if c.memoryRoom().any >= 0 {
+		return nil
+	}
+	return c.rationing(memory, nil)
+}
+
+// rationing returns the hindrance for a resource. It refuses the given printers, and those for which there is no memory.
+func (c *Core) rationing(res resource, refused []string) error {
+	switch r := c.memoryRoom(); {
+	case r.shared < labelMemory:
+		return fmt.Errorf("%w: %w %s", ErrLeaderRefuses, ErrLowMemory, c.whereShort(memory))
+	case r.any < 0:
+		refused = append(refused, c.overShares(memory, r)...)
+	}
+	return &rationed{res, c.whereShort(res), refused}
+}
+
+// overShares returns the printers that get no more of the reserve.
+func (c *Core) overShares(res resource, r room) (printers []string) {
+	for _, x := range c.space.rations[res].largest {
+		if c.overShare(res, x, r.share()) {
+			printers = append(printers, x.printer)
 		}
 	}
-	return e
+	return printers
 }

@@ -11,7 +11,7 @@ import (
 	"printq/queue/queuepb"
 )
 
-// Who gets the reserve while space is short (R33): every printer, unless it is among the largest consumers or has used up its share.
+// Who gets the reserve while a resource is short (R33): every printer, unless it is among the largest consumers or has used up its share.
 // The share is a part of what is left. So it shrinks as a flood spreads over more printers, and something remains for a printer that
 // has taken nothing. LPD and raw senders may miss a late refusal. They are turned away before they send, and those that were
 // admitted get the first half of the reserve without a share.
@@ -26,11 +26,13 @@ const (
 	gracesOfLimit = 256
 )
 
+// rations describeUse the shortage of one resource.
 type rations struct {
-	before  map[string]queue.Footprint // when the shortage began
-	largest []consumer                 // all printers with a footprint, the largest first
-	granted grants
-	graced  map[string]int64 // bytes of raw jobs that this member has accepted for each printer since it was refused
+	// The shortage lasts at most until this tick; 0: there is none.
+	tightUntil uint64
+	before     map[string]queue.Footprint // when the shortage began
+	largest    []consumer                 // all printers with a footprint, the largest first
+	graced     map[string]int64           // bytes of raw jobs that this member has accepted for each printer since it was refused
 	// Until this tick, a raw job is taken to wait for space.
 	rawWaitsUntil uint64
 }
@@ -42,36 +44,36 @@ type consumer struct {
 
 func weight(f queue.Footprint) int64 { return f.Bytes + f.KeptBytes + jobBytes*(f.Jobs+f.KeptJobs) }
 
-func (c *Core) rankConsumers() {
-	list := c.space.largest[:0]
-	for name, f := range c.queue.Footprints() {
+func (c *Core) rankConsumers(res resource) {
+	list := c.space.rations[res].largest[:0]
+	for name, f := range c.footprints(res) {
 		list = append(list, consumer{name, f})
 	}
 	slices.SortFunc(list, func(a, b consumer) int {
-		return cmp.Or(cmp.Compare(weight(b.Footprint), weight(a.Footprint)), cmp.Compare(a.printer, b.printer))
+		return cmp.Or(cmp.Compare(c.weight(res, b.Footprint), c.weight(res, a.Footprint)), cmp.Compare(a.printer, b.printer))
 	})
-	c.space.largest = list
+	c.space.rations[res].largest = list
 }
 
 func (r room) share() int64 { return min(max(r.shared/sharesOfReserve, minShare), maxShare) }
 
 // overShare reports whether a printer gets no more of the reserve.
-func (c *Core) overShare(x consumer, share int64) bool {
-	s := &c.space
-	has := weight(x.Footprint) + s.granted.byPrinter[x.printer]
-	amongLargest := len(s.largest) > 0 && has >= weight(s.largest[0].Footprint)/partOfLargest
-	return has > share && amongLargest || has-weight(s.before[x.printer]) > share
+func (c *Core) overShare(res resource, x consumer, share int64) bool {
+	s := &c.space.rations[res]
+	has := c.weight(res, x.Footprint) + c.space.granted.byPrinter[x.printer][res]
+	amongLargest := len(s.largest) > 0 && has >= c.weight(res, s.largest[0].Footprint)/partOfLargest
+	return has > share && amongLargest || has-c.weight(res, s.before[x.printer]) > share
 }
 
 // A demand is the space that a command asks for.
 type demand struct {
-	printer string // empty: not known
-	bytes   int64  // 0: the command is never refused for space
-	tick    uint64 // when a copy of the request was last let through
+	printer string  // empty: not known
+	bytes   amounts // 0: the command is never refused for that resource
+	tick    uint64  // when a copy of the request was last let through
 }
 
 func (c *Core) demandOf(cmd *queuepb.Command, payload int) demand {
-	d := demand{bytes: int64(payload) + jobBytes, tick: c.ticks}
+	d := demand{tick: c.ticks}
 	switch b := cmd.GetBody().(type) {
 	case *queuepb.Command_Submit:
 		d.printer = b.Submit.GetPrinter()
@@ -86,37 +88,58 @@ func (c *Core) demandOf(cmd *queuepb.Command, payload int) demand {
 		}
 		d.printer = b.Chunk.GetPrinter()
 	case *queuepb.Command_Reprint:
+		j, _ := c.queue.Job(b.Reprint.GetJob(), c.View())
+		d.printer, d.bytes[memory] = cmp.Or(b.Reprint.GetPrinter(), j.GetPrinter()), int64(proto.Size(j))
 	default:
 		return demand{}
 	}
+	d.bytes[diskSpace] = int64(payload) + jobBytes
+	d.bytes[memory] += memoryFor(cmd)
 	return d
 }
 
 // ration returns why there is no room for a command; "": there is.
-func (c *Core) ration(cmd *queuepb.Command, d demand, r room) string {
-	if d.bytes == 0 || r.any >= 0 {
+func (c *Core) ration(res resource, cmd *queuepb.Command, d demand, r room) string {
+	bytes := d.bytes[res]
+	if bytes == 0 || r.any >= 0 {
 		return ""
 	}
-	if c.space.disk != nil {
-		c.tighten()
+	if c.measured(res) {
+		c.tighten(res)
 	}
-	x := consumer{d.printer, c.queue.Footprint(d.printer)}
+	x := consumer{d.printer, c.footprint(res, d.printer)}
 	admitted := isRaw(cmd) || queue.Via(cmd.GetVia()) == queue.ViaLPD
 	uploaded := cmd.GetSubmit().GetChunks()+cmd.GetAttachDocument().GetChunks() > 0
+	large := res == diskSpace && cmd.GetChunk() != nil
+	key := cmp.Or(cmd.GetSubmit().GetKey(), cmd.GetCreateJob().GetKey(), cmd.GetReprint().GetKey())
 	switch {
-	case cmd.GetReprint() != nil && c.majorityRoom().shared >= d.bytes: // it brings no document
-	case admitted && (uploaded || r.admitted >= d.bytes):
-	case r.shared < d.bytes:
-		return "no document is accepted; " + c.remedy()
+	case res == diskSpace && cmd.GetReprint() != nil && c.majorityRoom().shared >= bytes: // it brings no document
+	case admitted && (uploaded || r.admitted >= bytes):
+	case r.shared < bytes:
+		return "no document is accepted; " + c.remedy(res)
 	case uploaded: // the document is on the disks already
-	case cmd.GetChunk() != nil && (d.printer == "" || c.queue.Version() < queue.PaperVersion): // it would count for no printer
-		return fmt.Sprintf("only documents below %d KiB are accepted; %s", queue.MaxInline>>10, c.remedy())
-	case c.overShare(x, r.share()) && !c.usedKey(cmd.GetBy(), cmd.GetSubmit().GetKey()+cmd.GetCreateJob().GetKey()):
-		return "this printer has used up its share; " + x.String()
-	case cmd.GetChunk() != nil && c.overShare(x, r.share()/4*3-d.bytes): // the rest is for its labels
-		return "the document is too large for this printer's share; " + c.remedy()
+	case large && (d.printer == "" || c.queue.Version() < queue.PaperVersion): // it would count for no printer
+		return fmt.Sprintf("only documents below %d KiB are accepted; %s", queue.MaxInline>>10, c.remedy(res))
+	case c.overShare(res, x, r.share()) && !c.usedKey(cmd.GetBy(), key):
+		return "this printer has used up its share; " + c.describeUse(res, x)
+	case large && c.overShare(res, x, r.share()/4*3-bytes): // the rest is for its labels
+		return "the document is too large for this printer's share; " + c.remedy(res)
 	}
 	return ""
+}
+
+// A roomError refuses a command for lack of a resource.
+type roomError struct {
+	res    resource
+	detail string // where the resource is low, and what to do
+}
+
+func (e *roomError) Error() string { return fmt.Sprintf("%v %s", e.res.err(), e.detail) }
+
+func (e *roomError) Unwrap() error { return e.res.err() }
+
+func (c *Core) lowOn(res resource, why string) *roomError {
+	return &roomError{res, c.whereShort(res) + ": " + why}
 }
 
 func isRaw(cmd *queuepb.Command) bool { return queue.Via(cmd.GetVia()) == queue.ViaRaw }
@@ -124,71 +147,80 @@ func isRaw(cmd *queuepb.Command) bool { return queue.Via(cmd.GetVia()) == queue.
 // checkRawRoom decides on a raw job in the leader's place. The job has no idempotency key, so it can be tried again only if it has
 // never left this member. This member's own disk does not count: the sender cannot turn to another.
 func (c *Core) checkRawRoom(cmd *queuepb.Command, payload int) error {
-	r := c.clusterRoom()
-	if c.leader != c.id { // the leader has deducted its grants
-		r = r.less(int64(c.requests.bytes))
-	}
 	d := c.demandOf(cmd, payload)
-	switch why := c.ration(cmd, d, r); {
-	case why == "":
-		if payload > 0 {
-			delete(c.space.graced, d.printer)
+	for res := range resources {
+		r, s := c.roomAfterRequests(res), &c.space.rations[res]
+		switch why := c.ration(res, cmd, d, r); {
+		case why == "":
+			if payload > 0 && d.bytes[res] > 0 {
+				delete(s.graced, d.printer)
+			}
+		case r.grace >= d.bytes[res] && s.graced[d.printer] < c.lowMark(res)/gracesOfLimit:
+			s.graced[d.printer] += d.bytes[res]
+		default:
+			s.rawWaitsUntil = c.ticks + 3*statusTicks
+			return c.lowOn(res, why)
 		}
-	case r.grace >= d.bytes && c.space.graced[d.printer] < c.space.disk.GetLow()/gracesOfLimit:
-		c.space.graced[d.printer] += d.bytes
-	default:
-		c.space.rawWaitsUntil = c.ticks + 3*statusTicks
-		return fmt.Errorf("%w %s: %s", ErrDiskFull, c.whereShort(), why)
 	}
 	return nil
 }
 
-// checkOwnRoom refuses a client's document for which this member's disk is too full.
+// checkOwnRoom refuses a client's document for which this member has no room.
 func (c *Core) checkOwnRoom(cmd *queuepb.Command, payload int) error {
 	if isRaw(cmd) {
 		return c.checkRawRoom(cmd, payload)
 	}
+	if err := c.checkMemoryForOldLeader(cmd); err != nil {
+		return err
+	}
 	if !c.alarms.lowDisk || !bringsDocument(cmd) {
 		return nil
 	}
-	if why := c.ration(cmd, c.demandOf(cmd, payload), c.ownRoom()); why != "" {
+	if why := c.ration(diskSpace, cmd, c.demandOf(cmd, payload), c.ownRoom()); why != "" {
 		c.counts.Refused++
 		return fmt.Errorf("%w on member %d: %s", ErrDiskFull, c.id, why)
 	}
 	return nil
 }
 
-// grant sets space aside for a request that this leader is about to propose, or returns the words that follow ErrDiskFull.
-func (c *Core) grant(cmd *queuepb.Command, payload int) (refusal string) {
-	if c.space.disk == nil {
-		return ""
+// grant sets room aside for a request that this leader is about to propose, or returns why there is none.
+func (c *Core) grant(cmd *queuepb.Command, payload int) *roomError {
+	if !c.measuresAny() {
+		return nil
 	}
 	c.forgetGrants()
 	id, d := requestID{cmd.GetSession(), cmd.GetSeq()}, c.demandOf(cmd, payload)
-	if _, again := c.space.granted.requests[id]; again || d.bytes == 0 {
-		return ""
+	if _, again := c.space.granted.requests[id]; again || d.bytes == (amounts{}) {
+		return nil
 	}
 	checked := isRaw(cmd) && c.queue.Version() >= queue.PaperVersion // by checkRawRoom, which older programs lack
-	if why := c.ration(cmd, d, c.clusterRoom()); why != "" && !checked {
-		return c.whereShort() + ": " + why
+	for res := range resources {
+		if !c.measured(res) {
+			continue
+		}
+		if why := c.ration(res, cmd, d, c.roomFor(res)); why != "" && !checked {
+			return c.lowOn(res, why)
+		}
 	}
 	c.space.granted.add(id, d)
-	return ""
+	return nil
 }
+
+func (c *Core) measuresAny() bool { return c.measured(diskSpace) || c.measured(memory) }
 
 // grantEncoded is grant for a command as queue.Encode made it. A copy that closely follows another is redundant: a burst of them
 // would be stored under one grant.
-func (c *Core) grantEncoded(command []byte, payload int) (refusal string, redundant bool) {
+func (c *Core) grantEncoded(command []byte, payload int) (refusal *roomError, redundant bool) {
 	var batch queuepb.Batch
-	if c.space.disk == nil || proto.Unmarshal(command, &batch) != nil || len(batch.Commands) != 1 {
-		return "", false
+	if !c.measuresAny() || proto.Unmarshal(command, &batch) != nil || len(batch.Commands) != 1 {
+		return nil, false
 	}
 	c.forgetGrants()
 	cmd := batch.Commands[0]
 	id := requestID{cmd.GetSession(), cmd.GetSeq()}
 	if d, ok := c.space.granted.requests[id]; ok {
 		if c.ticks-d.tick < resendTicks/2 {
-			return "", true
+			return nil, true
 		}
 		d.tick = c.ticks
 		c.space.granted.requests[id] = d
@@ -197,11 +229,11 @@ func (c *Core) grantEncoded(command []byte, payload int) (refusal string, redund
 }
 
 // noRoom returns the error for a request that the leader has refused. If it was sent before, that copy may still take effect.
-func noRoom(r *Request, refusal string, sentBefore bool) error {
+func noRoom(r *Request, refusal *roomError, sentBefore bool) error {
 	if sentBefore && r.decoded.GetChunk() == nil {
-		return fmt.Errorf("%w: retry with the same idempotency key; %v %s", ErrUnknown, ErrDiskFull, refusal)
+		return fmt.Errorf("%w: retry with the same idempotency key; %v", ErrUnknown, refusal)
 	}
-	return fmt.Errorf("%w %s", ErrDiskFull, refusal)
+	return refusal
 }
 
 type requestID struct{ session, seq uint64 }
@@ -210,8 +242,8 @@ type requestID struct{ session, seq uint64 }
 type grants struct {
 	term      uint64
 	requests  map[requestID]demand
-	byPrinter map[string]int64
-	bytes     int64
+	byPrinter map[string]amounts
+	bytes     amounts
 }
 
 // forgetGrants drops those of an earlier leadership, whose proposals may never be applied.
@@ -223,11 +255,11 @@ func (c *Core) forgetGrants() {
 
 func (g *grants) add(id requestID, d demand) {
 	if g.requests == nil {
-		g.requests, g.byPrinter = map[requestID]demand{}, map[string]int64{}
+		g.requests, g.byPrinter = map[requestID]demand{}, map[string]amounts{}
 	}
 	g.requests[id] = d
-	g.byPrinter[d.printer] += d.bytes
-	g.bytes += d.bytes
+	g.byPrinter[d.printer] = g.byPrinter[d.printer].plus(d.bytes, +1)
+	g.bytes = g.bytes.plus(d.bytes, +1)
 }
 
 func (g *grants) remove(id requestID) {
@@ -236,8 +268,8 @@ func (g *grants) remove(id requestID) {
 		return
 	}
 	delete(g.requests, id)
-	g.bytes -= d.bytes
-	if g.byPrinter[d.printer] -= d.bytes; g.byPrinter[d.printer] == 0 {
+	g.bytes = g.bytes.plus(d.bytes, -1)
+	if g.byPrinter[d.printer] = g.byPrinter[d.printer].plus(d.bytes, -1); g.byPrinter[d.printer] == (amounts{}) {
 		delete(g.byPrinter, d.printer)
 	}
 }

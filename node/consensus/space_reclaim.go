@@ -29,7 +29,7 @@ func (c *Core) reclaimSpace() error {
 	if c.ticks%(statusTicks/4) != 0 {
 		return nil
 	}
-	if s.tightUntil != 0 || slices.ContainsFunc(c.Others(), func(id uint64) bool { return c.healthOf(id).GetTight() || c.roomToStore(id).any < 0 }) {
+	if c.tight(diskSpace) || slices.ContainsFunc(c.Others(), func(id uint64) bool { return c.healthOf(id).GetTight() || c.roomToStore(id).any < 0 }) {
 		s.wantedUntil = c.ticks + recoveryTicks
 	}
 	if l, ok := c.log.(sealer); ok && c.WantsSpace() && s.released > min(s.disk.Low, ampleBytes)/64 {

@@ -27,9 +27,10 @@ const (
 type Refused_Reason int32
 
 const (
-	Refused_UNKNOWN   Refused_Reason = 0
-	Refused_BUSY      Refused_Reason = 1 // too much is under way
-	Refused_DISK_FULL Refused_Reason = 2 // the leader's disk is nearly full
+	Refused_UNKNOWN    Refused_Reason = 0
+	Refused_BUSY       Refused_Reason = 1 // too much is under way
+	Refused_DISK_FULL  Refused_Reason = 2 // the leader's disk is nearly full
+	Refused_LOW_MEMORY Refused_Reason = 3
 )
 
 // Enum value maps for Refused_Reason.
@@ -38,11 +39,13 @@ var (
 		0: "UNKNOWN",
 		1: "BUSY",
 		2: "DISK_FULL",
+		3: "LOW_MEMORY",
 	}
 	Refused_Reason_value = map[string]int32{
-		"UNKNOWN":   0,
-		"BUSY":      1,
-		"DISK_FULL": 2,
+		"UNKNOWN":    0,
+		"BUSY":       1,
+		"DISK_FULL":  2,
+		"LOW_MEMORY": 3,
 	}
 )
 
@@ -360,7 +363,7 @@ type Refused struct {
 	state  protoimpl.MessageState `protogen:"open.v1"`
 	Seq    uint64                 `protobuf:"varint,1,opt,name=seq,proto3" json:"seq,omitempty"`
 	Reason Refused_Reason         `protobuf:"varint,2,opt,name=reason,proto3,enum=printq.node.v1.Refused_Reason" json:"reason,omitempty"`
-	// With DISK_FULL: where space is low, and what to do. Empty if the sender's program is too old to tell.
+	// With DISK_FULL or LOW_MEMORY: where space is low, and what to do. Empty if the sender's program is too old to tell.
 	Detail        string `protobuf:"bytes,3,opt,name=detail,proto3" json:"detail,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -554,7 +557,9 @@ type Health struct {
 	// Missing if it was not measured, or its program is too old to tell.
 	Disk *Disk `protobuf:"bytes,30,opt,name=disk,proto3" json:"disk,omitempty"`
 	// It has found space short lately, and the disks are still near their limit.
-	Tight         bool `protobuf:"varint,31,opt,name=tight,proto3" json:"tight,omitempty"`
+	Tight bool `protobuf:"varint,31,opt,name=tight,proto3" json:"tight,omitempty"`
+	// The bytes of its memory that jobs may take; 0: there is no limit, or its program is too old to tell.
+	JobMemory     int64 `protobuf:"varint,32,opt,name=job_memory,json=jobMemory,proto3" json:"job_memory,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -657,6 +662,13 @@ func (x *Health) GetTight() bool {
 		return x.Tight
 	}
 	return false
+}
+
+func (x *Health) GetJobMemory() int64 {
+	if x != nil {
+		return x.JobMemory
+	}
+	return 0
 }
 
 // Disk says how many bytes were free after an entry was applied, and below how many space is low.
@@ -1724,15 +1736,17 @@ const file_node_proto_rawDesc = "" +
 	"\aRequest\x12\x10\n" +
 	"\x03seq\x18\x01 \x01(\x04R\x03seq\x12\x18\n" +
 	"\acommand\x18\x02 \x01(\fR\acommand\x12\x18\n" +
-	"\apayload\x18\x03 \x01(\fR\apayload\"\x9b\x01\n" +
+	"\apayload\x18\x03 \x01(\fR\apayload\"\xab\x01\n" +
 	"\aRefused\x12\x10\n" +
 	"\x03seq\x18\x01 \x01(\x04R\x03seq\x126\n" +
 	"\x06reason\x18\x02 \x01(\x0e2\x1e.printq.node.v1.Refused.ReasonR\x06reason\x12\x16\n" +
-	"\x06detail\x18\x03 \x01(\tR\x06detail\".\n" +
+	"\x06detail\x18\x03 \x01(\tR\x06detail\">\n" +
 	"\x06Reason\x12\v\n" +
 	"\aUNKNOWN\x10\x00\x12\b\n" +
 	"\x04BUSY\x10\x01\x12\r\n" +
-	"\tDISK_FULL\x10\x02\"\xbd\x02\n" +
+	"\tDISK_FULL\x10\x02\x12\x0e\n" +
+	"\n" +
+	"LOW_MEMORY\x10\x03\"\xbd\x02\n" +
 	"\x06Status\x12\x18\n" +
 	"\aapplied\x18\x01 \x01(\x04R\aapplied\x12\x12\n" +
 	"\x04time\x18\x02 \x01(\x03R\x04time\x12\x18\n" +
@@ -1744,7 +1758,7 @@ const file_node_proto_rawDesc = "" +
 	"\amembers\x18\x06 \x03(\fR\amembers\x121\n" +
 	"\ahistory\x18\a \x01(\v2\x17.printq.node.v1.HistoryR\ahistory\x12.\n" +
 	"\x06health\x18\b \x01(\v2\x16.printq.node.v1.HealthR\x06health\x12\x1a\n" +
-	"\bsoftware\x18\t \x01(\tR\bsoftware\"\xf8\x03\n" +
+	"\bsoftware\x18\t \x01(\tR\bsoftware\"\x97\x04\n" +
 	"\x06Health\x12\x1a\n" +
 	"\breceives\x18\x01 \x03(\x04R\breceives\x12\x16\n" +
 	"\x06leader\x18\x02 \x01(\x04R\x06leader\x12;\n" +
@@ -1756,7 +1770,9 @@ const file_node_proto_rawDesc = "" +
 	"\buntested\x18\x16 \x01(\bR\buntested\x12#\n" +
 	"\rleader_alarms\x18\x17 \x03(\tR\fleaderAlarms\x12(\n" +
 	"\x04disk\x18\x1e \x01(\v2\x14.printq.node.v1.DiskR\x04disk\x12\x14\n" +
-	"\x05tight\x18\x1f \x01(\bR\x05tight\"\x90\x01\n" +
+	"\x05tight\x18\x1f \x01(\bR\x05tight\x12\x1d\n" +
+	"\n" +
+	"job_memory\x18  \x01(\x03R\tjobMemory\"\x90\x01\n" +
 	"\bShortage\x12\b\n" +
 	"\x04NONE\x10\x00\x12\b\n" +
 	"\x04DISK\x10\x01\x12\x0e\n" +

@@ -29,7 +29,7 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: No member of {{ $labels.job }} accepts documents
-          description: The leader is short of disk space or open files, and cannot hand over. printq status says why.
+          description: The leader is short of disk space or open files, and cannot hand over; or a member is short of memory. printq status says why.
 
       - alert: PrintqNoReserve
         expr: |

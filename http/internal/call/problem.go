@@ -113,6 +113,7 @@ var kinds = []kind{
 	{node.ErrFull, 503, api.ProblemFull, "Too many requests", none},
 	{node.ErrOpenFiles, 503, api.ProblemFull, "Too many open files", none},
 	{node.ErrStopping, 503, api.ProblemStopping, "The member is stopping", none},
+	{consensus.ErrLowMemory, 507, api.ProblemDiskFull, "Memory is low", none},
 	{node.ErrDiskFull, 507, api.ProblemDiskFull, "Disk space is low", none},
 	{node.ErrTooLarge, 413, api.ProblemTooLarge, "Too large", none},
 	{node.ErrEmpty, 422, api.ProblemEmpty, "The document is empty", none},

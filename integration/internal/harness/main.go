@@ -77,7 +77,7 @@ var build = sync.OnceValue(func() error {
 // buildCommand returns the command that writes printq to exe. Unlike go build, go run keeps the linked program in the build cache,
 // so that it is linked once for all packages.
 func buildCommand() *exec.Cmd {
-	race := fmt.Sprint("-race=", withRace())
+	race := fmt.Sprint("-race=", WithRace())
 	if runtime.GOOS == "windows" { // it has no cp
 		return exec.Command("go", "build", race, "-o", exe, "printq/cmd/printq")
 	}

@@ -8,8 +8,8 @@ import (
 	"slices"
 )
 
-// withRace reports whether the tests were built with the race detector.
-func withRace() bool {
+// WithRace reports whether the tests were built with the race detector.
+func WithRace() bool {
 	info, ok := debug.ReadBuildInfo()
 	return ok && slices.Contains(info.Settings, debug.BuildSetting{Key: "-race", Value: "true"})
 }

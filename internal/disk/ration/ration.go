@@ -1,4 +1,4 @@
-// Package ration has what the protocols and the node share about a shortage of disk space (R33): who a document is for, and how
+// Package ration has what the protocols and the node share about a shortage of disk space or memory (R33): who a document is for, and how
 // a sender that cannot be refused waits.
 package ration
 
@@ -44,7 +44,7 @@ func Spares(hindrance error, printer string) bool {
 const MaxWait = 24 * time.Hour
 
 // ErrCanceled ends the wait of a job that is no longer wanted.
-var ErrCanceled = errors.New("the printer's jobs were canceled while it waited for disk space")
+var ErrCanceled = errors.New("the printer's jobs were canceled while it waited for disk space or memory")
 
 type checkKey struct{}
 

@@ -24,9 +24,10 @@ const (
 
 // limitMemory adapts the soft memory limit after each garbage collection, until ctx ends. The limit stays well above the
 // live heap: close to it the collector would run all the time, and a submit to a queue of a million jobs cost twice as
-// much. GOMEMLIMIT in the environment takes precedence.
-func limitMemory(ctx context.Context) {
+// much. GOMEMLIMIT in the environment takes precedence. Either limit is lowered to the ceiling, in bytes.
+func limitMemory(ctx context.Context, ceiling int64) {
 	if os.Getenv("GOMEMLIMIT") != "" {
+		debug.SetMemoryLimit(ceiling) // it is not above GOMEMLIMIT
 		return
 	}
 	sample := []metrics.Sample{{Name: "/gc/heap/live:bytes"}}
@@ -37,7 +38,7 @@ func limitMemory(ctx context.Context) {
 		// Setting the limit stops the world, so small changes are not worth it.
 		if want := max(minMemoryLimit, 2*live+live/4); want > limit+limit/8 || want < limit-limit/8 {
 			limit = want
-			debug.SetMemoryLimit(limit)
+			debug.SetMemoryLimit(min(limit, ceiling))
 		}
 		want := 100
 		if busy && live < smallHeap {

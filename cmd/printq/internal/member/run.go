@@ -5,6 +5,7 @@ import (
 	"errors"
 
 	"printq/cmd/printq/internal/systemd"
+	"printq/internal/disk/ration/memlimit"
 )
 
 // Run runs the member until ctx ends or a part of it fails. The parts stop in the order in which they need each other:
@@ -21,7 +22,7 @@ func (m *Member) Run(ctx context.Context) error {
 	nodeCtx, stopNode := context.WithCancel(supportCtx)
 	defer stopNode()
 
-	memory := start(func() error { limitMemory(supportCtx); return nil })
+	memory := start(func() error { limitMemory(supportCtx, memlimit.Get().Collector()); return nil })
 	transport := start(func() error { return ignoreCanceled(m.transport.Run(supportCtx)) })
 	driver := start(func() error { return ignoreCanceled(m.driver.Run(supportCtx)) })
 	sites := start(func() error { m.sites.Run(supportCtx); return nil })

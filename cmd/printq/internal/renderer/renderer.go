@@ -6,6 +6,7 @@ import (
 	"os"
 	"path/filepath"
 
+	"printq/internal/disk/ration/memlimit"
 	"printq/printer/render"
 )
 
@@ -20,7 +21,7 @@ func New(cache string, logger *slog.Logger) (*render.Renderer, error) {
 // ForMember is New for a process that runs for long on so many cores. The renderer keeps a spare child, and has as many children as the
 // cores and the memory allow.
 func ForMember(cache string, cores int, logger *slog.Logger) (*render.Renderer, error) {
-	return newRenderer(cache, render.Options{Children: children(cores, memory(os.DirFS("/"))), Spare: true, Logger: logger})
+	return newRenderer(cache, render.Options{Children: children(cores, memlimit.Get().Shared), Spare: true, Logger: logger})
 }
 
 func newRenderer(cache string, o render.Options) (*render.Renderer, error) {
@@ -30,6 +31,15 @@ func newRenderer(cache string, o render.Options) (*render.Renderer, error) {
 	}
 	o.Command = []string{exe, Command, cache}
 	return render.New(o)
+}
+
+// DieFirst asks Linux to kill this child before its parent if the machine or their cgroup runs out of memory. Otherwise the larger
+// process is killed, which is the member if it has many jobs.
+func DieFirst() {
+	if f, err := os.OpenFile("/proc/self/oom_score_adj", os.O_WRONLY, 0); err == nil {
+		_, _ = f.WriteString("1000")
+		_ = f.Close()
+	}
 }
 
 // Cache returns a folder for the compiled PDFium: that of the user, so that all programs on a host compile it once, or else

@@ -122,6 +122,7 @@ func RendererCmd() *cobra.Command {
 	return &cobra.Command{
 		Use: renderer.Command + " CACHE", Hidden: true, Args: cobra.ExactArgs(1),
 		RunE: func(c *cobra.Command, args []string) error {
+			renderer.DieFirst()
 			return render.Serve(c.InOrStdin(), c.OutOrStdout(), args[0])
 		},
 	}

@@ -1,0 +1,165 @@
+package failover
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"net/url"
+	"os"
+	"path/filepath"
+	"strings"
+	"syscall"
+	"testing"
+	"time"
+
+	"golang.org/x/sync/errgroup"
+
+	"printq/integration/internal/harness"
+	"printq/integration/testsize"
+)
+
+// Long names fill the memory with fewer jobs.
+func TestFloodCannotExhaustMemory(t *testing.T) {
+	t.Parallel()
+	testsize.NeedFull(t, "it submits thousands of jobs")
+	long := strings.Repeat("x", 1000)
+	ctx := harness.Within(t, 6*time.Minute)
+	floodMemory(ctx, t, 320, url.Values{"name": {long}, "user": {long}}).freeMemory(ctx)
+}
+
+func TestFloodCannotExhaust500MiB(t *testing.T) {
+	t.Parallel()
+	testsize.NeedLong(t, "it submits 50,000 jobs")
+	ctx := harness.Within(t, 15*time.Minute)
+	c := floodMemory(ctx, t, 500, nil)
+
+	// The members start with more jobs than their new limits allow.
+	c.Kill(c.Members...)
+	tiny := c.Members[0]
+	tiny.Program = cappedProgram(t, 160)
+	c.Start(tiny)
+	harness.Until(ctx, t, "the member that cannot load its jobs has exited", func() bool { return !tiny.Process.Running() })
+	last := harness.TailOf(tiny.Output, 1)
+	if t.Log(last); !strings.Contains(last, "restart it with more memory") || strings.Contains(last, "damaged") {
+		t.Error("its last message does not say what to do")
+	}
+	for _, m := range c.Members {
+		m.Program = cappedProgram(t, 320)
+	}
+	c.Start(c.Members...)
+	awaitStatus(ctx, t, c.Members, "all new jobs are refused")
+	c.freeMemory(ctx)
+}
+
+// cappedProgram returns a script that runs printq with so many MiB of memory. With cgo, the stack of each thread counts, too.
+func cappedProgram(t *testing.T, mebibytes int) string {
+	path := filepath.Join(t.TempDir(), "printq")
+	script := fmt.Sprintf("#!/bin/sh\nulimit -s 512 && ulimit -d %d && exec '%s' \"$@\"\n", mebibytes<<10, harness.Program())
+	syscall.ForkLock.RLock() // a child of another test that inherits the open file would keep it from being run
+	defer syscall.ForkLock.RUnlock()
+	if err := os.WriteFile(path, []byte(script), 0o700); err != nil {
+		t.Fatal(err)
+	}
+	return path
+}
+
+// floodMemory floods members that have so many MiB each. The cluster fails the test if one of them exits.
+func floodMemory(ctx context.Context, t *testing.T, mebibytes int, options url.Values) floodedCluster {
+	if harness.WithRace() {
+		t.Skip("the race detector multiplies the use of memory")
+	}
+	c := floodedCluster{harness.NewCluster(t, "--log-retain", "10"), map[*harness.Member][]string{}}
+	capped := cappedProgram(t, mebibytes)
+	for _, m := range c.Members {
+		m.Program = capped
+	}
+	c.start(ctx)
+	c.floodWithBatches(ctx, options)
+	awaitStatus(ctx, t, c.Members, "memory is low on member")
+
+	// A follower that holds the flood gets it again in a snapshot.
+	leader := c.Leader(ctx)
+	behind := c.Others(leader)[0]
+	c.Kill(behind)
+	for i := range 20 {
+		c.MustSubmit(ctx, leader.Client, harness.Label("bands", 100+i, 500))
+	}
+	if out := harness.Command(ctx, t, "backup", filepath.Join(t.TempDir(), "backup"), "--server", leader.Dir); out.Code != 0 {
+		t.Fatalf("%+v", out)
+	}
+	c.Start(behind)
+	harness.Until(ctx, t, "the snapshot is installed", func() bool {
+		_, metrics, _ := behind.Try(ctx, behind.Addr, &harness.Request{Method: "GET", Path: "/metrics"})
+		return strings.Contains(string(metrics), "\nprintq_snapshots_installed_total") && !strings.Contains(string(metrics), "\nprintq_snapshots_installed_total 0")
+	})
+	c.awaitJobs(ctx, "bands", "completed", 20)
+	c.checkRunning()
+
+	c.Kill(c.Members...)
+	c.Start(c.Members...)
+	c.Ready(ctx, c.Members...)
+	c.floodWithBatches(ctx, options)
+	for _, m := range c.Members {
+		harness.Until(ctx, t, "only the flooded printer's raw port is closed", func() bool {
+			return errors.Is(sendTCP(c.ports[m][1], ""), syscall.ECONNREFUSED) && sendTCP(c.ports[m][0], "") == nil &&
+				!errors.Is(sendTCP(c.ports[m][2], ""), syscall.ECONNREFUSED)
+		})
+		c.sendBands(ctx, m)
+	}
+	c.awaitJobs(ctx, "bands", "completed", 20+5*len(c.Members))
+	c.checkRunning()
+	return c
+}
+
+// freeMemory follows the advice of the alarm.
+func (c floodedCluster) freeMemory(ctx context.Context) {
+	t := c.T
+	out := harness.Command(ctx, t, append(strings.Fields(floodHelp)[1:], "--server", c.Members[1].Addr)...)
+	if t.Log(out.Stderr); out.Code != 0 {
+		t.Fatalf("exit code %d", out.Code)
+	}
+	for _, m := range c.Members {
+		harness.Until(ctx, t, "the alarm is over", func() bool {
+			s := m.Status(ctx)
+			return s != nil && !strings.Contains(fmt.Sprint(s.Alarms), "memory is low")
+		})
+	}
+	c.MustSubmit(ctx, c.Client, harness.Label("reports", 0, 500))
+	c.checkRunning()
+}
+
+// floodWithBatches sends labels to each member until it has refused three whole batches.
+func (c floodedCluster) floodWithBatches(ctx context.Context, options url.Values) {
+	c.T.Helper()
+	senders, ctx := errgroup.WithContext(ctx)
+	for _, m := range c.Members {
+		senders.Go(func() (err error) {
+			for refusals := 0; refusals < 3; {
+				if ctx.Err() != nil || !m.Process.Running() {
+					return fmt.Errorf("member %d has not refused the flood: %v", m.ID, err)
+				}
+				r := batchOf("reports", "^XA^FDlabel^FS^XZ", 1000)
+				r.Query, r.Key = options, fmt.Sprint(m.ID, "-", time.Now().UnixNano())
+				if _, _, err = m.Try(ctx, m.Addr, r); diskFull(err) && strings.Contains(err.Error(), "memory ("+floodHelp) {
+					refusals++
+				}
+			}
+			return nil
+		})
+	}
+	if err := senders.Wait(); err != nil {
+		c.T.Fatal(err)
+	}
+}
+
+func (c floodedCluster) checkRunning() {
+	c.T.Helper()
+	for _, m := range c.Members {
+		status, _ := os.ReadFile(fmt.Sprintf("/proc/%d/status", m.Process.Cmd.Process.Pid))
+		_, size, found := strings.Cut(string(status), "VmData:")
+		if !found {
+			c.T.Fatalf("member %d has exited", m.ID)
+		}
+		c.T.Logf("member %d has used %s KiB of its limit", m.ID, strings.Fields(size)[0])
+	}
+}
