@@ -25,19 +25,21 @@ type flood struct {
 }
 
 const (
-	floodDisk  = 4 << 20
-	floodLimit = 2 << 20
-	floodLasts = 15 * time.Second
+	floodDisk   = 4 << 20
+	floodLimit  = 2 << 20
+	floodMemory = 256 << 10
+	floodLasts  = 15 * time.Second
 
 	floodRefused = "flood refused"
 	floodSpares  = "job accepted beside a refused flood"
 )
 
-// WithFlood gives every fifth plan a flood, unless its defect already decides how full the disks are.
+// WithFlood gives every fifth plan a flood, unless its defect already decides how full the disks are. A third of them fill memory.
 func (p Plan) WithFlood() Plan {
 	if p.Seed%5 == 0 && (p.Defect == nil || p.Defect.Kind != ShortDisk) {
 		r := rand.New(rand.NewPCG(p.Seed, 0xf100d))
 		p.FloodAt = 4*time.Second + time.Duration(r.Int64N(int64(p.Length/3)))
+		p.FloodsMemory = p.Seed%15 == 0
 	}
 	return p
 }
@@ -72,8 +74,22 @@ func (f *flood) free(m *member) int {
 	return free - int(m.disk.Used())
 }
 
+// budget returns a member's memory for jobs; 0: it has no limit.
+func (f *flood) budget(m *member) int64 {
+	switch {
+	case !f.w.plan.FloodsMemory:
+		return 0
+	case m == f.roomy || f.w.healed:
+		return 64 * floodMemory
+	}
+	return floodMemory
+}
+
 func (f *flood) measure() {
 	f.w.after(time.Second, f.measure)
+	if p := f.w.plan; p.floodAlone && p.FloodsMemory && f.w.committed.state.Memory() > floodMemory {
+		f.w.violated(14, "a flood fills the members' memory")
+	}
 	for printer := range f.w.committed.state.Footprints() {
 		if !usesLittle(f.w.committed.state, printer) {
 			f.largeAt[printer] = f.w.now
@@ -98,7 +114,11 @@ func (f *flood) measure() {
 func (f *flood) report(m *member) {
 	if f != nil {
 		free, applied := max(0, f.free(m)), m.applied
-		m.inLoop(0, func() error { m.core.SetDisk(uint64(free), floodLimit, applied); return nil })
+		m.inLoop(0, func() error {
+			m.core.SetDisk(uint64(free), floodLimit, applied)
+			m.core.SetMemory(f.budget(m))
+			return nil
+		})
 	}
 }
 
@@ -108,6 +128,7 @@ func (f *flood) checkAnswer(m *member, sub *submission, err error) {
 	case f == nil || f.refused == 0 || f.w.now > f.w.plan.FloodAt+floodLasts:
 	case err == nil:
 		f.w.counts.add(floodSpares)
+	case f.w.plan.FloodsMemory: // usesLittle knows only the disks; checkOthers covers memory
 	case f.w.now-f.largeAt[sub.printer] < 2*time.Second: // the refusal may be from before its documents were dropped
 	case m.up && !usesLittle(m.core.State(), sub.printer): // the member lags, and has not dropped them yet
 	case strings.Contains(err.Error(), "used up its share") && usesLittle(f.w.committed.state, sub.printer) && !f.bursts(sub.printer):
@@ -138,7 +159,9 @@ func (f *flood) send() {
 	}
 	f.sent++
 	sub := c.newSubmission(fmt.Sprint("flood-", f.sent), Step{B: 8, C: 3})
-	sub.doc = append(sub.doc, bytes.Repeat([]byte("x"), 40<<10)...)
+	if !w.plan.FloodsMemory {
+		sub.doc = append(sub.doc, bytes.Repeat([]byte("x"), 40<<10)...)
+	}
 	sub.pages, sub.sha256 = [][]byte{sub.doc}, fmt.Sprintf("%x", sha256.Sum256(sub.doc))
 	c.submissions, c.byDocument[sha256.Sum256(sub.doc)] = append(c.submissions, sub), sub
 	w.retryUntil(func(m *member, done func(bool)) {
@@ -163,7 +186,11 @@ func (f *flood) send() {
 
 func (f *flood) checkOthers() {
 	w := f.w
-	if f.refused == 0 || len(f.jobs)*40<<10 < (floodDisk-floodLimit)*3/4 {
+	early := len(f.jobs)*40<<10 < (floodDisk-floodLimit)*3/4
+	if w.plan.FloodsMemory {
+		early = w.committed.state.Memory() < floodMemory*2/3
+	}
+	if f.refused == 0 || early {
 		w.violated(14, "of a flood, %d jobs were accepted and %d refused", len(f.jobs), f.refused)
 	}
 	for _, sub := range w.clients.submissions {

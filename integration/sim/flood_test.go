@@ -25,8 +25,10 @@ func TestFlood(t *testing.T) {
 	if ranApart(t) {
 		return
 	}
-	for seed := range uint64(12) {
-		if v := run(t, floodPlan(seed), Mutant{}).Violation; v != nil {
+	for seed := range uint64(18) {
+		p := floodPlan(seed)
+		p.FloodsMemory = seed >= 12
+		if v := run(t, p, Mutant{}).Violation; v != nil {
 			t.Errorf("seed %d: %v", seed, v)
 		}
 	}

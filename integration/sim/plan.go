@@ -54,6 +54,8 @@ type Plan struct {
 	Defect *Defect `json:",omitempty"`
 	// FloodAt is when a flood of the first printer begins; 0: never.
 	FloodAt time.Duration `json:",omitempty"`
+	// FloodsMemory makes that flood one of small jobs, at members with little memory.
+	FloodsMemory bool `json:",omitempty"`
 	// InDoubt is the printers' in-doubt policy; empty means the default.
 	InDoubt string
 	// Version is the cluster version at the start; 0 means the first, which the leader soon raises.
