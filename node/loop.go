@@ -35,6 +35,7 @@ func (n *Node) run(ctx context.Context, c *consensus.Core) error {
 	n.work.Go(func() { n.pollSilent(background) })
 	n.work.Go(func() { n.keepAuthority(background) })
 	n.work.Go(func() { n.scrub(background) })
+	n.noteHindrance(c.Hindrance())
 	close(n.started)
 	n.setWaiting("")
 

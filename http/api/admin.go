@@ -345,6 +345,8 @@ type Member struct {
 	CutOff bool `json:"cut_off,omitempty"`
 	// Unfit says that an alarm calls the member unfit to lead.
 	Unfit bool `json:"unfit,omitempty"`
+	// Behind says that the member is so far behind the leader that it is not ready, and does not count toward fault tolerance.
+	Behind bool `json:"behind,omitempty"`
 	// Lag is the number of log entries that the member is behind the leader, or -1 if that is not known.
 	Lag int64 `json:"lag"`
 	// Software is the version of the member's program, and KnowsVersion the newest cluster version that it knows. Both are what

@@ -100,12 +100,13 @@ func (c *Core) Written() error {
 	return nil
 }
 
-// chooseBase keeps the newest entries for slow members, within the limits of Config. A member that needs older ones
+// chooseBase keeps the newest entries for slow members, within the limits of retention. A member that needs older ones
 // gets a snapshot. The base never passes what the next batch makes durable.
 func (c *Core) chooseBase() log.Base {
 	old, index := c.batch.durable.Base, c.batch.floor
 	if c.batch.pins == 0 {
-		index = max(index, c.batch.entries.trim(c.applied.Index, c.cfg.RetainEntries, c.cfg.RetainBytes))
+		entries, bytes := c.retention()
+		index = max(index, c.batch.entries.trim(c.applied.Index, entries, bytes))
 	}
 	if index <= old.Index {
 		return old

@@ -122,6 +122,7 @@ type Core struct {
 	ledUntil  map[uint64]Instant // by term, when its leader was last heard
 	clock     clock
 	contact   contact
+	catchUp   catchUp
 	peers     map[uint64]*peer
 	greetedAt uint64 // the tick at which a member last connected
 	alarms    alarms
@@ -149,7 +150,7 @@ func New(cfg Config, log Log, store Store, shell Shell, driver Driver) (*Core, e
 		id: cfg.ID, session: rand.New(rand.NewPCG(cfg.Seed, cfg.ID)).Uint64() | 1, cfg: cfg, logger: cfg.Logger,
 		shell: shell, driver: driver, log: log, store: store, requests: newRequests(), reads: newReads(),
 		watchers: map[uint64][]*JobWatch{}, asked: map[uint64]uint64{}, peers: map[uint64]*peer{},
-		snapshots: snapshots{sent: map[uint64]uint64{}}, promises: map[uint64]promise{}, quarantine: cfg.Quarantine,
+		snapshots: snapshots{sent: map[uint64]uint64{}, resumeAt: map[uint64]uint64{}}, promises: map[uint64]promise{}, quarantine: cfg.Quarantine,
 		stall: stall{dry: map[uint64]int{}, echoed: map[uint64]bool{}}, unreached: unreached{devices: map[uint64]bool{}},
 	}
 	if err := c.load(); err != nil {
@@ -175,6 +176,7 @@ func New(cfg Config, log Log, store Store, shell Shell, driver Driver) (*Core, e
 	st := c.raft.BasicStatus()
 	c.term, c.saved = st.GetTerm(), vote{st.GetTerm(), st.GetVote()}
 	c.replayTo = st.GetCommit()
+	c.catchUp.behind = len(c.Others()) > 0
 	return c, nil
 }
 
@@ -224,6 +226,7 @@ func (c *Core) Tick(now Instant) error {
 	if c.leader == c.id {
 		c.noteLeading()
 	}
+	c.watchLag()
 	c.resend()
 	c.retryReads()
 	c.noteContact()

@@ -31,6 +31,7 @@ func (c *Core) Health() *nodepb.Health {
 	h := &nodepb.Health{Receives: filter(c.contacts(), c.receives), Leader: c.leader, Shortage: c.shortage(), Arrivals: new(c.stall.arrivals)}
 	h.SyncNanos, h.Untested = int64(c.pace.typical()), !c.selfTest.passed
 	h.Disk, h.Tight, h.JobMemory = c.space.disk, c.tight(diskSpace), c.space.budgets.own
+	h.BehindNanos = int64(c.catchUp.reported())
 	h.LeaderAlarms = c.leaderAlarms()
 	if c.alarms.printers {
 		h.Unreached = c.unreached.detail
@@ -101,7 +102,7 @@ func (c *Core) linked(a, b uint64) bool {
 }
 
 // spareVotes returns how many more votes than a majority a member could get. It is negative if it could not be elected.
-// A voter that gets no entries does not count, since it helps to commit nothing.
+// A voter that gets no entries or is far behind does not count, since it helps to commit nothing.
 func (c *Core) spareVotes(id uint64) int {
 	voters := filter(c.conf.GetVoters(), c.votesThroughout)
 	return len(filter(voters, func(voter uint64) bool { return c.linked(id, voter) && c.replicates(voter) })) - (len(voters)/2 + 1)

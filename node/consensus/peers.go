@@ -121,6 +121,7 @@ func (c *Core) noteStatus(from uint64, s *nodepb.Status) error {
 	if c.apart(from) {
 		return nil
 	}
+	c.noteLagTarget(from, s)
 	c.LearnMembers(s)
 	if p.answered && s.GetHistory().GetAnswers() == p.question {
 		if err := c.checkPromises(from, s.GetHistory().GetPromises()); err != nil {
@@ -220,7 +221,7 @@ func (c *Core) SetDamaged(what string) { c.alarms.damaged = what }
 func (c *Core) Alarms() (texts []string) {
 	a := c.alarms
 	texts = c.historyAlarms()
-	texts = slices.Concat(texts, c.spaceAlarms(), c.lineAlarms())
+	texts = slices.Concat(texts, c.spaceAlarms(), c.lineAlarms(), c.lagAlarms())
 	if a.overfull {
 		texts = append(texts, "too many files are open: this member refuses new documents until fewer are, or its limit is raised (LimitNOFILE, ulimit -n)")
 	}

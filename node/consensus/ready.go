@@ -30,6 +30,7 @@ func (c *Core) processReady() error {
 	c.reads.confirm(rd.ReadStates)
 	c.raft.Advance(rd)
 	c.noteLeader()
+	c.checkLagTargets()
 	c.serveReads()
 	return nil
 }

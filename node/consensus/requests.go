@@ -200,7 +200,8 @@ func (c *Core) durability(r *Request, job *JobStatus) queue.Durability {
 	return r.durability.Or(c.queue.Durability(job.Printer))
 }
 
-// sendRequest puts a request on its way to the leader. Without a leader it waits for one.
+// sendRequest puts a request on its way to the leader. Without a leader it waits for one. While this member is behind,
+// the request waits briefly and is then refused.
 func (c *Core) sendRequest(r *Request) {
 	switch c.leader {
 	case raft.None:
@@ -213,7 +214,12 @@ func (c *Core) sendRequest(r *Request) {
 		c.proposals.push(proposal{command: r.command, payload: r.payload})
 		c.noteSent(r)
 	default:
-		c.requests.unsent = append(c.requests.unsent, r)
+		if !c.catchUp.behind || !r.needsCatchUp() {
+			c.requests.unsent = append(c.requests.unsent, r)
+		} else if c.catchUp.behindFor >= catchUpGrace {
+			c.counts.Refused++
+			c.finish(r, Answer{}, fmt.Errorf("%w: %w; nothing was stored: ask another member", ErrNoQuorum, errBehind))
+		}
 	}
 }
 
@@ -243,7 +249,7 @@ func (c *Core) resend() {
 		r := c.requests.pending[seq]
 		switch {
 		case slices.Contains(c.requests.unsent, r):
-		case r.sends == 0: // there was no connection
+		case r.sends == 0: // there was no connection, or this member is behind
 			c.sendRequest(r)
 		case c.ticks-r.sentAt >= r.patience:
 			r.patience = min(2*r.patience, 8*resendTicks)

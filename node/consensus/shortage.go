@@ -167,10 +167,13 @@ func (c *Core) WouldHandBack(id uint64) bool {
 // Hindrance returns why this member cannot get a document committed, although there is a leader; nil: it can, or there is
 // none. The error is ErrNoQuorum if the member is cut off or entries do not pass, and ErrDiskFull or ErrOpenFiles if
 // documents are refused. A member that is otherwise unfit has a hindrance only while a fit one can take its clients.
+// A member that has yet to catch up always has one, even without a leader.
 func (c *Core) Hindrance() error {
 	switch short := c.spaceHindrance(); {
 	case c.othersLeader() != 0:
 		return fmt.Errorf("%w: this member is cut off: the others have a leader, whose messages do not arrive here", ErrNoQuorum)
+	case c.leader == 0 && c.catchUp.behind: // or it would be ready from the leader's first message until the next tick
+		return errBehind
 	case c.leader == 0:
 		return nil
 	case c.leader != c.id && !c.arrives(c.id, c.leader):
@@ -179,6 +182,8 @@ func (c *Core) Hindrance() error {
 		return fmt.Errorf("%w: %s", ErrNoQuorum, c.whyUnfit(c.id))
 	case c.shortageOf(c.leader) == nodepb.Health_STALLED:
 		return fmt.Errorf("%w: %s", ErrNoQuorum, c.whyUnfit(c.leader))
+	case c.catchUp.behind:
+		return errBehind
 	case short != nil:
 		return short
 	case refusesDocuments(c.shortageOf(c.leader)):

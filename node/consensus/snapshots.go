@@ -21,6 +21,7 @@ import (
 // snapshots are those on their way to other members, and the one that this member gets.
 type snapshots struct {
 	sent     map[uint64]uint64        // the tick at which each was sent, by member
+	resumeAt map[uint64]uint64        // by member, until it has caught up: it needs the entries after this index
 	fetching *raftpb.Message          // the leader's MsgSnap
 	staged   *raftpb.SnapshotMetadata // of one that was fetched and waits for a batch to be written
 }
@@ -146,6 +147,33 @@ func (c *Core) snapshotSent(member uint64, ok bool) {
 	}
 	c.snapshots.sent[member] = c.ticks
 	c.counts.SnapshotsSent++
+	if _, known := c.snapshots.resumeAt[member]; !known { // otherwise it may still be fetching an earlier snapshot
+		c.snapshots.resumeAt[member] = c.Stored().Index
+	}
+}
+
+const (
+	// catchUpFactor times Config.RetainBytes bounds the entries that are kept for the receivers of snapshots.
+	catchUpFactor = 4
+	// absentTicks is how long those entries are kept for a receiver that is silent.
+	absentTicks = 30 * statusTicks
+)
+
+// retention returns how many applied entries the log keeps, and how many bytes of them. The receiver of a snapshot needs all
+// entries that were committed during the transfer. Without them it would need another snapshot, and never catch up.
+func (c *Core) retention() (entries, bytes uint64) {
+	entries, bytes = c.cfg.RetainEntries, c.cfg.RetainBytes
+	for id, index := range c.snapshots.resumeAt {
+		progress, followsThis := c.raft.Status().Progress[id]
+		needs := c.applied.Index - min(c.applied.Index, max(index, progress.Match))
+		caughtUp := progress.Match >= index && needs <= c.cfg.RetainEntries && c.behindFor(id) == 0
+		if !followsThis || caughtUp || c.ticks-c.peer(id).activeAt > absentTicks {
+			delete(c.snapshots.resumeAt, id)
+		} else if !c.WantsSpace() {
+			entries, bytes = max(entries, needs), catchUpFactor*c.cfg.RetainBytes
+		}
+	}
+	return entries, bytes
 }
 
 func (c *Core) snapshotEnded(member uint64, installed bool) {

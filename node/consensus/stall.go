@@ -104,11 +104,14 @@ func (c *Core) dry(id uint64) bool {
 	return c.ticks-c.stall.since >= stallTicks && c.stall.dry[id] >= dryReports && c.linked(c.id, id)
 }
 
-// replicates reports whether a member is neither stalled nor starved, according to its last status.
-func (c *Core) replicates(id uint64) bool {
+// passesEntries reports whether a member is neither stalled nor starved, according to its last status.
+func (c *Core) passesEntries(id uint64) bool {
 	s := c.shortageOf(id)
 	return s != nodepb.Health_STALLED && s != nodepb.Health_STARVED
 }
+
+// replicates reports whether a member would help to commit a new entry soon.
+func (c *Core) replicates(id uint64) bool { return c.passesEntries(id) && c.behindFor(id) == 0 }
 
 // stuck reports whether this member leads, and cannot commit because of dry links.
 func (c *Core) stuck() bool {
@@ -183,7 +186,7 @@ func (c *Core) sendEchoes() {
 // pages that never arrive. The echo holds up those entries, so the leader resigns before it sends a page.
 func (c *Core) testLinks() {
 	for _, id := range c.Others() {
-		if h := c.healthOf(id); h != nil && h.Arrivals != nil && c.replicates(id) {
+		if h := c.healthOf(id); h != nil && h.Arrivals != nil && c.passesEntries(id) {
 			c.sendEcho(id)
 		}
 	}

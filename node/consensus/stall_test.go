@@ -39,6 +39,19 @@ func (w *world) wantUnfit(unfit ...*member) {
 	}
 }
 
+// wantNoShortage fails if a member is unfit to lead, or if any but the slow one is not ready.
+func (w *world) wantNoShortage(slow *member) {
+	w.t.Helper()
+	for _, m := range w.members {
+		if err := m.core.Hindrance(); err != nil && (m != slow || !errors.Is(err, errBehind)) {
+			w.t.Fatalf("hindrance of member %d: %v", m.id, err)
+		}
+		if alarms := m.core.Alarms(); !slices.Equal(alarms, m.core.lagAlarms()) {
+			w.t.Fatalf("alarms of member %d: %q", m.id, alarms)
+		}
+	}
+}
+
 func TestStalledLeaderResigns(t *testing.T) {
 	for _, pinned := range []time.Duration{0, time.Hour} {
 		w, old, a, _ := three(t)
@@ -130,7 +143,7 @@ func TestSlowLinkIsNoStall(t *testing.T) {
 		leader.submitLarge()
 		for range 15 {
 			w.run(4 * statusTicks)
-			w.wantUnfit()
+			w.wantNoShortage(a)
 			a.core.Arriving(leader.id)
 			b.core.Arriving(leader.id)
 		}
@@ -210,7 +223,7 @@ func TestSnapshotHidesNoDryLink(t *testing.T) {
 	w.until("it fetches a snapshot", func() bool { return behind.fetch != nil })
 	for range 20 {
 		w.run(statusTicks)
-		w.wantUnfit()
+		w.wantNoShortage(behind)
 	}
 	w.narrow(behind)
 	w.run(10 * statusTicks)

@@ -56,6 +56,8 @@ type MemberStatus struct {
 	CutOff bool
 	// An alarm calls it unfit to lead.
 	Unfit bool
+	// It is so far behind the leader that it is not ready, and does not count for Tolerates.
+	Behind bool
 	// It and this member do not work together, although they may be connected: see rule R14.
 	Apart bool
 	// It has been asked to leave, and still belongs to the cluster.
@@ -88,7 +90,7 @@ func (c *Core) Cluster() ClusterStatus {
 				ID: id, HTTP: m.GetHttp(), Peer: m.GetPeer(), Zone: m.GetZone(), Voter: c.votesThroughout(id),
 				Connected: id == c.id || c.responds(id), Leaving: m.GetLeaving(), Spare: m.GetSpare(), Replaces: m.GetReplaces(),
 				Apart: c.apart(id), Lag: c.lag(id, commit), Running: c.running(id), CutOff: c.cutOff(id), Software: software, KnowsVersion: knows,
-				Unfit: c.whyUnfit(id) != "",
+				Unfit: c.whyUnfit(id) != "", Behind: c.behindFor(id) > 0,
 			})
 		}
 	}
@@ -123,6 +125,8 @@ func (c *Core) responds(id uint64) bool {
 func (c *Core) lag(id, commit uint64) int64 {
 	p := c.peer(id)
 	switch {
+	case id == c.id && c.behindFor(id) > 0: // its commit index ends with its own log
+		return int64(max(commit, c.peer(c.leader).applied) - c.applied.Index)
 	case id == c.id:
 		return int64(commit - c.applied.Index)
 	case !c.responds(id) || c.apart(id):

@@ -559,7 +559,9 @@ type Health struct {
 	// It has found space short lately, and the disks are still near their limit.
 	Tight bool `protobuf:"varint,31,opt,name=tight,proto3" json:"tight,omitempty"`
 	// The bytes of its memory that jobs may take; 0: there is no limit, or its program is too old to tell.
-	JobMemory     int64 `protobuf:"varint,32,opt,name=job_memory,json=jobMemory,proto3" json:"job_memory,omitempty"`
+	JobMemory int64 `protobuf:"varint,32,opt,name=job_memory,json=jobMemory,proto3" json:"job_memory,omitempty"`
+	// How long it has been far behind its leader; 0: it is not, or its program is too old to tell.
+	BehindNanos   int64 `protobuf:"varint,40,opt,name=behind_nanos,json=behindNanos,proto3" json:"behind_nanos,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -667,6 +669,13 @@ func (x *Health) GetTight() bool {
 func (x *Health) GetJobMemory() int64 {
 	if x != nil {
 		return x.JobMemory
+	}
+	return 0
+}
+
+func (x *Health) GetBehindNanos() int64 {
+	if x != nil {
+		return x.BehindNanos
 	}
 	return 0
 }
@@ -1758,7 +1767,7 @@ const file_node_proto_rawDesc = "" +
 	"\amembers\x18\x06 \x03(\fR\amembers\x121\n" +
 	"\ahistory\x18\a \x01(\v2\x17.printq.node.v1.HistoryR\ahistory\x12.\n" +
 	"\x06health\x18\b \x01(\v2\x16.printq.node.v1.HealthR\x06health\x12\x1a\n" +
-	"\bsoftware\x18\t \x01(\tR\bsoftware\"\x97\x04\n" +
+	"\bsoftware\x18\t \x01(\tR\bsoftware\"\xba\x04\n" +
 	"\x06Health\x12\x1a\n" +
 	"\breceives\x18\x01 \x03(\x04R\breceives\x12\x16\n" +
 	"\x06leader\x18\x02 \x01(\x04R\x06leader\x12;\n" +
@@ -1772,7 +1781,8 @@ const file_node_proto_rawDesc = "" +
 	"\x04disk\x18\x1e \x01(\v2\x14.printq.node.v1.DiskR\x04disk\x12\x14\n" +
 	"\x05tight\x18\x1f \x01(\bR\x05tight\x12\x1d\n" +
 	"\n" +
-	"job_memory\x18  \x01(\x03R\tjobMemory\"\x90\x01\n" +
+	"job_memory\x18  \x01(\x03R\tjobMemory\x12!\n" +
+	"\fbehind_nanos\x18( \x01(\x03R\vbehindNanos\"\x90\x01\n" +
 	"\bShortage\x12\b\n" +
 	"\x04NONE\x10\x00\x12\b\n" +
 	"\x04DISK\x10\x01\x12\x0e\n" +

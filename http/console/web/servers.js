@@ -44,6 +44,8 @@ function reserve(all, data) {
   if (isCutOff()) return "The others go on printing.";
   if (stranded.value) return "Nothing prints until another one is back. No job is lost.";
   if (!data) return "\u00a0";
+  const behind = data.members.find((m) => m.behind && m.voter);
+  if (behind && data.tolerates < 1) return `${data.tolerates < 0 ? "Nothing" : "If another one stops, nothing"} prints until member ${behind.id} has caught up.`;
   if (data.tolerates < 1) return `If ${all.length === 1 ? "it" : "another one"} stops, nothing prints until it is back.`;
   return `If ${data.tolerates === 1 ? "one stops" : `${lower(count(data.tolerates, "member"))} stop`}, the others go on by themselves.`;
 }
@@ -67,6 +69,7 @@ function doing(m) {
   if (m.cut_off) return "Cut off";
   if (!m.connected) return "Does not answer";
   if (m.leads) return "Leads";
+  if (m.behind && m.voter) return "Catching up";
   return m.voter ? "Follows" : m.spare ? "Spare" : "Gets a copy";
 }
 

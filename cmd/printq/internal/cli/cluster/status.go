@@ -112,6 +112,9 @@ func insight(v *api.Cluster) (rank int) {
 	if v.Leader != 0 && !self.CutOff {
 		rank += 4
 	}
+	if self.Behind { // its printers and jobs are out of date
+		rank--
+	}
 	if v.OthersLeader != 0 {
 		rank += 2
 	}

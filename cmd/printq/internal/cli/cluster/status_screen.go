@@ -114,13 +114,16 @@ func (s *status) reserve() string {
 	v := s.Cluster
 	var voters int
 	var unheard []string
-	var unfit []uint64
+	var unfit, behind []uint64
 	for _, m := range v.Members {
 		if m.Voter {
 			voters++
 		}
 		if m.Voter && m.Unfit {
 			unfit = append(unfit, m.ID)
+		}
+		if m.Voter && m.Behind {
+			behind = append(behind, m.ID)
 		}
 		if m.Voter && isDown(v, m) {
 			unheard = append(unheard, m.HTTP)
@@ -135,6 +138,10 @@ func (s *status) reserve() string {
 			return unknown
 		}
 		return unknown + "; ask them: printq status --server " + strings.Join(unheard, ",")
+	case v.Tolerates < 0 && len(behind) >= -v.Tolerates:
+		return fmt.Sprintf("none: printing is waiting for %s to catch up", membersNamed(behind))
+	case v.Tolerates == 0 && len(behind) > 0:
+		return fmt.Sprintf("none: if another member fails, printing waits for %s to catch up", membersNamed(behind))
 	case v.Tolerates < 0:
 		return fmt.Sprintf("too few members are up and connected: nothing prints without %d more", -v.Tolerates)
 	case v.Tolerates == 0:

@@ -2,6 +2,7 @@ package cluster
 
 import (
 	"slices"
+	"strings"
 	"testing"
 
 	"printq/http/api"
@@ -29,5 +30,16 @@ func TestUnheardMembersWithoutAddresses(t *testing.T) {
 	s := status{Cluster: &api.Cluster{ID: 1, Tolerates: -1, Members: []api.Member{{ID: 1, Voter: true}, {ID: 2, Voter: true}, {ID: 3, Voter: true}}}}
 	if got, want := s.reserve(), "not known: nothing prints, unless the others work together"; got != want {
 		t.Errorf("got %q, want %q", got, want)
+	}
+}
+
+func TestReserveNamesMemberThatIsBehind(t *testing.T) {
+	for _, tolerates := range []int{0, -1} {
+		s := status{Cluster: &api.Cluster{ID: 1, Leader: 1, Tolerates: tolerates, Members: []api.Member{
+			{ID: 1, Voter: true}, {ID: 2, Voter: true, Connected: tolerates == 0}, {ID: 3, Voter: true, Connected: true, Behind: true},
+		}}}
+		if got := s.reserve(); !strings.Contains(got, "for member 3 to catch up") {
+			t.Errorf("with a tolerance of %d: %s", tolerates, got)
+		}
 	}
 }

@@ -1,0 +1,156 @@
+package consensus
+
+import (
+	"errors"
+	"fmt"
+	"maps"
+	"slices"
+	"time"
+
+	"printq/node/nodepb"
+	"printq/queue"
+)
+
+// A follower answers a request only after applying it, and helps to commit an entry only if it has all earlier ones. So a
+// follower that is far behind is not ready, forwards no new requests, and does not count toward fault tolerance (R32).
+//
+// Lag is measured in time, because a healthy follower may lack thousands of entries for a moment. A member that has just
+// started, or has long been without a leader, counts as behind until the leader's status shows otherwise.
+
+const (
+	// A follower is behind when its lag exceeds maxLag, and has caught up when the lag is at most caughtUpLag.
+	maxLag      = 10 * time.Second
+	caughtUpLag = 5 * time.Second
+	// catchUpGrace is how long requests wait for this member to catch up. After that, they are refused at once.
+	catchUpGrace = 5 * time.Second
+	// lagAlarmAfter is how long a member may be behind without an alarm.
+	lagAlarmAfter = time.Minute
+)
+
+var errBehind = errors.New("this member is catching up with the leader")
+
+// catchUp tracks this member's replication lag. Points in time are Instant.Steady.
+type catchUp struct {
+	targets   []lagTarget   // not reached yet, oldest first
+	currentAt time.Duration // this member has everything that the leader had applied by then
+	tickedAt  time.Duration
+	behind    bool
+	behindFor time.Duration // counts only the time in contact with a leader
+}
+
+// A lagTarget is the leader's applied index, and when this member learned it.
+type lagTarget struct {
+	index uint64
+	at    time.Duration
+}
+
+// noteLagTarget takes another member's status. A new leader's status arrives before raft knows that leader.
+func (c *Core) noteLagTarget(from uint64, s *nodepb.Status) {
+	if from == c.leader || from == s.GetHistory().GetLeader() {
+		c.catchUp.targets = append(c.catchUp.targets, lagTarget{s.GetApplied(), c.now.Steady})
+		c.checkLagTargets()
+	}
+}
+
+// checkLagTargets drops the targets that are reached or too old to matter.
+func (c *Core) checkLagTargets() {
+	for u := &c.catchUp; len(u.targets) > 0; u.targets = u.targets[1:] {
+		t := u.targets[0]
+		switch lag := c.now.Steady - t.at; {
+		case t.index <= c.applied.Index:
+			u.currentAt = max(u.currentAt, t.at)
+			if lag <= caughtUpLag {
+				c.endCatchUp()
+			}
+		case lag <= maxLag:
+			return
+		}
+	}
+}
+
+// watchLag is called at every tick.
+func (c *Core) watchLag() {
+	u, now := &c.catchUp, c.now.Steady
+	switch {
+	case c.leader == c.id || len(c.Others()) == 0:
+		u.currentAt = now
+		c.endCatchUp()
+	case now-u.currentAt > maxLag:
+		u.behind = true
+	case c.follows() && len(u.targets) == 0:
+		u.currentAt = now
+	}
+	if before := u.behindFor; u.behind && c.follows() {
+		u.behindFor += min(now-u.tickedAt, time.Second) // a paused process had no chance to catch up
+		if before < catchUpGrace && u.behindFor >= catchUpGrace {
+			c.logger.Warn("this member is far behind the leader, and refuses requests until it has caught up",
+				"applied", c.applied.Index, "leader_applied", c.peer(c.leader).applied, "snapshot", c.snapshots.fetching != nil)
+		}
+	}
+	u.tickedAt = now
+}
+
+func (c *Core) follows() bool { return c.leader != 0 && c.leader != c.id && c.receives(c.leader) }
+
+// endCatchUp tells the others that this member has caught up, and sends the requests that have waited for it.
+func (c *Core) endCatchUp() {
+	u := &c.catchUp
+	if !u.behind {
+		return
+	}
+	took := u.behindFor
+	u.behind, u.behindFor = false, 0
+	if took >= catchUpGrace {
+		c.logger.Info("this member has caught up with the leader", "after", took.Round(time.Second))
+	}
+	c.sendStatus()
+	for _, seq := range slices.Sorted(maps.Keys(c.requests.pending)) {
+		if r := c.requests.pending[seq]; r.sends == 0 && !slices.Contains(c.requests.unsent, r) {
+			c.sendRequest(r)
+		}
+	}
+}
+
+// reported is what the others are told. It is positive from the start, so that they never count this member too early.
+func (u *catchUp) reported() time.Duration {
+	if !u.behind {
+		return 0
+	}
+	return max(1, u.behindFor)
+}
+
+// behindFor returns how long a follower that is linked to the leader has been behind, and 0 for any other member.
+func (c *Core) behindFor(id uint64) time.Duration {
+	switch {
+	case c.leader == 0 || id == c.leader || !c.linked(id, c.leader):
+		return 0
+	case id == c.id:
+		return c.catchUp.reported()
+	}
+	return time.Duration(c.healthOf(id).GetBehindNanos())
+}
+
+// needsCatchUp reports whether a request must not be forwarded while this member is behind, because its client would not
+// learn the outcome.
+func (r *Request) needsCatchUp() bool {
+	switch cmd := r.decoded; {
+	case r.sends > 0: // it may have taken effect already
+	case cmd.GetVia() == uint32(queue.ViaRaw): // the sender would miss a refusal, and the job would be lost
+	case cmd.GetChunk().GetN() > 0: // on a slow link, the upload itself causes the lag
+	case cmd.GetSetMember() != nil: // the others may need this member's new address
+	default:
+		return true
+	}
+	return false
+}
+
+// lagAlarms names the members that have long been behind, unless another alarm gives the cause.
+func (c *Core) lagAlarms() (texts []string) {
+	for _, id := range append(c.Others(), c.id) {
+		if c.behindFor(id) >= lagAlarmAfter && c.passesEntries(id) {
+			texts = append(texts, fmt.Sprintf("member %d has been far behind the leader for over a minute, and does not count toward "+
+				"fault tolerance: keep the other members running, and check its disk and the bandwidth of its network", id))
+		}
+	}
+	return texts
+}

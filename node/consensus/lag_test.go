@@ -1,0 +1,149 @@
+package consensus
+
+import (
+	"errors"
+	"fmt"
+	"math/rand/v2"
+	"testing"
+
+	"printq/queue"
+)
+
+func (m *member) submitLabel() *call { return m.propose(submit("p", "", []byte("x")), []byte("x")) }
+
+// trickle lets seconds pass in which bytes of entries arrive at a member, so that its link does not count as dry.
+func (w *world) trickle(m *member, seconds int) {
+	for range seconds {
+		m.core.Arriving(m.core.leader)
+		w.run(statusTicks)
+	}
+}
+
+// returnsBehind restarts a follower that has missed an entry. Its link does not deliver the entry.
+func (w *world) returnsBehind(m *member) {
+	m.kill(rand.New(rand.NewPCG(1, 1)))
+	w.leader().submitLarge()
+	w.run(2 * silentTicks)
+	w.narrow(m)
+	m.start()
+	w.until("it knows the leader", func() bool {
+		if m.core.Hindrance() == nil {
+			w.t.Fatal("it is ready before it has caught up")
+		}
+		return m.core.leader != 0
+	})
+	if w.leader().core.tolerates() > 0 {
+		w.t.Fatal("it counts before it has caught up")
+	}
+}
+
+func TestMemberThatReturnsBehind(t *testing.T) {
+	w, leader, slow, _ := three(t)
+	w.returnsBehind(slow)
+	jobs, early := leader.core.queue.LastJob(), slow.submitLabel()
+	w.trickle(slow, 6)
+	for _, c := range []*call{early, slow.submitLabel()} {
+		if !errors.Is(c.err, ErrNoQuorum) || leader.core.queue.LastJob() != jobs {
+			t.Fatalf("a submit was not refused: %+v", c)
+		}
+	}
+	raw := submit("p", "", []byte("x"))
+	raw.Via = uint32(queue.ViaRaw)
+	slow.propose(raw, []byte("x"))
+	if w.run(1); leader.core.queue.LastJob() == jobs {
+		t.Error("a raw job was not forwarded")
+	}
+	for _, m := range w.members {
+		s := m.core.Cluster()
+		if it := s.Members[slow.id-1]; s.Tolerates != 0 || !it.Behind || it.Lag <= 0 || len(s.Alarms) > 0 {
+			t.Errorf("member %d says %+v", m.id, s)
+		}
+	}
+	w.trickle(slow, 56)
+	for _, m := range w.members {
+		if !m.alarmed(fmt.Sprintf("member %d has been far behind", slow.id)) {
+			t.Errorf("alarms of member %d: %q", m.id, m.core.Alarms())
+		}
+	}
+	w.narrow()
+	w.run(statusTicks)
+	if w.wantUnfit(); leader.core.Cluster().Tolerates != 1 {
+		t.Error("it does not count after it has caught up")
+	}
+}
+
+func TestRequestWaitsForShortCatchUp(t *testing.T) {
+	w, _, slow, _ := three(t)
+	w.returnsBehind(slow)
+	c := slow.submitLabel()
+	w.trickle(slow, 2)
+	w.narrow()
+	if w.run(statusTicks); !c.ended || c.err != nil {
+		t.Errorf("the submit: %+v", c)
+	}
+}
+
+func TestOnlyLongLagEndsReadiness(t *testing.T) {
+	w, leader, slow, _ := three(t)
+	for range 4 {
+		w.narrow(slow)
+		for range 8 {
+			leader.submitLarge()
+			w.trickle(slow, 1)
+			w.wantUnfit()
+		}
+		w.narrow()
+		w.run(2 * heartbeatTicks)
+	}
+	w.narrow(slow)
+	leader.submitLarge()
+	if w.trickle(slow, 12); !errors.Is(slow.core.Hindrance(), errBehind) {
+		t.Errorf("hindrance after 12 s: %v", slow.core.Hindrance())
+	}
+}
+
+func TestEntriesAfterSnapshotAreKept(t *testing.T) {
+	for _, tc := range []struct {
+		name      string
+		documents int // of 4 KiB, while the receiver gets no entries
+		snapshots uint64
+	}{{"within the bound", 30, 1}, {"beyond it", 80, 2}} {
+		t.Run(tc.name, func(t *testing.T) {
+			w := newWorld(t, 3)
+			w.cfg = func(c *Config) { c.RetainEntries, c.RetainBytes = 5, 64<<10 }
+			for _, m := range w.members {
+				m.start()
+			}
+			leader, slow := w.leader(), w.follower()
+			leader.must(setPrinter("p", "tray:/a"), nil)
+			load := func(documents int) {
+				for range documents {
+					leader.submitLarge()
+					w.run(1)
+				}
+				w.run(statusTicks)
+			}
+			w.cut = func(from, to uint64) bool { return from == slow.id || to == slow.id }
+			load(10)
+			w.cut, slow.fetchHangs = func(_, _ uint64) bool { return false }, true
+			w.until("it fetches a snapshot", func() bool { return slow.fetch != nil })
+			w.narrow(slow)
+			leader.stalled = true // so that the snapshot lacks the next entries
+			load(10)
+			if err := slow.takeSnapshot(); err != nil {
+				t.Fatal(err)
+			}
+			leader.stalled = false
+			load(tc.documents)
+			w.narrow()
+			slow.fetchHangs = false
+			w.until("it has caught up", func() bool { return slow.core.applied == leader.core.applied })
+			if n := slow.core.counts.SnapshotsInstalled; n != tc.snapshots {
+				t.Errorf("it installed %d snapshots, want %d", n, tc.snapshots)
+			}
+			if load(10); len(leader.core.snapshots.resumeAt) > 0 {
+				t.Error("the leader still keeps entries for it")
+			}
+		})
+	}
+}
