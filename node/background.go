@@ -65,8 +65,8 @@ func (n *Node) reclaim(ctx context.Context) {
 			continue
 		}
 		if err != nil && ctx.Err() == nil && lg == n.currentLog() {
-			n.post(func(*consensus.Core) error {
-				return fmt.Errorf("this member cannot free space in its log and stops: %w", err)
+			n.post(func(c *consensus.Core) error {
+				return unlessDataLost(c, fmt.Errorf("this member cannot free space in its log and stops: %w", err))
 			})
 			return
 		}

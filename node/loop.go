@@ -41,6 +41,10 @@ func (n *Node) run(ctx context.Context, c *consensus.Core) error {
 
 	err := n.loop(ctx, c, sync.OnceValue(func() error {
 		quarantine()
+		if c.DataLost() {
+			n.logger.Error("files of the data directory are missing", "alarms", c.Alarms())
+			return nil
+		}
 		n.logger.Error(c.Quarantine())
 		return n.recordQuarantine(c.Quarantine())
 	}))
@@ -70,7 +74,7 @@ func (n *Node) loop(ctx context.Context, c *consensus.Core, quarantined func() e
 		case <-stopped:
 			return nil
 		case <-tick.C:
-			if err := c.Tick(n.now()); err != nil {
+			if err := unlessDataLost(c, c.Tick(n.now())); err != nil {
 				return err
 			}
 			n.noteHindrance(c.Hindrance())

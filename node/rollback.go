@@ -87,6 +87,9 @@ func (n *Node) keepPromises(ctx context.Context, cluster string) {
 }
 
 func (n *Node) writePromises(b []byte) {
+	if n.dataLost.Load() {
+		return
+	}
 	path := n.dir.file(promisesFile)
 	err := os.WriteFile(path+".tmp", b, 0o600)
 	if err == nil {

@@ -92,6 +92,9 @@ func (n *Node) readContents(store *boltStore) (*contents, error) {
 
 func (n *Node) copyStore() (path string, err error) {
 	f, err := os.CreateTemp(n.cfg.Dir, "state-copy-*.tmp")
+	if err != nil && n.dataLost.Load() {
+		f, err = os.CreateTemp("", "printq-state-copy-*.tmp")
+	}
 	if err != nil {
 		return "", err
 	}

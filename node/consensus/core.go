@@ -137,6 +137,7 @@ type Core struct {
 	promises   map[uint64]promise
 	quarantine string // why it does not; empty: it does
 	rolledBack bool
+	dataLost   bool // see data_lost.go
 }
 
 // A vote is the part of raft's hard state that must be durable before anything rests on it.
@@ -213,6 +214,9 @@ func (c *Core) publishAccess() {
 func (c *Core) Tick(now Instant) error {
 	c.noteClock(now)
 	c.ticks++
+	if c.ticks%statusTicks == 0 {
+		c.DataLost() // an idle member has no sync that would find out
+	}
 	if c.quarantine != "" {
 		if c.ticks%statusTicks == 0 {
 			c.sendStatus()
@@ -265,12 +269,12 @@ func (c *Core) Step(now Instant) (more bool, err error) {
 	c.forward()
 	c.propose()
 	c.askReads()
-	if more = c.raft.HasReady(); more {
+	if more = c.hasReady(); more {
 		if err := c.processReady(); err != nil {
 			return false, err
 		}
 	}
-	if c.quarantine == "" { // a batch would trim lines and release documents
+	if c.quarantine == "" || c.dataLost { // at a member that differs, a batch would trim lines and release documents
 		c.flush(false)
 	}
 	return more, nil

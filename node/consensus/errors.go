@@ -27,6 +27,10 @@ var (
 	ErrStopping = errors.New("member is stopping")
 	// ErrDiverged: this member is quarantined. It comes together with ErrNoQuorum.
 	ErrDiverged = errors.New("this member's state differs from the majority's")
+	// ErrDataLost: this member is quarantined, because its files were deleted, moved or replaced. It comes together with ErrNoQuorum.
+	ErrDataLost = errors.New("files of this member's data directory are missing")
+	// ErrAllDataLost takes the place of ErrDataLost if that is true of every member.
+	ErrAllDataLost = errors.New("files of the data directory are missing, and no other member has a copy")
 	// ErrRolledBack ends a member whose disk lacks what it has promised to the others.
 	ErrRolledBack = errors.New("this member's disk was rolled back")
 

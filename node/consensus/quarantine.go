@@ -8,13 +8,25 @@ import (
 
 // A member that differs from a majority of the voters is quarantined (R14). It may hold the only copy of accepted jobs,
 // so it keeps running and keeps everything that it has. It answers stale reads and sends its status. Raft gets no more
-// ticks or messages, and the store no more batches.
+// ticks or messages, and the store no more batches. data_lost.go has the other cause of a quarantine.
 
 // Quarantine returns why this member is quarantined, or "". A shell that sees it for the first time syncs the log,
 // stops reclaiming it, and keeps the text for Config.Quarantine.
 func (c *Core) Quarantine() string { return c.quarantine }
 
-func errQuarantined() error {
+func (c *Core) enterQuarantine(why string) {
+	c.quarantine = why
+	c.noteLeader()
+	c.abandon(c.errQuarantined())
+}
+
+func (c *Core) errQuarantined() error {
+	switch {
+	case c.allDataLost():
+		return fmt.Errorf("%w: %w; nothing was stored: do not stop this member, and see its alarms or its log", ErrNoQuorum, ErrAllDataLost)
+	case c.dataLost:
+		return fmt.Errorf("%w: %w; nothing was stored: ask another member", ErrNoQuorum, ErrDataLost)
+	}
 	return fmt.Errorf("%w: %w, so it is quarantined; nothing was stored: ask another member, or read with consistency=stale", ErrNoQuorum, ErrDiverged)
 }
 
@@ -22,6 +34,8 @@ func (c *Core) standing() nodepb.History_Standing {
 	switch {
 	case c.rolledBack:
 		return nodepb.History_ROLLED_BACK
+	case c.dataLost:
+		return nodepb.History_DATA_LOST
 	case c.quarantine != "":
 		return nodepb.History_QUARANTINED
 	}
@@ -65,17 +79,18 @@ func (c *Core) heedMajority() {
 			continue
 		}
 		if against[s]++; against[s] > len(c.conf.GetVoters())/2 {
-			c.quarantine = fmt.Sprintf("this member is quarantined: it differs from the majority at entry %d or before, because a member's disk "+
+			c.enterQuarantine(fmt.Sprintf("this member is quarantined: it differs from the majority at entry %d or before, because a member's disk "+
 				"was rolled back, or this one's disk or memory is faulty. It may hold the only copy of accepted jobs: list them here with "+
-				"`printq jobs --stale` and save their documents, then run `printq member replace %d` at another member", at, c.id)
-			c.noteLeader()
-			c.abandon(errQuarantined())
+				"`printq jobs --stale` and save their documents, then run `printq member replace %d` at another member", at, c.id))
 		}
 	}
 }
 
 // historyAlarms says what keeps members apart.
 func (c *Core) historyAlarms() (texts []string) {
+	if c.dataLost {
+		return []string{c.quarantine + ": " + c.dataLostRemedy(c.id)}
+	}
 	if c.quarantine != "" {
 		return []string{c.quarantine}
 	}
@@ -86,6 +101,8 @@ func (c *Core) historyAlarms() (texts []string) {
 		case c.peer(id).theirs.GetStanding() == nodepb.History_QUARANTINED:
 			texts = append(texts, fmt.Sprintf("member %d is quarantined because it differs from the majority, and may hold the only copy of "+
 				"accepted jobs: save them first (printq jobs --stale, at that member), then: printq member replace %[1]d", id))
+		case c.peer(id).theirs.GetStanding() == nodepb.History_DATA_LOST:
+			texts = append(texts, fmt.Sprintf("member %d has lost files of its data directory: %s", id, c.dataLostRemedy(id)))
 		case at != 0:
 			texts = append(texts, fmt.Sprintf("member %d and this one differ at entry %d or before, and each may hold the only copy of "+
 				"accepted jobs: keep both data directories, and start all members so that a majority decides", id, at))

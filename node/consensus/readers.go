@@ -53,7 +53,7 @@ func (c *Core) keepsUp() bool {
 func (c *Core) LeftBehind() error {
 	switch {
 	case c.quarantine != "":
-		return errQuarantined()
+		return c.errQuarantined()
 	case c.contact.silence < behindTime:
 		return nil
 	}

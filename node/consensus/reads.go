@@ -47,7 +47,7 @@ const readTicks = 10
 // up waiting.
 func (c *Core) Barrier(done func(Position, error)) (cancel func()) {
 	if c.quarantine != "" {
-		done(Position{}, errQuarantined())
+		done(Position{}, c.errQuarantined())
 		return func() {}
 	}
 	b := &barrier{done: done}

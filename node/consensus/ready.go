@@ -20,7 +20,11 @@ func (c *Core) processReady() error {
 	rd := c.raft.Ready()
 	before, after := c.splitMessages(rd)
 	c.send(before)
-	if err := c.save(rd); err != nil {
+	err := c.save(rd)
+	if (rd.MustSync || err != nil) && c.DataLost() { // a restart would not find what was saved, so nobody may rely on it
+		return nil
+	}
+	if err != nil {
 		return err
 	}
 	c.send(after)
@@ -34,6 +38,9 @@ func (c *Core) processReady() error {
 	c.serveReads()
 	return nil
 }
+
+// hasReady reports whether processReady has work. A round that found files missing is never finished, and none follows it.
+func (c *Core) hasReady() bool { return !c.dataLost && c.raft.HasReady() }
 
 // splitMessages separates the messages that may leave before the save from those that rest on it: answers to votes and
 // appends, and everything while the term or the vote is new.

@@ -103,7 +103,7 @@ func (c *Core) admit(cmd *queuepb.Command, payload []byte) error {
 	case q.stopping:
 		return fmt.Errorf("%w: ask another member", ErrStopping)
 	case c.quarantine != "":
-		return errQuarantined()
+		return c.errQuarantined()
 	case len(payload) > queue.MaxInline:
 		return fmt.Errorf("%w: %d bytes in one command, the limit is %d", ErrTooLarge, len(payload), queue.MaxInline)
 	case len(q.pending) >= c.cfg.MaxPending || q.bytes+proto.Size(cmd)+len(payload) > c.cfg.MaxPendingBytes:

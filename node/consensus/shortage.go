@@ -170,6 +170,8 @@ func (c *Core) WouldHandBack(id uint64) bool {
 // A member that has yet to catch up always has one, even without a leader.
 func (c *Core) Hindrance() error {
 	switch short := c.spaceHindrance(); {
+	case c.dataLost:
+		return c.errQuarantined()
 	case c.othersLeader() != 0:
 		return fmt.Errorf("%w: this member is cut off: the others have a leader, whose messages do not arrive here", ErrNoQuorum)
 	case c.leader == 0 && c.catchUp.behind: // or it would be ready from the leader's first message until the next tick

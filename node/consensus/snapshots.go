@@ -84,7 +84,7 @@ func (c *Core) Fetched(meta *raftpb.SnapshotMetadata) error {
 }
 
 func (c *Core) processAll() error {
-	for c.raft.HasReady() {
+	for c.hasReady() {
 		if err := c.processReady(); err != nil {
 			return err
 		}

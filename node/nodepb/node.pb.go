@@ -208,6 +208,7 @@ const (
 	History_SERVING     History_Standing = 0
 	History_QUARANTINED History_Standing = 1 // it differs from the majority
 	History_ROLLED_BACK History_Standing = 2 // it ends, because its disk has lost a promise
+	History_DATA_LOST   History_Standing = 3 // files of its data directory were deleted, moved or replaced
 )
 
 // Enum value maps for History_Standing.
@@ -216,11 +217,13 @@ var (
 		0: "SERVING",
 		1: "QUARANTINED",
 		2: "ROLLED_BACK",
+		3: "DATA_LOST",
 	}
 	History_Standing_value = map[string]int32{
 		"SERVING":     0,
 		"QUARANTINED": 1,
 		"ROLLED_BACK": 2,
+		"DATA_LOST":   3,
 	}
 )
 
@@ -1822,7 +1825,7 @@ const file_node_proto_rawDesc = "" +
 	"\aUNTRIED\x10\x03\"8\n" +
 	"\x04Echo\x12\x16\n" +
 	"\x06number\x18\x01 \x01(\x04R\x06number\x12\x18\n" +
-	"\apadding\x18\x02 \x01(\fR\apadding\"\x91\x03\n" +
+	"\apadding\x18\x02 \x01(\fR\apadding\"\xa0\x03\n" +
 	"\aHistory\x12\x18\n" +
 	"\asession\x18\x01 \x01(\x06R\asession\x12\x10\n" +
 	"\x03seq\x18\x02 \x01(\x04R\x03seq\x12\x14\n" +
@@ -1835,11 +1838,12 @@ const file_node_proto_rawDesc = "" +
 	"\x04term\x18\t \x01(\x04R\x04term\x12<\n" +
 	"\bstanding\x18\n" +
 	" \x01(\x0e2 .printq.node.v1.History.StandingR\bstanding\x123\n" +
-	"\bpromises\x18\v \x03(\v2\x17.printq.node.v1.PromiseR\bpromises\"9\n" +
+	"\bpromises\x18\v \x03(\v2\x17.printq.node.v1.PromiseR\bpromises\"H\n" +
 	"\bStanding\x12\v\n" +
 	"\aSERVING\x10\x00\x12\x0f\n" +
 	"\vQUARANTINED\x10\x01\x12\x0f\n" +
-	"\vROLLED_BACK\x10\x02\"_\n" +
+	"\vROLLED_BACK\x10\x02\x12\r\n" +
+	"\tDATA_LOST\x10\x03\"_\n" +
 	"\aPromise\x12\x16\n" +
 	"\x06member\x18\x01 \x01(\x04R\x06member\x12\x12\n" +
 	"\x04term\x18\x02 \x01(\x04R\x04term\x12\x12\n" +

@@ -3,16 +3,19 @@ package cluster
 import (
 	"context"
 	"encoding/hex"
+	"errors"
 	"fmt"
 	"io"
 	nethttp "net/http"
 	"strconv"
 	"time"
 
+	"printq/http/access"
 	"printq/http/api"
 	"printq/http/internal/call"
 	"printq/internal/disk/backup"
 	"printq/node"
+	"printq/node/consensus"
 	"printq/queue"
 	"printq/queue/queuepb"
 )
@@ -24,7 +27,8 @@ type Backups interface {
 }
 
 // backup streams a backup. It holds everybody's documents, so the log names who asked for it before the first byte is sent.
-// That entry also makes this member as recent as the leader.
+// That entry also makes this member as recent as the leader. If no member can store the entry because all have lost their files,
+// the administrator on this host still gets the backup, as is the rule for single documents.
 func (h *Handler) backup(w *call.Response, r *nethttp.Request) error {
 	var body api.Backup
 	cause, err := h.ReadCause(w, r, &body, &body.Cause)
@@ -46,7 +50,10 @@ func (h *Handler) backup(w *call.Response, r *nethttp.Request) error {
 		return err
 	}
 	header := backup.Header{Begun: time.Now().UTC(), Software: h.version}
-	if err := h.recordBackup(w, r, &queuepb.RecordBackup{Encrypted: len(recipients) > 0, Cause: cause}); err != nil {
+	err = h.recordBackup(w, r, &queuepb.RecordBackup{Encrypted: len(recipients) > 0, Cause: cause})
+	if errors.Is(err, consensus.ErrAllDataLost) && access.From(r.Context()).Name == queue.Administrator {
+		h.Logger.Warn("an administrator saves a backup that the audit log cannot record, because the data directory is lost")
+	} else if err != nil {
 		return err
 	}
 	if len(recipients) > 0 {
@@ -112,7 +119,10 @@ func (h *Handler) backupSaved(w *call.Response, r *nethttp.Request) error {
 	case body.Begun.Unix() <= 0 || body.Begun.After(time.Now().Add(24*time.Hour)):
 		return call.Invalid("begun must be the %s of a backup", api.HeaderBackupBegun)
 	}
-	if err := h.recordBackup(w, r, &queuepb.RecordBackup{Saved: body.Begun.UnixNano(), Encrypted: body.Encrypted, Sha256: sum, Cause: cause}); err != nil {
+	err = h.recordBackup(w, r, &queuepb.RecordBackup{Saved: body.Begun.UnixNano(), Encrypted: body.Encrypted, Sha256: sum, Cause: cause})
+	if errors.Is(err, consensus.ErrAllDataLost) { // a retry would not help
+		return call.Impossible("%v", consensus.ErrAllDataLost)
+	} else if err != nil {
 		return err
 	}
 	return w.JSON(nethttp.StatusOK, h.describeCluster())

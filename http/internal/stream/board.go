@@ -116,7 +116,7 @@ func (b *board) take(last *snapshot) (*snapshot, error) {
 // cluster also calls this member cut off if it gets no entries from its leader or is quarantined, so that a page goes on at another.
 func (b *board) cluster() node.ClusterStatus {
 	s := b.node.Cluster()
-	if err := b.leftBehind(); err != nil && (s.Leader != 0 || errors.Is(err, consensus.ErrDiverged)) {
+	if err := b.leftBehind(); err != nil && (s.Leader != 0 || errors.Is(err, consensus.ErrDiverged) || errors.Is(err, consensus.ErrDataLost)) {
 		s.Members = slices.Clone(s.Members)
 		for i, m := range s.Members {
 			s.Members[i].CutOff = m.CutOff || m.ID == s.ID

@@ -9,6 +9,7 @@ import (
 	"errors"
 	"log/slog"
 	"net/netip"
+	"sync/atomic"
 
 	"printq/http"
 	"printq/http/access"
@@ -56,6 +57,8 @@ type Member struct {
 	raw  []*raw.Server // one for each of Config.Raw
 
 	rawRecord *rawRecord
+
+	rescueAlarm atomic.Pointer[string] // see serveRescue; nil: none
 
 	failover *failoverPorts // all ports for clients but that of Config.HTTP
 	proxies  []netip.Prefix // Config.Proxies

@@ -6,6 +6,7 @@ import (
 	"errors"
 	"net"
 	"path/filepath"
+	"runtime"
 	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
@@ -76,6 +77,9 @@ func (n servedNode) Ready() error { return cmp.Or(n.watchedNode.Ready(), n.membe
 // Cluster is node.Node's, with alarms about ports that cannot be opened, refused raw jobs, the directory, failing notifications and expiry.
 func (n servedNode) Cluster() node.ClusterStatus {
 	s := n.watchedNode.Cluster()
+	if alarm := n.member.rescueAlarm.Load(); alarm != nil {
+		s.Alarms = append(s.Alarms, *alarm)
+	}
 	s.Alarms = append(s.Alarms, n.member.failover.alarms()...)
 	refusals := n.member.rawRefusals()
 	s.Alarms = append(s.Alarms, rawAlarms(refusals, time.Now())...)
@@ -171,7 +175,10 @@ func (m *Member) serveClients(ctx context.Context) error {
 	serve(m.ports.pprof, "pprof", servePprof)
 	group.Go(func() error { return m.failover.run(ctx) })
 	group.Go(func() error { m.certificate.watch(ctx); return nil })
-	group.Go(func() error { return m.serveAdministrator(ctx) })
+	if runtime.GOOS != "windows" { // files have no mode there that would protect a socket
+		group.Go(func() error { return m.serveAdministrator(ctx) })
+		group.Go(func() error { return m.serveRescue(ctx) })
+	}
 	group.Go(func() error { m.access.WatchDirectory(ctx); return nil })
 	group.Go(func() error { m.watchExpiries(ctx); return nil })
 	group.Go(func() error { m.advertise(ctx); return nil })

@@ -7,7 +7,6 @@ import (
 	"net"
 	"os"
 	"path/filepath"
-	"runtime"
 
 	"printq/internal/connect"
 )
@@ -15,9 +14,6 @@ import (
 // serveAdministrator serves HTTP on a socket in the data directory until ctx ends. Only the user who runs the member can
 // open it, so whoever comes that way administers the cluster without a token.
 func (m *Member) serveAdministrator(ctx context.Context) error {
-	if runtime.GOOS == "windows" { // files have no mode there that would protect it
-		return nil
-	}
 	select {
 	case <-m.node.Started(): // now the data directory belongs to this process
 	case <-ctx.Done():
@@ -28,7 +24,11 @@ func (m *Member) serveAdministrator(ctx context.Context) error {
 		m.logger.Warn("cannot make the administrator's socket: printq --server DIR will not work for this data directory", "error", err)
 		return nil
 	}
-	defer os.Remove(filepath.Join(m.Dir, connect.Socket))
+	return m.serveSocket(ctx, l, m.Dir)
+}
+
+func (m *Member) serveSocket(ctx context.Context, l net.Listener, dir string) error {
+	defer os.Remove(filepath.Join(dir, connect.Socket))
 	return m.http.Serve(ctx, l)
 }
 
