@@ -107,5 +107,5 @@ func mayBePublic(address string) bool {
 		return ip.IsGlobalUnicast() && !ip.IsPrivate() && !sharedAddresses.Contains(ip.Unmap())
 	}
 	isBelow := func(domain string) bool { return strings.HasSuffix(host, domain) }
-	return strings.Contains(host, ".") && !slices.ContainsFunc([]string{".local", ".internal", ".localhost", ".home.arpa"}, isBelow)
+	return strings.Contains(host, ".") && !slices.ContainsFunc([]string{".local", ".internal", ".localhost", ".home.arpa", ".svc"}, isBelow)
 }
