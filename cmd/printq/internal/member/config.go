@@ -21,6 +21,9 @@ import (
 type Config struct {
 	// ID is this member's number, from 1. Required, unless the data directory or Join says it.
 	ID uint64
+	// BootstrapID is this member's number in Members. If it is set, both count only while Dir is empty and Join is nil.
+	// Recall clears it, unless ID is set as well.
+	BootstrapID uint64
 	// Dir is the data directory, which is made if it does not exist. Required.
 	Dir string
 	// Members are the peer addresses of a new cluster's members, by id. They are needed only while Dir is empty.
@@ -117,6 +120,8 @@ func (c *Config) Check() error {
 	switch {
 	case c.Dir == "":
 		return errors.New("--data is missing: name the directory where this member keeps its data")
+	case c.BootstrapID != 0 && c.ID != 0:
+		return errors.New("give either --id or --bootstrap-id, not both")
 	case c.Join != nil && (c.ID != 0 || len(c.Members) > 0):
 		return errors.New("--join gives this member its id, and needs no list of members: leave out --id and --cluster")
 	case c.ID == 0 && c.Join == nil:

@@ -37,12 +37,27 @@ func (c *Config) recall() (node.Identity, error) {
 	if err != nil {
 		return known, err
 	}
+	c.applyBootstrapID(known)
 	c.Joined = c.Join != nil
 	if known.Member == 0 {
 		return known, nil
 	}
 	c.ID, c.Join, c.Joined = cmp.Or(c.ID, known.Member), nil, !known.Unconverted
 	return known, c.recallAddresses(known)
+}
+
+// applyBootstrapID lets one configuration serve a founding member and its replacements. The data directory comes first, then
+// an invitation, and then the list of founders.
+func (c *Config) applyBootstrapID(known node.Identity) {
+	if c.BootstrapID == 0 || c.ID != 0 {
+		return
+	}
+	if known.Member == 0 && c.Join == nil {
+		c.ID = c.BootstrapID
+	} else if !known.Unconverted { // the conversion needs the list
+		c.Members = nil
+	}
+	c.BootstrapID = 0
 }
 
 // listenAt fills in the addresses that are still empty. The port for members follows that for clients.

@@ -24,6 +24,7 @@ import (
 	"printq/cmd/printq/internal/secret"
 	"printq/http/access"
 	"printq/http/raw"
+	"printq/node"
 )
 
 // serveFlags are the flags of printq serve. Most of them are the member's configuration.
@@ -71,6 +72,7 @@ func (f *serveFlags) register(c *cobra.Command) {
 	p := c.Flags()
 	addConfigFlag(p)
 	p.Uint64Var(&f.ID, "id", 0, "number `N` of this member, from 1; it never changes")
+	p.Uint64Var(&f.BootstrapID, "bootstrap-id", 0, "like --id, but `N` and --cluster are ignored if the data directory has a member or --join is given; for pods that share a template")
 	p.StringVar(&f.Dir, "data", "", "keep all data in `DIR`, which is created if it does not exist")
 	p.Func("cluster", "members of the new cluster by their --peer addresses, or where those of the old one have moved to: `ID=HOST:PORT,...`", f.setMembers)
 	p.BoolVar(&f.Spare, "spare", false, "with --join: vote only in the place of a member that has been silent for ten minutes")
@@ -144,6 +146,13 @@ func (f *serveFlags) setMembers(list string) error {
 // setJoin parses the value of --join.
 func (f *serveFlags) setJoin(text string) error {
 	i, err := access.ParseInvitation(text)
+	// Pods share their variables, so a mistyped invitation for one must not stop the others from starting.
+	// Variables are read in alphabetical order, so BootstrapID and Dir are already set.
+	if err != nil && f.BootstrapID != 0 {
+		if known, _ := node.Identify(f.Dir); known.Member != 0 {
+			return nil
+		}
+	}
 	f.Join = &i
 	return err
 }

@@ -144,7 +144,7 @@ func (s *setup) readSettings() (err error) {
 	if err != nil {
 		return err
 	}
-	if f.ID != 0 || len(f.Members) > 0 || f.Join != nil {
+	if f.ID != 0 || f.BootstrapID != 0 || len(f.Members) > 0 || f.Join != nil {
 		return cli.Usage("%s has id, cluster or join: delete these keys, or start the member that they describe with systemctl enable --now printq", s.file.Path)
 	}
 	f.Join, f.Spare, f.Dir = s.member.Join, f.Spare || s.spare, cmp.Or(f.Dir, s.Installed.Data)
