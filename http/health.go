@@ -3,6 +3,7 @@ package http
 import (
 	"errors"
 	nethttp "net/http"
+	"slices"
 	"time"
 
 	"printq/http/access"
@@ -21,23 +22,31 @@ func (s *Server) livez(w *call.Response, _ *nethttp.Request) error {
 // A member that refuses documents is not ready, so that a load balancer prefers the others. If the leader refuses them, all
 // members do. They then answer 200 with the status "degraded": people must still be able to cancel jobs and see the status.
 func (s *Server) readyz(w *call.Response, r *nethttp.Request) error {
-	code, status, reasons := s.readiness()
+	code, status, reasons := s.readiness(r)
 	if access.From(r.Context()).MayWatch() {
 		reasons = append(reasons, s.node.Cluster().Alarms...)
 	}
 	return w.JSON(code, s.health(status, reasons...))
 }
 
-func (s *Server) readiness() (code int, status string, reasons []string) {
+func (s *Server) readiness(r *nethttp.Request) (code int, status string, reasons []string) {
 	switch err := s.node.Ready(); {
 	case err != nil && !errors.Is(err, node.ErrLeaderRefuses):
 		return nethttp.StatusServiceUnavailable, "not ready", []string{err.Error()}
 	case s.stopping.Err() != nil:
 		return nethttp.StatusServiceUnavailable, "not ready", []string{"this member is stopping"}
+	case r.URL.Query().Has("voter") && awaitsPromotion(s.node.Cluster()):
+		return nethttp.StatusServiceUnavailable, "not ready", []string{"this member does not vote yet"}
 	case err != nil:
 		return nethttp.StatusOK, "degraded", []string{err.Error()}
 	}
 	return nethttp.StatusOK, "ok", nil
+}
+
+// awaitsPromotion reports whether this member is neither a voter nor a spare. It can serve clients, but a rolling restart that
+// counted on it would lose the majority.
+func awaitsPromotion(c node.ClusterStatus) bool {
+	return !slices.ContainsFunc(c.Members, func(m node.MemberStatus) bool { return m.ID == c.ID && (m.Voter || m.Spare) })
 }
 
 // isProbe reports whether a request is a health check as load balancers and Kubernetes send it. They may use no TLS, and
@@ -52,7 +61,7 @@ func (s *Server) answerProbe(rw nethttp.ResponseWriter, r *nethttp.Request) {
 	s.member.Wrap(r.URL.Path, nil, func(w *call.Response, r *nethttp.Request) error {
 		status := nethttp.StatusOK
 		if r.URL.Path == "/readyz" {
-			status, _, _ = s.readiness()
+			status, _, _ = s.readiness(r)
 		}
 		w.Header().Set("Cache-Control", "no-store")
 		if s.stopping.Err() != nil {

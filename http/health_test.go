@@ -51,3 +51,37 @@ func TestProbesGetBareStatus(t *testing.T) {
 		n.Fail("Ready", node.ErrNoQuorum)
 	}
 }
+
+// A nodeWithRole is member 4 of a cluster.
+type nodeWithRole struct {
+	*nodetest.Node
+	self node.MemberStatus
+}
+
+func (n nodeWithRole) Cluster() node.ClusterStatus {
+	return node.ClusterStatus{ID: 4, Members: []node.MemberStatus{{ID: 1, Voter: true}, n.self}}
+}
+
+func TestReadyAsVoter(t *testing.T) {
+	for name, c := range map[string]struct {
+		self         node.MemberStatus
+		hindrance    error
+		plain, voter int
+	}{
+		"voter":            {node.MemberStatus{ID: 4, Voter: true}, nil, 200, 200},
+		"spare":            {node.MemberStatus{ID: 4, Spare: true}, nil, 200, 200},
+		"learner":          {node.MemberStatus{ID: 4}, nil, 200, 503},
+		"not listed yet":   {node.MemberStatus{ID: 2, Voter: true}, nil, 200, 503},
+		"degraded learner": {node.MemberStatus{ID: 4}, node.ErrLeaderRefuses, 200, 503},
+		"cut-off voter":    {node.MemberStatus{ID: 4, Voter: true}, node.ErrNoQuorum, 503, 503},
+	} {
+		n := nodetest.New()
+		n.Fail("Ready", c.hindrance)
+		s := newServer(t, nodeWithRole{n, c.self})
+		for path, want := range map[string]int{"/readyz": c.plain, "/readyz?voter": c.voter} {
+			if w := ask(s, "GET", path, ""); w.Code != want {
+				t.Errorf("%s, %s: %d %s, want %d", name, path, w.Code, w.Body, want)
+			}
+		}
+	}
+}
