@@ -1,6 +1,6 @@
-// Command testprinter runs a printer of package emulator on 127.0.0.1, for trying printq and for testing programs that print.
+// Command testprinter runs a printer of package emulator, for trying printq and for testing programs that print.
 //
-//	go run ./integration/testprinter [-kind label|receipt|laser] [-port 9100] [-control 8640] [-out paper]
+//	go run ./integration/testprinter [-kind label|receipt|laser] [-host 127.0.0.1] [-port 9100] [-control 8640] [-out paper]
 //
 // It prints the command that adds it to a cluster, and then a line for each sheet, which it also writes to a file. A POST to the
 // control port causes a fault, or ends all faults. docs/getting-started.md lists the requests.
@@ -9,6 +9,7 @@
 package main
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"flag"
@@ -39,9 +40,12 @@ var kinds = map[string]kind{
 	"laser":   {"office", "", emulator.Options{ID: "Test laser", Languages: []string{"PCL", "PCLXL"}}, readPage},
 }
 
+const loopback = "127.0.0.1"
+
 // A config has the values of the flags.
 type config struct {
 	kind, out     string
+	host          string
 	port, control int
 	sheetTime     time.Duration
 }
@@ -49,13 +53,14 @@ type config struct {
 func main() {
 	var c config
 	flag.StringVar(&c.kind, "kind", "label", "the `KIND` of printer: label (ZPL), receipt (ESC/POS) or laser (PCL)")
-	flag.IntVar(&c.port, "port", 9100, "take jobs on this `PORT` of 127.0.0.1; 0 picks a free one")
-	flag.IntVar(&c.control, "control", 8640, "take requests for faults on this `PORT` of 127.0.0.1; 0 picks a free one")
+	flag.StringVar(&c.host, "host", loopback, "listen on this `ADDRESS` or host name; anybody who reaches it can print and cause faults")
+	flag.IntVar(&c.port, "port", 9100, "take jobs on this `PORT`; 0 picks a free one")
+	flag.IntVar(&c.control, "control", 8640, "take requests for faults on this `PORT`; 0 picks a free one")
 	flag.StringVar(&c.out, "out", "paper", "write each sheet to a file in `DIR`")
 	flag.DurationVar(&c.sheetTime, "sheet-time", 300*time.Millisecond, "the `TIME` that a sheet takes")
 	flag.Parse()
 	if flag.NArg() > 0 {
-		fmt.Fprintf(os.Stderr, "testprinter takes no arguments. For a fault, run: curl -X POST 127.0.0.1:%d/jam\n", c.control)
+		fmt.Fprintf(os.Stderr, "testprinter takes no arguments. For a fault, run: curl -X POST %s/jam\n", c.address(c.control))
 		os.Exit(2)
 	}
 	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
@@ -76,14 +81,15 @@ func run(ctx context.Context, c config, stdout io.Writer) error {
 	if c.sheetTime < 0 {
 		return fmt.Errorf("-sheet-time must not be negative, got %v", c.sheetTime)
 	}
+	c.host = cmp.Or(c.host, loopback)
 	k.model.PageTime = c.sheetTime
 	p := emulator.NewJetDirect(k.model)
 	defer p.Close()
-	addr, err := start(p, c.port)
+	addr, err := c.start(p)
 	if err != nil {
 		return fmt.Errorf("-port: %w", err)
 	}
-	control, err := net.Listen("tcp", loopback(c.control))
+	control, err := net.Listen("tcp", c.address(c.control))
 	if err != nil {
 		return fmt.Errorf("-control: %w", err)
 	}
@@ -106,11 +112,14 @@ func run(ctx context.Context, c config, stdout io.Writer) error {
 	return nil
 }
 
-func start(p *emulator.JetDirect, port int) (addr string, err error) {
-	if port == 0 {
-		return p.Start()
+func (c config) start(p *emulator.JetDirect) (addr string, err error) {
+	if c.port != 0 {
+		return c.address(c.port), p.StartAt(c.address(c.port))
 	}
-	return loopback(port), p.StartAt(loopback(port))
+	if c.host != loopback {
+		return "", errors.New("with -host, the port must not be 0")
+	}
+	return p.Start()
 }
 
-func loopback(port int) string { return fmt.Sprint("127.0.0.1:", port) }
+func (c config) address(port int) string { return net.JoinHostPort(c.host, fmt.Sprint(port)) }
