@@ -15,13 +15,13 @@ import (
 	"testing"
 	"time"
 
-	"printq/integration/emulator"
 	"printq/integration/internal/harness"
 	"printq/integration/testsize"
 )
 
 // A service is a container in the output of docker-compose config.
 type service struct {
+	Entrypoint  []string
 	Command     []string
 	Environment map[string]string
 	Networks    map[string]struct{ Aliases []string }
@@ -49,13 +49,9 @@ func TestCompose(t *testing.T) {
 	if !ok {
 		harness.Missing(t, "PRINTQ_COMPOSE", "docker-compose is not installed")
 	}
-	const printer = "10.0.0.9"
 	ctx := harness.Within(t, 2*time.Minute)
-	w := &walk{ctx: ctx, t: t, hosts: newHosts(t, "10.0.0.1", "10.0.0.2", "10.0.0.3", printer, computer), exports: map[*host]string{}}
+	w := &walk{ctx: ctx, t: t, hosts: newHosts(t, "10.0.0.1", "10.0.0.2", "10.0.0.3", "10.0.0.4", computer), exports: map[*host]string{}}
 	e, here := &engine{w, tool, map[string]*host{}, map[string]*harness.Process{}}, w.byAddr[computer]
-	p := emulator.NewIPP(emulator.IPPOptions{})
-	t.Cleanup(func() { p.Close() })
-	go p.Serve(w.listen(w.byAddr[printer], printer+":631"))
 	file, err := filepath.Abs("../packaging/compose.yaml")
 	if err != nil {
 		t.Fatal(err)
@@ -76,14 +72,19 @@ func TestCompose(t *testing.T) {
 			w.take(here, strings.Replace(s.command, "docker run --rm printq:VERSION", "printq", 1))
 		}
 	}
-	harness.Until(ctx, t, "the job is printed", func() bool { return len(p.Pages()) == 1 })
+	printed := func() int {
+		labels, _ := filepath.Glob(filepath.Join(e.containers["printer"].home, "paper", "0*"))
+		return len(labels)
+	}
+	harness.Until(ctx, t, "the job is printed", func() bool { return printed() == 1 })
+	w.take(here, "curl -fs -X POST localhost:8640/fix")
 
 	// The computer now acts as another container: with a member's name, and with the one that all share.
 	w.take(here, "curl -fs --cacert printq.pem --oauth2-bearer TOKEN https://printq-3:8631/v1/jobs/1")
 	e.members["printq-1"].Kill()
 	w.take(here, "curl -fs --retry 20 --retry-delay 1 --retry-all-errors --cacert printq.pem --oauth2-bearer TOKEN -H 'Idempotency-Key: 2' "+
-		"--data-binary again https://printq:8631/v1/printers/office/jobs")
-	harness.Until(ctx, t, "the second job is printed", func() bool { return len(p.Pages()) == 2 })
+		"--data-binary again https://printq:8631/v1/printers/labels/jobs")
+	harness.Until(ctx, t, "the second job is printed", func() bool { return printed() == 2 })
 	if said := w.take(here, "curl -s -w '%{http_code}' http://printq-2:8631/v1/jobs"); !strings.HasSuffix(said, "426") {
 		t.Errorf("a request without TLS got %s", said)
 	}
@@ -92,7 +93,7 @@ func TestCompose(t *testing.T) {
 // up starts the services of the compose file.
 func (e *engine) up() {
 	var project struct{ Services map[string]service }
-	if err := json.Unmarshal([]byte(e.take(e.byAddr[computer], e.tool+" config --format json")), &project); err != nil || len(project.Services) != 3 {
+	if err := json.Unmarshal([]byte(e.take(e.byAddr[computer], e.tool+" config --format json")), &project); err != nil || len(project.Services) != 4 {
 		e.t.Fatalf("the file has %d services: %v", len(project.Services), err)
 	}
 	names, volumes, resolver := slices.Sorted(maps.Keys(project.Services)), map[string]bool{}, "127.0.0.1 localhost\n"
@@ -100,10 +101,6 @@ func (e *engine) up() {
 		addr, s := fmt.Sprint("10.0.0.", i+1), project.Services[name]
 		e.containers[name] = e.byAddr[addr]
 		resolver += fmt.Sprintln(addr, name, strings.Join(s.Networks["default"].Aliases, " "))
-		if len(s.Volumes) != 1 || s.Volumes[0].Target != "/var/lib/printq" || volumes[s.Volumes[0].Source] {
-			e.t.Fatalf("%s has no volume of its own for its data: %v", name, s.Volumes)
-		}
-		volumes[s.Volumes[0].Source] = true
 		for _, port := range s.Ports {
 			e.publish(net.JoinHostPort(port.HostIP, port.Published), fmt.Sprint(addr, ":", port.Target))
 		}
@@ -113,6 +110,15 @@ func (e *engine) up() {
 	}
 	for _, name := range names {
 		s, h := project.Services[name], e.containers[name]
+		if s.Entrypoint != nil { // hosts share /tmp, so the paper goes to the home directory
+			command := strings.ReplaceAll(strings.Join(slices.Concat(s.Entrypoint, s.Command), " "), "/tmp/", "")
+			e.serve(h, buildTestPrinter(e.t)+"/"+command)
+			continue
+		}
+		if len(s.Volumes) != 1 || s.Volumes[0].Target != "/var/lib/printq" || volumes[s.Volumes[0].Source] {
+			e.t.Fatalf("%s has no volume of its own for its data: %v", name, s.Volumes)
+		}
+		volumes[s.Volumes[0].Source] = true
 		env := "PRINTQ_DATA=/var/lib/printq PRINTQ_SERVER=/var/lib/printq" // the image's
 		for key, value := range s.Environment {
 			env += fmt.Sprintf(" %s='%s'", key, value)
@@ -122,7 +128,7 @@ func (e *engine) up() {
 	}
 	harness.Until(e.ctx, e.t, "all members are ready", func() bool {
 		return !slices.ContainsFunc(names, func(name string) bool {
-			return e.run(e.byAddr[computer], "curl -fs http://"+name+":8631/readyz") != nil
+			return e.members[name] != nil && e.run(e.byAddr[computer], "curl -fs http://"+name+":8631/readyz") != nil
 		})
 	})
 }

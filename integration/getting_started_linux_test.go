@@ -20,15 +20,22 @@ const shows = `shows() {
 }
 `
 
+// buildTestPrinter returns a directory with the program testprinter.
+func buildTestPrinter(t *testing.T) string {
+	t.Helper()
+	bin := t.TempDir()
+	if out, err := exec.CommandContext(t.Context(), "go", "build", "-o", bin, "./testprinter").CombinedOutput(); err != nil {
+		t.Fatalf("%v: %s", err, out)
+	}
+	return bin
+}
+
 // TestGettingStarted runs the commands of docs/getting-started.md in one shell. A comment `# shows "TEXT"` is a condition to wait for.
 func TestGettingStarted(t *testing.T) {
 	t.Parallel()
 	testsize.NeedFull(t, "it starts a cluster")
 	n := newHosts(t, computer)
-	h, bin := n.byAddr[computer], t.TempDir()
-	if out, err := exec.CommandContext(t.Context(), "go", "build", "-o", bin, "./testprinter").CombinedOutput(); err != nil {
-		t.Fatalf("%v: %s", err, out)
-	}
+	h, bin := n.byAddr[computer], buildTestPrinter(t)
 	page, err := os.ReadFile("../docs/getting-started.md")
 	if err != nil {
 		t.Fatal(err)

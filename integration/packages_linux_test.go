@@ -135,6 +135,7 @@ func TestImage(t *testing.T) {
 	printq := fmt.Sprintf("env -i %s /usr/sbin/chroot --userspec=%d:%d bundle/rootfs %s ", strings.Join(p.Env, " "), p.User.UID, p.User.GID, strings.Join(p.Args, " "))
 	s.want(printq+"version", "printq "+s.run("umoci list --layout image")+" ")
 	s.run(printq + "demo")
+	s.run("/usr/sbin/chroot bundle/rootfs /usr/bin/testprinter -help")
 	s.run(printq + "serve --id 1 --cluster 1=127.0.0.1:8632 >member.log 2>&1 &")
 	s.until(printq + "printers")
 	s.run("test -s bundle/rootfs/var/lib/printq/MANIFEST")

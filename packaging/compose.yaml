@@ -1,12 +1,12 @@
-# Three members of printq on one host, for trials and for the tests of a program: see docs/operating/containers.md.
+# Three members of printq and a test printer on one host, for trials and for the tests of a program: see docs/operating/containers.md.
 # The file .env beside it sets PRINTQ_VERSION, the image's tag, and PRINTQ_SECRET, from "printq secret".
 name: printq
 
 x-member: &member
-  image: printq:${PRINTQ_VERSION:?set it to the tag of the image}
+  image: &image printq:${PRINTQ_VERSION:?set it to the tag of the image}
   pull_policy: never # the image comes from "docker load", not from a registry
   restart: unless-stopped
-  stop_grace_period: 30s # to finish the page in the printer, and to hand over
+  stop_grace_period: 45s # to finish the page in the printer, and to hand over
   networks:
     default:
       aliases: [printq] # one name for all members
@@ -33,6 +33,14 @@ services:
     command: serve --id 3 --advertise-http printq-3:8631 --advertise-peer printq-3:8632
     ports: ["127.0.0.1:8633:8631"]
     volumes: ["data-3:/var/lib/printq"]
+  printer: # an emulated label printer
+    image: *image
+    pull_policy: never
+    restart: unless-stopped
+    hostname: printer
+    entrypoint: testprinter
+    command: -host printer -out /tmp/paper
+    ports: ["127.0.0.1:8640:8640"] # for causing faults
 
 volumes:
   data-1:

@@ -37,6 +37,7 @@ var copied = []struct{ from, to string }{
 	{"packaging/monitoring", "usr/share/printq/monitoring"},
 	{"packaging/examples", "usr/share/printq/examples"},
 	{"packaging/compose.yaml", "usr/share/printq/examples/compose.yaml"},
+	{"packaging/kubernetes.yaml", "usr/share/printq/examples/kubernetes.yaml"},
 	{"README.md", docDir + "/README.md"},
 	{"CHANGELOG.md", docDir + "/CHANGELOG.md"},
 	{"CONTRIBUTING.md", docDir + "/CONTRIBUTING.md"},

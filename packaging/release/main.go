@@ -62,7 +62,7 @@ func run(out, targetList string, r *release) error {
 	if r.out, err = newOutput(out); err != nil {
 		return err
 	}
-	native, err := r.compile(target{runtime.GOOS, runtime.GOARCH})
+	native, err := r.compile(target{runtime.GOOS, runtime.GOARCH}, printqPackage)
 	if err != nil {
 		return err
 	}
@@ -80,7 +80,7 @@ func run(out, targetList string, r *release) error {
 
 // build writes all files of one target.
 func (r *release) build(t target, help []file) error {
-	program, err := r.compile(t)
+	program, err := r.compile(t, printqPackage)
 	if err != nil {
 		return err
 	}
@@ -99,7 +99,11 @@ func (r *release) build(t target, help []file) error {
 	if err := r.writeArchive(t, slices.Concat(minimal, help, forSites(service))); err != nil {
 		return err
 	}
-	if err := r.writeImage(t, minimal); err != nil {
+	testPrinter, err := r.compile(t, testPrinterPackage)
+	if err != nil {
+		return err
+	}
+	if err := r.writeImage(t, slices.Concat(minimal, []file{testPrinter})); err != nil {
 		return err
 	}
 	return r.writePackages(t, slices.Concat(minimal, help, service))

@@ -22,9 +22,9 @@ type goPackage struct {
 	}
 }
 
-// legal returns printq's license, and those of everything else in a target's program.
+// legal returns printq's license, and those of everything else in a target's programs.
 func (r *release) legal(t target) ([]file, error) {
-	list, err := r.command(t.env(), "go", "list", "-deps", "-json=Dir,EmbedFiles,Module", "./cmd/printq")
+	list, err := r.command(t.env(), "go", "list", "-deps", "-json=Dir,EmbedFiles,Module", printqPackage, testPrinterPackage)
 	if err != nil {
 		return nil, err
 	}

@@ -109,14 +109,21 @@ func versionOf(described, commit string, date time.Time, clusterVersion int) str
 	return fmt.Sprintf("%s.%d-dev.%s", parts[1], patch+1, snapshot)
 }
 
-// compile builds printq for a target.
-func (r *release) compile(t target) (file, error) {
-	program := file{path: "usr/bin/printq", source: filepath.Join(r.work, t.os+"-"+t.arch, "printq"), executable: true}
+// The programs of a release. Only the image has the test printer, which the compose file runs.
+const (
+	printqPackage      = "./cmd/printq"
+	testPrinterPackage = "./integration/testprinter"
+)
+
+// compile builds a program for a target.
+func (r *release) compile(t target, pkg string) (file, error) {
+	name := filepath.Base(pkg)
+	program := file{path: "usr/bin/" + name, source: filepath.Join(r.work, t.os+"-"+t.arch, name), executable: true}
 	if t.os == "windows" {
 		program.path, program.source = program.path+".exe", program.source+".exe"
 	}
 	_, err := r.command(t.env(), "go", "build", "-trimpath", "-buildvcs=true", "-ldflags=-s -w -X main.version="+r.version,
-		"-o", program.source, "./cmd/printq")
+		"-o", program.source, pkg)
 	return program, err
 }
 
