@@ -61,5 +61,8 @@ func (s *State) RunsUncountedBatch() bool {
 	return false
 }
 
+// waitsForMember is the reason of a device that only another member than the leader drives.
+const waitsForMember = "waiting-for-member"
+
 // silentReasons are the other reasons that a leader gives a device without having heard from it.
-var silentReasons = []string{WaitsForSite, "timed-out", "waiting-for-member", "other"}
+var silentReasons = []string{WaitsForSite, "timed-out", waitsForMember, "other"}

@@ -48,7 +48,7 @@ func Trouble(reason string) string { return troubles[strings.TrimSuffix(reason, 
 func Cure(reason, detail string) string {
 	trouble, usual := troubles[strings.TrimSuffix(reason, "-error")]
 	switch {
-	case !Blocking(reason), reason == "other", reason == Reserved, reason == Offline && detail != "" && PlainDetail(detail) != noAnswer:
+	case !Blocking(reason), reason == "other", reason == Reserved, reason == waitsForMember, reason == Offline && detail != "" && PlainDetail(detail) != noAnswer:
 		return ""
 	case usual:
 		return trouble.cure

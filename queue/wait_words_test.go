@@ -219,6 +219,7 @@ func TestTroubleInPlainWords(t *testing.T) {
 		{"media-empty", "it is out of paper", "out of paper", "it is out of paper (media-empty); load paper"},
 		{"fuser-over-temp", "50.3", "the device cannot print", "50.3 (fuser-over-temp); look at its display or lights"},
 		{"other", "wrong password", "the device cannot print", "wrong password (other); see printq printer show p"},
+		{waitsForMember, "only member 2", "the device cannot print", "only member 2 (waiting-for-member); see printq printer show p"},
 	} {
 		w := setUp(t, nil)
 		w.submit("p", 1, 1)
