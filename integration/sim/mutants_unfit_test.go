@@ -106,8 +106,8 @@ var unfitBugs = []sourceBug{
 	},
 	{
 		name: "unfit-member-is-ready",
-		old:  `case c.WouldHandBack(c.id):`,
-		new:  `case c.WouldHandBack(c.id) && !PLANTED:`,
+		old:  `case c.lessFitThanLeader(c.id):`,
+		new:  `case c.lessFitThanLeader(c.id) && !PLANTED:`,
 		plan: alone(Defect{Kind: NoRenderer}), text: "it is ready",
 	},
 	{

@@ -131,6 +131,10 @@ type Core struct {
 	checkpoints []checkpoint
 	counts      Counters
 
+	returnDelay returnDelay
+	files       openFiles
+	relay       relay
+
 	// For R14: what raft knew to be committed at the start, the newest promise of each member, and whether this member
 	// still takes part.
 	replayTo   uint64
@@ -236,6 +240,7 @@ func (c *Core) Tick(now Instant) error {
 	c.noteContact()
 	c.reportSnapshots()
 	c.tickTransfer()
+	c.tickRelay()
 	c.keepTime()
 	c.watchEntries()
 	c.testSelf()
@@ -252,6 +257,7 @@ func (c *Core) Tick(now Instant) error {
 		c.raiseVersion()
 		c.changeMembers()
 		c.judgePace()
+		c.watchFiles()
 		c.watchDevices()
 	} else if c.lead.expireAgain {
 		c.expire()

@@ -32,6 +32,7 @@ func (c *Core) Health() *nodepb.Health {
 	h.SyncNanos, h.Untested = int64(c.pace.typical()), !c.selfTest.passed
 	h.Disk, h.Tight, h.JobMemory = c.space.disk, c.tight(diskSpace), c.space.budgets.own
 	h.BehindNanos = int64(c.catchUp.reported())
+	h.DelaysReturn, h.FileLimit = c.ticks < c.returnDelay.until, c.files.limit
 	h.LeaderAlarms = c.leaderAlarms()
 	if c.alarms.printers {
 		h.Unreached = c.unreached.detail

@@ -120,7 +120,7 @@ func (c *Core) changeVoters(members []*queue.Member) {
 	stay := slices.DeleteFunc(slices.Clone(old), func(id uint64) bool { return slices.Contains(drop, id) })
 	if i := slices.Index(drop, c.id); i >= 0 {
 		// An unfit voter would hand leadership back, so add the new voters before handing over.
-		if c.stepAside(filter(stay, func(id uint64) bool { return len(add) == 0 || !c.WouldHandBack(id) })) {
+		if c.stepAside(filter(stay, func(id uint64) bool { return len(add) == 0 || !c.lessFitThanLeader(id) })) {
 			return
 		}
 		drop, stay = slices.Delete(drop, i, i+1), append(stay, c.id)

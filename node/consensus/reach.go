@@ -12,9 +12,10 @@ import (
 // survey (R32). Each step runs only if the one before leaves a reason:
 //
 //  1. The leader probes the devices that stand still.
-//  2. The other voters probe those that it has missed.
+//  2. All voters probe those that it has missed. They do so at the same time, so that a printer that comes and goes looks the
+//     same to all. This step repeats until a difference has lasted, or is gone.
 //  3. Possible heirs that reach one of them probe all other devices.
-//  4. The leader probes again wherever they differ, since a printer may just have been switched on.
+//  4. All voters probe again wherever they differ, since a printer may just have been switched on.
 //
 // It hands over only to a member that reaches all that it reaches, and more. That order has no circles.
 
@@ -32,6 +33,7 @@ type survey struct {
 	next     uint64 // the tick of the next survey
 	// The devices that have kept members from being heirs. They are probed in step 2, which saves step 3 while nothing changes.
 	obstacles []uint64
+	advice    string // see advise
 
 	suspects []queue.DueDevice
 	found    map[uint64]map[uint64]*nodepb.Finding // by member and device
@@ -50,6 +52,7 @@ func (c *Core) watchDevices() {
 	}
 	s := &c.lead.survey
 	s.standing.update(c.queue.DueDevices(), c.ticks)
+	s.advice = c.advise()
 	switch {
 	case s.then != nil && c.ticks >= s.until:
 		c.endStep()
@@ -110,32 +113,60 @@ func (c *Core) endStep() {
 	}
 }
 
+// surveyed returns this leader and the voters that can answer it.
+func (c *Core) surveyed() []uint64 {
+	return append(filter(c.conf.GetVoters(), func(id uint64) bool {
+		return id != c.id && c.linked(c.id, id) && c.peer(id).version >= queue.PaperVersion
+	}), c.id)
+}
+
 // askOthers is step 2.
 func (c *Core) askOthers() {
 	if missed := c.missed(); len(missed) > 0 {
-		voters := filter(c.conf.GetVoters(), func(id uint64) bool {
-			return id != c.id && c.linked(c.id, id) && c.peer(id).version >= queue.PaperVersion
-		})
-		c.beginStep(voters, append(missed, c.lead.survey.obstacles...), c.askHeirs)
+		c.beginStep(c.surveyed(), append(missed, c.lead.survey.obstacles...), c.weighEvidence)
 	} else {
-		c.spareSites()
+		c.noteEvidence()
 	}
 }
 
-// spareSites drops the suspects at sites, unless only others have reached them for a while.
-func (c *Core) spareSites() {
-	s, gains := &c.lead.survey, c.gains(c.Others()...)
-	s.suspects = slices.DeleteFunc(s.suspects, func(d queue.DueDevice) bool {
-		return queue.SiteOf(c.queue.Drive(d.Device).URI) != "" && !s.standing.lasts(d.Device, slices.Contains(gains, d.Device), c.ticks)
-	})
+// noteEvidence records the latest findings about the suspects, and keeps those suspects that only other members reach.
+func (c *Core) noteEvidence() {
+	s, missed, reachedBy := &c.lead.survey, c.missed(), map[uint64][]uint64{}
+	for _, id := range c.Others() {
+		for _, d := range c.gains(id) {
+			reachedBy[d] = append(reachedBy[d], id)
+		}
+	}
+	for _, d := range s.suspects {
+		s.standing.note(d.Device, slices.Contains(missed, d.Device), reachedBy[d.Device], c.ticks)
+	}
+	s.suspects = slices.DeleteFunc(s.suspects, func(d queue.DueDevice) bool { return reachedBy[d.Device] == nil })
+}
+
+// weighEvidence ends the survey, repeats step 2 within a second, or continues with the suspects whose difference has lasted.
+func (c *Core) weighEvidence() {
+	c.noteEvidence()
+	if len(c.gains(c.Others()...)) == 0 {
+		return
+	}
+	s := &c.lead.survey
+	lasting := slices.DeleteFunc(slices.Clone(s.suspects), func(d queue.DueDevice) bool { return !c.lasts(d.Device) })
+	if len(lasting) == 0 {
+		s.then, s.until = c.askOthers, c.ticks
+		return
+	}
+	s.suspects = lasting
+	c.askHeirs()
+}
+
+// lasts reports whether only other members have reached a device for long enough to act on it.
+func (c *Core) lasts(device uint64) bool {
+	e := c.lead.survey.standing[device].evidence
+	return e.lasted >= siteTicks || e.lasted >= evidenceTicks && queue.SiteOf(c.queue.Drive(device).URI) == ""
 }
 
 // askHeirs is step 3.
 func (c *Core) askHeirs() {
-	c.spareSites()
-	if len(c.gains(c.Others()...)) == 0 {
-		return
-	}
 	heirs := c.reachMore(c.Others(), c.lead.survey.obstacles)
 	var rest []uint64
 	if len(heirs) > 0 {
@@ -151,18 +182,20 @@ func (c *Core) confirm(heirs, rest []uint64) {
 	lacking := filter(rest, func(d uint64) bool {
 		return slices.ContainsFunc(heirs, func(id uint64) bool { return !s.open(id, d) })
 	})
-	c.beginStep([]uint64{c.id}, append(lacking, c.gains(c.Others()...)...), func() { c.conclude(heirs) })
+	c.beginStep(c.surveyed(), append(lacking, c.gains(c.Others()...)...), func() { c.conclude(heirs) })
 }
 
 func (c *Core) conclude(heirs []uint64) {
 	s := &c.lead.survey
 	s.standing.update(c.queue.DueDevices(), c.ticks)
+	c.noteEvidence()
 	s.obstacles = nil
 	for _, id := range c.Others() {
 		lacks := c.lacks(id, slices.Sorted(maps.Keys(s.found[id])))
 		s.obstacles = append(s.obstacles, lacks[:min(1, len(lacks))]...)
 	}
 	for _, d := range c.gains(c.Others()...) {
+		s.standing.conclude(d)
 		c.noteUnreached(s.found[c.id][d])
 	}
 	heirs = c.reachMore(heirs, c.devices())
@@ -176,7 +209,9 @@ func (c *Core) conclude(heirs []uint64) {
 	}
 	if most > 0 && c.decides() && c.ticks >= c.lead.asideUntil {
 		c.logger.Warn("handing leadership over, because another member reaches more printers", "devices", most)
-		c.unreached.holdDown(c.ticks)
+		if c.alarms.printers {
+			c.delayReturn()
+		}
 		c.stepAside(filter(heirs, func(id uint64) bool { return len(c.gains(id)) == most }))
 	}
 }
@@ -230,8 +265,17 @@ func (c *Core) lacks(member uint64, devices []uint64) []uint64 {
 // reachMore returns those of the members that may take over, reach a missed device, and lack none of the given ones.
 func (c *Core) reachMore(members, devices []uint64) []uint64 {
 	return filter(c.eligible(), func(id uint64) bool {
-		theirs := c.shortageOf(id)
-		noWorse := theirs == nodepb.Health_NONE || relative(theirs) || theirs == c.shortage() || c.onlyRations(id)
-		return c.ticks >= c.unreached.heldUntil && noWorse && slices.Contains(members, id) && len(c.gains(id)) > 0 && len(c.lacks(id, devices)) == 0
+		wouldHelp := c.noWorse(id) && !c.returnsTooSoon(id) && !c.sharesFileLimit(id)
+		return wouldHelp && slices.Contains(members, id) && len(c.gains(id)) > 0 && len(c.lacks(id, devices)) == 0
 	})
+}
+
+// noWorse reports whether a member has no shortage that outweighs a printer which this leader misses.
+func (c *Core) noWorse(id uint64) bool {
+	theirs := c.shortageOf(id)
+	if theirs == nodepb.Health_NONE || relative(theirs) || theirs == c.shortage() {
+		return true
+	}
+	// An older program does not stay leader for its own devices, and would hand back at once.
+	return c.onlyRations(id) && (c.peer(id).version >= queue.OwnerVersion || !c.queue.DrivesAlone(id))
 }

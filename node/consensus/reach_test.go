@@ -17,6 +17,9 @@ type probing struct {
 	failTest func()                // what a self-test does instead of passing
 	probes   []probeUnderWay
 	probed   int
+
+	fileLimit uint64
+	exhausted func() bool // nil: never
 }
 
 type probeUnderWay struct {
@@ -46,6 +49,8 @@ func (m *member) SelfTest(done func(bool)) {
 		done(m.failTest == nil)
 	}})
 }
+
+func (m *member) OpenFiles() (uint64, bool) { return m.fileLimit, m.exhausted != nil && m.exhausted() }
 
 func (m *member) endProbes() bool {
 	i := slices.IndexFunc(m.probes, func(p probeUnderWay) bool { return p.until <= m.w.now.Steady })
@@ -91,7 +96,7 @@ func TestLeadershipGoesToWhoReachesMore(t *testing.T) {
 	old.miss("x", "z")
 	a.miss("y", "z")
 	b.miss("z")
-	w.movesTo(b, 15)
+	w.movesTo(b, 20)
 	want := fmt.Sprintf("member %d is unfit to lead: it cannot reach printers that other members reach, such as x (i/o timeout)", old.id)
 	if !b.alarmed(want) || old.core.Hindrance() == nil {
 		t.Errorf("alarms %q, hindrance %v", b.core.Alarms(), old.core.Hindrance())
@@ -202,7 +207,7 @@ func TestDeviceOfOneMember(t *testing.T) {
 	old.must(setPrinter("x", "socket://"+host), nil)
 	old.miss(host)
 	b.miss(host)
-	if w.movesTo(a, 15); a.alarmed("unfit") {
+	if w.movesTo(a, 20); a.alarmed("unfit") {
 		t.Errorf("alarms: %q", a.core.Alarms())
 	}
 	for range paceSamples {

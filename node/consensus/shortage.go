@@ -62,11 +62,23 @@ func (c *Core) onlyRations(id uint64) bool {
 	return c.shortageOf(id) == nodepb.Health_DISK && c.takesSmallJobs(id)
 }
 
+// printsEverything reports whether a member has a shortage with which it still prints all jobs that it accepts.
+func (c *Core) printsEverything(id uint64) bool {
+	return c.shortageOf(id) == nodepb.Health_SLOW || c.onlyRations(id)
+}
+
+// staysForDevices reports whether a member would keep leading despite its shortage. The next job for a device that only it drives
+// would undo a handover.
+func (c *Core) staysForDevices(id uint64) bool {
+	return c.printsEverything(id) && c.queue.DrivesAlone(id)
+}
+
 // setShortage sets an alarm, and tells the others of a change at once. Before the first tick there is no time for a status.
 func (c *Core) setShortage(alarm *bool, on bool) {
 	changed := *alarm != on
 	*alarm = on
 	if changed && c.ticks > 0 {
+		c.watchFiles()
 		c.sendStatus()
 	}
 }
@@ -101,22 +113,28 @@ func (c *Core) relieve() {
 		} else {
 			c.logger.Warn("handing leadership over, because this member is unfit to lead", "reason", c.whyUnfit(c.id))
 		}
+		if c.queue.DrivesAlone(c.id) { // its devices will draw leadership back
+			c.delayReturn()
+		}
 		c.stepAside(heirs)
 	}
 }
 
 // heirs returns the voters to which this leader would hand over because of its shortage. For printers, only a survey can tell.
-// A slow leader still prints, so it keeps the devices that no other member drives, and lets batches end.
+// A slow leader still prints, so it lets batches end.
 func (c *Core) heirs() []uint64 {
 	own := c.shortage()
-	if own == nodepb.Health_NONE || own == nodepb.Health_PRINTERS || own == nodepb.Health_SLOW && (c.queue.DrivesAlone(c.id) || c.queue.RunsUncountedBatch()) {
+	if own == nodepb.Health_NONE || own == nodepb.Health_PRINTERS || c.staysForDevices(c.id) || own == nodepb.Health_SLOW && c.queue.RunsUncountedBatch() {
 		return nil
 	}
 	return filter(c.eligible(), func(id uint64) bool {
 		if own == nodepb.Health_DISK && c.roomToAccept(id).any < 0 { // it has yet to get what is on its way
 			return false
 		}
-		if c.untested(id) {
+		if c.printsEverything(c.id) && c.returnsTooSoon(id) {
+			return false
+		}
+		if c.untested(id) || needsFiles(own) && c.sharesFileLimit(id) {
 			return false
 		}
 		return c.fitToLead(id) || !relative(own) && c.shortageOf(id) == nodepb.Health_SLOW || showsOnlyAtWork(own) && c.onlyRations(id)
@@ -160,7 +178,12 @@ func (c *Core) whyNoHeir() string {
 }
 
 // WouldHandBack reports whether a member has a shortage that the leader does not have, so that it would not lead for long.
+// A member that still prints would stay if it has devices of its own, or is cut off from the present leader.
 func (c *Core) WouldHandBack(id uint64) bool {
+	return c.lessFitThanLeader(id) && !c.staysForDevices(id) && !(relative(c.shortageOf(id)) && c.cutOff(id))
+}
+
+func (c *Core) lessFitThanLeader(id uint64) bool {
 	return id != 0 && c.leader != 0 && c.shortageOf(id) != nodepb.Health_NONE && c.shortageOf(c.leader) == nodepb.Health_NONE
 }
 
@@ -192,7 +215,7 @@ func (c *Core) Hindrance() error {
 		return fmt.Errorf("%w: %w on the leader", ErrLeaderRefuses, shortageError(c.shortageOf(c.leader)))
 	case refusesDocuments(c.shortage()):
 		return fmt.Errorf("%w: this member refuses documents, and others accept them", shortageError(c.shortage()))
-	case c.WouldHandBack(c.id):
+	case c.lessFitThanLeader(c.id):
 		return errors.New(c.whyUnfit(c.id))
 	case c.shortage() != nodepb.Health_NONE && c.shortageOf(c.leader) != nodepb.Health_NONE && c.hasFitFollower():
 		return errors.New(c.whyUnfit(c.id))

@@ -58,24 +58,36 @@ func (c *Core) leaderAlarms() (texts []string) {
 	return append(texts, c.clockAlarms()...)
 }
 
-// whyStays says what keeps this unfit leader from handing over.
+const whyPinned = "leadership is pinned: printq leader unpin"
+
+// whyStays says what keeps this leader from handing over, although it is unfit or a device waits for another member.
 func (c *Core) whyStays() string {
 	const anyway = ": to move anyway, run printq leader transfer"
-	switch own, obstacles := c.shortage(), c.lead.survey.obstacles; {
-	case !c.lead.active || c.whyUnfit(c.id) == "" || c.alarms.stalled || len(c.Others()) == 0:
-	case c.pinned():
-		return "leadership is pinned: printq leader unpin"
+	own, unfit := c.shortage(), c.whyUnfit(c.id) != ""
+	fit := filter(filter(c.Others(), c.IsVoter), c.fitToLead)
+	switch {
+	case !c.lead.active || c.alarms.stalled || len(c.Others()) == 0:
+	case unfit && c.pinned():
+		return whyPinned
 	case c.ticks < c.lead.asideUntil: // it is handing over
-	case own == nodepb.Health_PRINTERS && len(obstacles) > 0:
-		return "others lack printers that it reaches, such as " + c.queue.Drive(obstacles[0]).Printer + anyway
-	case own == nodepb.Health_PRINTERS && c.ticks < c.unreached.heldUntil:
-		return "its last handover did not help" + anyway
-	case own == nodepb.Health_SLOW && c.queue.DrivesAlone(c.id):
+	case needsFiles(own) && allOf(fit, c.sharesFileLimit):
+		return fmt.Sprintf("the other members would run out of open files, too: raise their limit above %d (LimitNOFILE, ulimit -n) and restart them one at a time", c.files.limit)
+	case c.lead.survey.advice != "":
+		return c.lead.survey.advice
+	case c.staysForDevices(c.id) && len(fit) > 0:
 		return "it has devices that no other member drives" + anyway
+	case c.printsEverything(c.id) && allOf(fit, c.returnsTooSoon):
+		return "the other members had to give up leadership a short time ago" + anyway
+	case !unfit:
 	case relative(own) && c.queue.RunsUncountedBatch():
 		return "a handover would leave a running batch of labels in doubt"
 	case !c.hasFitFollower():
 		return "no other member is fit to take over"
 	}
 	return ""
+}
+
+// allOf reports whether there are members, and all of them meet a condition.
+func allOf(members []uint64, meets func(id uint64) bool) bool {
+	return len(members) > 0 && len(filter(members, meets)) == len(members)
 }

@@ -15,27 +15,43 @@ const (
 	idleTicks    = 60 * statusTicks
 )
 
-// siteTicks is for how long others must reach a site that the leader misses. When its line fails or returns, its tunnels follow one by one.
-const siteTicks = 11 * statusTicks
+// Other members must keep reaching a device that the leader misses for evidenceTicks after the first such comparison. A site needs
+// siteTicks: when its line fails or returns, its tunnels follow one by one.
+const (
+	evidenceTicks = 2 * statusTicks
+	siteTicks     = 11 * statusTicks
+)
 
 // standing holds the devices that should be printing or do not answer, by id.
 type standing map[uint64]standingDevice
 
 type standingDevice struct {
 	queue.DueDevice
-	due    uint64 // tick
-	gained uint64 // the tick since which surveys have found that only others reach its site; 0: the last has not
+	evidence
+	due uint64 // tick
+}
+
+// evidence is what the comparisons between the members have shown about a device.
+type evidence struct {
+	missed    bool     // by the leader, in the latest comparison
+	reachedBy []uint64 // the members that reached it although the leader missed it
+	// The tick since which reachedBy has never been empty, and the ticks from then to the latest comparison.
+	since, lasted uint64
+	concluded     bool // a whole survey has confirmed the difference
 }
 
 func (s *standing) update(devices []queue.DueDevice, now uint64) {
 	before := *s
 	*s = standing{}
 	for _, d := range devices {
-		due, gained := now+standTicks, uint64(0)
-		if old, known := before[d.Device]; known && old.Paper == d.Paper && (old.Idle == d.Idle || old.due < due) {
-			due, gained = old.due, old.gained
+		next := standingDevice{DueDevice: d, due: now + standTicks}
+		if old, known := before[d.Device]; known && old.Paper == d.Paper {
+			next.evidence = old.evidence
+			if old.Idle == d.Idle || old.due < next.due {
+				next.due = old.due
+			}
 		}
-		(*s)[d.Device] = standingDevice{d, due, gained}
+		(*s)[d.Device] = next
 	}
 }
 
@@ -55,7 +71,7 @@ func (s standing) takeDue(now uint64) []queue.DueDevice {
 		})
 		list = list[:min(len(list), limit)]
 		for _, d := range list {
-			s[d.Device] = standingDevice{d, now + pause, s[d.Device].gained}
+			s[d.Device] = standingDevice{d, s[d.Device].evidence, now + pause}
 		}
 		return list
 	}
@@ -63,18 +79,21 @@ func (s standing) takeDue(now uint64) []queue.DueDevice {
 	return append(waiting, take(idle, maxSuspects-len(waiting), idleTicks)...)
 }
 
-// lasts takes whether only others reach a device at a site, and reports whether that has been so for siteTicks.
-func (s standing) lasts(device uint64, gained bool, now uint64) bool {
+// note records the result of a comparison. One that shows no difference cancels all earlier ones.
+func (s standing) note(device uint64, missed bool, reachedBy []uint64, now uint64) {
 	d, stands := s[device]
 	if !stands {
-		return false
+		return
 	}
-	switch {
-	case !gained:
-		d.gained = 0
-	case d.gained == 0:
-		d.gained, d.due = now, now+siteTicks
+	if len(reachedBy) == 0 || len(d.reachedBy) == 0 {
+		d.since, d.concluded = now, false
 	}
+	d.missed, d.reachedBy, d.lasted = missed, reachedBy, now-d.since
 	s[device] = d
-	return gained && now >= d.gained+siteTicks
+}
+
+func (s standing) conclude(device uint64) {
+	d := s[device]
+	d.concluded = true
+	s[device] = d
 }

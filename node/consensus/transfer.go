@@ -14,7 +14,7 @@ const handOverTicks = 2 * electionTicks
 const TransferTicks = 2 * handOverTicks
 
 // Transfer hands leadership to a member, or with 0 to the one that is most up to date. It continues over the following
-// ticks. If another member leads, it is asked to do so.
+// ticks. If another member leads, it is asked to do so. A member that is cut off from the leader gets leadership by way of a third.
 func (c *Core) Transfer(to uint64) {
 	if c.leader != c.id {
 		if c.leader != 0 {
@@ -27,6 +27,11 @@ func (c *Core) Transfer(to uint64) {
 	}
 	if to == 0 || to == c.id {
 		return
+	}
+	c.relay = relay{}
+	if via := c.bridgeTo(to); via != 0 {
+		c.relay = relay{via: via, to: to, at: c.ticks + handOverTicks}
+		to = via
 	}
 	c.lead.transferTo, c.lead.transferUntil = to, c.ticks+handOverTicks
 	c.raft.TransferLeader(to)
@@ -42,6 +47,25 @@ func (c *Core) tickTransfer() {
 	case c.raft.BasicStatus().LeadTransferee == 0:
 		c.raft.TransferLeader(l.transferTo)
 	}
+}
+
+// A relay is the second half of a transfer to a member that was cut off from the leader. It waits until the tick at, so that the
+// member can catch up.
+type relay struct{ via, to, at uint64 }
+
+func (c *Core) tickRelay() {
+	if r := c.relay; c.ticks == r.at && c.leader == r.via {
+		c.Transfer(r.to)
+	}
+}
+
+// bridgeTo returns a voter through which leadership can pass to a member that is cut off from this leader. It returns 0 if
+// there is none, or none is needed.
+func (c *Core) bridgeTo(id uint64) uint64 {
+	if !c.cutOff(id) || c.spareVotes(id) < 0 {
+		return 0
+	}
+	return c.successor(filter(c.conf.GetVoters(), func(via uint64) bool { return via != c.id && c.electable(via) && c.linked(via, id) }))
 }
 
 // Successor returns the connected voter, other than this member, whose log is most complete; 0: there is none, or

@@ -10,13 +10,8 @@ import (
 	"printq/queue"
 )
 
-const (
-	// recheckTicks is the time between two tries of what has made a member unfit.
-	recheckTicks = 5 * statusTicks
-	// The time for which a member does not hand over for printers again grows by holdFactor from firstHold to maxHold.
-	firstHold, maxHold = 10 * statusTicks, 3600 * statusTicks
-	holdFactor         = 8
-)
+// recheckTicks is the time between two tries of what has made a member unfit.
+const recheckTicks = 5 * statusTicks
 
 // unreached is the shortage of a member that has missed devices which others reach. It outlasts the member's leadership.
 type unreached struct {
@@ -24,18 +19,6 @@ type unreached struct {
 	example uint64          // the one that the alarm names
 	detail  string
 	probing bool
-
-	hold, heldUntil uint64 // ticks
-}
-
-// holdDown slows down the handovers that a fault would cause if it followed the leader around. One that stays with this
-// member ends the hold.
-func (u *unreached) holdDown(now uint64) {
-	if now > u.heldUntil+maxHold {
-		u.hold = 0
-	}
-	u.hold = min(max(holdFactor*u.hold, firstHold), maxHold)
-	u.heldUntil = now + u.hold
 }
 
 // noteUnreached takes this member's finding about a device that another one reaches.
@@ -72,8 +55,8 @@ func (c *Core) recheckUnreached() {
 		for _, f := range found {
 			c.noteUnreached(f)
 		}
-		if follows && len(found) > 0 {
-			u.hold, u.heldUntil = 0, 0
+		if follows && len(found) > 0 { // the fault has stayed with this member, so the handover was right
+			c.returnDelay = returnDelay{}
 		}
 		c.setShortage(&c.alarms.printers, len(u.devices) > 0)
 	})

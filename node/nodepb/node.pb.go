@@ -557,6 +557,10 @@ type Health struct {
 	Untested bool `protobuf:"varint,22,opt,name=untested,proto3" json:"untested,omitempty"`
 	// The alarms that only a leader can raise. Its followers repeat them.
 	LeaderAlarms []string `protobuf:"bytes,23,rep,name=leader_alarms,json=leaderAlarms,proto3" json:"leader_alarms,omitempty"`
+	// It has handed leadership over lately, and asks not to get it back yet.
+	DelaysReturn bool `protobuf:"varint,27,opt,name=delays_return,json=delaysReturn,proto3" json:"delays_return,omitempty"`
+	// How many files it may open; 0: not known.
+	FileLimit uint64 `protobuf:"varint,28,opt,name=file_limit,json=fileLimit,proto3" json:"file_limit,omitempty"`
 	// Missing if it was not measured, or its program is too old to tell.
 	Disk *Disk `protobuf:"bytes,30,opt,name=disk,proto3" json:"disk,omitempty"`
 	// It has found space short lately, and the disks are still near their limit.
@@ -653,6 +657,20 @@ func (x *Health) GetLeaderAlarms() []string {
 		return x.LeaderAlarms
 	}
 	return nil
+}
+
+func (x *Health) GetDelaysReturn() bool {
+	if x != nil {
+		return x.DelaysReturn
+	}
+	return false
+}
+
+func (x *Health) GetFileLimit() uint64 {
+	if x != nil {
+		return x.FileLimit
+	}
+	return 0
 }
 
 func (x *Health) GetDisk() *Disk {
@@ -1770,7 +1788,7 @@ const file_node_proto_rawDesc = "" +
 	"\amembers\x18\x06 \x03(\fR\amembers\x121\n" +
 	"\ahistory\x18\a \x01(\v2\x17.printq.node.v1.HistoryR\ahistory\x12.\n" +
 	"\x06health\x18\b \x01(\v2\x16.printq.node.v1.HealthR\x06health\x12\x1a\n" +
-	"\bsoftware\x18\t \x01(\tR\bsoftware\"\xba\x04\n" +
+	"\bsoftware\x18\t \x01(\tR\bsoftware\"\xfe\x04\n" +
 	"\x06Health\x12\x1a\n" +
 	"\breceives\x18\x01 \x03(\x04R\breceives\x12\x16\n" +
 	"\x06leader\x18\x02 \x01(\x04R\x06leader\x12;\n" +
@@ -1780,7 +1798,10 @@ const file_node_proto_rawDesc = "" +
 	"\n" +
 	"sync_nanos\x18\x15 \x01(\x03R\tsyncNanos\x12\x1a\n" +
 	"\buntested\x18\x16 \x01(\bR\buntested\x12#\n" +
-	"\rleader_alarms\x18\x17 \x03(\tR\fleaderAlarms\x12(\n" +
+	"\rleader_alarms\x18\x17 \x03(\tR\fleaderAlarms\x12#\n" +
+	"\rdelays_return\x18\x1b \x01(\bR\fdelaysReturn\x12\x1d\n" +
+	"\n" +
+	"file_limit\x18\x1c \x01(\x04R\tfileLimit\x12(\n" +
 	"\x04disk\x18\x1e \x01(\v2\x14.printq.node.v1.DiskR\x04disk\x12\x14\n" +
 	"\x05tight\x18\x1f \x01(\bR\x05tight\x12\x1d\n" +
 	"\n" +

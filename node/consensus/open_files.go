@@ -1,0 +1,48 @@
+package consensus
+
+import "printq/node/nodepb"
+
+// Only the leader connects to the printers. If they use up its open files, its followers look fit, but one with the same limit
+// would run out as soon as it led (R32).
+
+const (
+	// filesPerDevice allows for a connection and a document, and for the half of the limit that clients may use.
+	filesPerDevice = 4
+	// exhaustedTicks is for how long a member remembers that it ran out of files. The number varies from moment to moment.
+	exhaustedTicks = 30 * statusTicks
+)
+
+// A fileCounter is a Shell that knows how many files its process may open, and whether nearly all of them are in use.
+type fileCounter interface {
+	OpenFiles() (limit uint64, exhausted bool)
+}
+
+type openFiles struct {
+	limit       uint64 // 0: not known
+	tooFewUntil uint64 // the tick until which the limit counts as too low for the printers
+}
+
+// watchFiles is called once a second, and when a shortage begins or ends. If the limit is ample for the printers, something
+// else has used it up, and another member may do better.
+func (c *Core) watchFiles() {
+	counter, ok := c.shell.(fileCounter)
+	if !ok {
+		return
+	}
+	limit, exhausted := counter.OpenFiles()
+	c.files.limit = limit
+	if exhausted && limit < filesPerDevice*uint64(len(c.devices())) {
+		c.files.tooFewUntil = c.ticks + exhaustedTicks
+	}
+}
+
+// sharesFileLimit reports whether this leader has too few files for the printers, and a member would have no more.
+func (c *Core) sharesFileLimit(id uint64) bool {
+	theirs := c.healthOf(id).GetFileLimit()
+	return c.ticks < c.files.tooFewUntil && theirs != 0 && theirs <= c.files.limit
+}
+
+// needsFiles reports whether a lack of open files can cause a shortage.
+func needsFiles(s nodepb.Health_Shortage) bool {
+	return s == nodepb.Health_OPEN_FILES || s == nodepb.Health_PAGES || s == nodepb.Health_RENDERER || s == nodepb.Health_PRINTERS
+}
