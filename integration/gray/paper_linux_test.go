@@ -24,11 +24,12 @@ type printer struct {
 }
 
 // printerAt adds a printer that is switched off.
-func (c *cluster) printerAt(name string) printer {
+func (c *cluster) printerAt(name string, options ...string) printer {
 	c.T.Helper()
 	port := 9100 + c.printers
 	c.printers++
 	p := &press.Press{Name: fmt.Sprint("zebra-", port), URI: fmt.Sprintf("socket://%s:%d?status=zpl", name, port)}
+	p.URI = strings.Join(append([]string{p.URI}, options...), "&")
 	p.Make(c.ctx, c.Cluster)
 	return printer{p, fmt.Sprintf("%s:%d", c.ip(gateway), port)}
 }

@@ -1,6 +1,7 @@
 package sim
 
 import (
+	"fmt"
 	"slices"
 	"time"
 
@@ -57,6 +58,7 @@ func (w *World) endure() {
 		}
 	}
 	w.vigil, w.neglected = nil, false
+	w.steadyDevices()
 	w.counts.add("defect endured: " + w.defect.Kind.String())
 	if w.defect.Pinned {
 		w.clients.pin(0, func() {})
@@ -131,6 +133,10 @@ func (h *committedLog) hasWork(d *queue.Drive, jobs []*queue.Job) bool {
 func (w *World) couldPrint(t *tray) bool {
 	l := w.leader()
 	switch k := w.defect.Kind; {
+	case t.flaps:
+		return false
+	case t.owner != 0 && k != NoPrinters && k != OtherPrinters:
+		return w.healthyMajority() && w.members[t.owner-1].drawsLeadership(l)
 	case l != nil && (k == NoPrinters || k == OtherPrinters):
 		return !l.misses(t) || !w.defect.Pinned && slices.ContainsFunc(w.committed.members.conf.voters, func(id uint64) bool {
 			m := w.members[id-1]
@@ -140,6 +146,21 @@ func (w *World) couldPrint(t *tray) bool {
 		return false
 	}
 	return w.healthyMajority()
+}
+
+// drawsLeadership reports whether a job for the member's own device must make it the leader. If it is cut off from the leader, an
+// alarm with the command is enough.
+func (m *member) drawsLeadership(leader *member) bool {
+	w := m.w
+	switch {
+	case m.lost() || !w.stays(m) || !slices.Contains(w.committed.members.conf.voters, m.id):
+		return false
+	case m.defective() && !m.rations():
+		return false
+	case leader != nil && leader != m && w.network.cutOff(leader, m):
+		return !leader.alarms(fmt.Sprint("printq leader transfer --to ", m.id))
+	}
+	return m == leader || !w.defect.Pinned
 }
 
 // noteDecisions checks that a driver which gets no paper out does not fill the log.

@@ -64,7 +64,7 @@ func (m *member) showsDefect(leader *member) bool {
 // refuses them all.
 func (m *member) aloneToBlame(d queue.Drive) bool {
 	w, t := m.w, m.w.trayAt(d.URI)
-	return d.Oldest() != nil && w.committed.works(d) && !t.starting() && m.misses(t) && slices.ContainsFunc(w.committed.members.conf.voters, func(id uint64) bool {
+	return t.owner == 0 && d.Oldest() != nil && w.committed.works(d) && !t.starting() && m.misses(t) && slices.ContainsFunc(w.committed.members.conf.voters, func(id uint64) bool {
 		return !w.members[id-1].lost() && !w.members[id-1].misses(t)
 	})
 }
@@ -93,7 +93,7 @@ func (m *member) alarms(want string) bool {
 
 // defectsRequired returns what must occur of the defects in a long range of seeds.
 func defectsRequired() []string {
-	all := []string{"defect of a pinned leader raises an alarm", "defect outlasts all jobs"}
+	all := []string{"defect of a pinned leader raises an alarm", "defect outlasts all jobs", "device flaps", handoverToOwner}
 	for k := NarrowLinks; k < defectKinds; k++ {
 		all = append(all, "defect endured: "+k.String(), "defect raises an alarm: "+k.String())
 	}

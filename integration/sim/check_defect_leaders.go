@@ -10,6 +10,8 @@ import (
 // aftermath is for how long faults that have healed may still move leadership.
 const aftermath = 12 * time.Second
 
+const handoverToOwner = "handover to the member that has a device"
+
 // calm reports whether only the defect and changes of the members can move leadership.
 func (w *World) calm() bool {
 	faults := slices.ContainsFunc(w.plan.Steps, func(s Step) bool { return s.Kind != Submit && s.Kind != SwitchOff })
@@ -25,10 +27,15 @@ func (m *member) checkHandOver(to uint64) {
 	if m.defective() && m.core.Health().GetShortage() != 0 {
 		w.counts.add("defect moves leadership: " + w.defect.Kind.String())
 	}
+	if to != 0 && w.members[to-1].owns() && !m.defective() {
+		w.counts.add(handoverToOwner)
+	}
 	if !w.calm() || !w.stays(m) || to == 0 {
 		return
 	}
+	w.counts.add("handover checked for its reason")
 	if why := m.whyStay(w.members[to-1]); why != "" {
+		w.counts.add("needless handover")
 		w.violated(defectInvariant, "member %d hands over to member %d, although %s (%v)", m.id, to, why, w.defect.Kind)
 	}
 }
@@ -36,16 +43,18 @@ func (m *member) checkHandOver(to uint64) {
 // whyStay returns why the leader must not hand over to a member, or "".
 func (m *member) whyStay(heir *member) string {
 	switch {
-	case !m.defective():
+	case !m.defective() && !heir.owns():
 		return "it is fit"
 	case m.w.defect.Pinned:
 		return "it is pinned"
-	case m.has(NoPrinters) || m.has(OtherPrinters):
+	case m.owns() && (m.rations() || m.has(SlowSyncs)):
+		return "the next job for its own device would undo that"
+	case m.has(NoPrinters) || m.has(OtherPrinters) || !m.defective():
 		booted := func(t *tray) bool { return t.plain != nil && t.plain.restarts.bootedAt > max(0, m.w.now-aftermath) } // nobody reached it
 		if !heir.reachesAllOf(m) && !slices.ContainsFunc(m.w.trays, booted) || m.reachesAllOf(heir) {
 			return "that does not reach all of its printers and more"
 		}
-	case heir.defective():
+	case heir.defective() && m.reachesAllOf(heir):
 		return "that is just as unfit"
 	}
 	return ""

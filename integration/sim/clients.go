@@ -177,7 +177,7 @@ func (c *clients) upload(m *member, sub *submission) {
 	}
 	n := sub.missingChunks[0]
 	chunk := &queuepb.Chunk{Upload: sub.upload, N: n}
-	if c.w.flood != nil { // other plans send what older programs do
+	if c.w.flood != nil || c.w.defect.Reserve { // other plans send what older programs do
 		chunk.Printer = sub.printer
 	}
 	m.propose(&queuepb.Command{Body: &queuepb.Command_Chunk{Chunk: chunk}}, sub.chunk(n),

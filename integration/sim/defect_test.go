@@ -17,7 +17,7 @@ const (
 	dayAhead      = 3
 )
 
-// alone returns plans with a defect and no other fault. The jobs are those of endure. With NoDefect, a printer is off.
+// alone returns plans with a defect and no other fault. The jobs are those of endure. With NoDefect, a printer is off unless some flap.
 func alone(d Defect) func(seed uint64) Plan {
 	return func(seed uint64) Plan {
 		d := d
@@ -31,7 +31,7 @@ func alone(d Defect) func(seed uint64) Plan {
 		for i := range uint64(p.Printers) {
 			p.Devices = append(p.Devices, DeviceKind((seed+i)%uint64(deviceKinds)))
 		}
-		if d.Kind == NoDefect {
+		if p.Outages = d.Owner != 0; d.Kind == NoDefect && d.Flaps == 0 {
 			p.Outages, p.Steps = true, []Step{{At: 5 * time.Second, For: time.Hour, Kind: SwitchOff, B: 1}}
 		}
 		return p
@@ -90,5 +90,22 @@ func TestDefectsAlone(t *testing.T) {
 				t.Errorf("%+v: %d changes of leader, violation: %v", c, n, r.Violation)
 			}
 		})
+	}
+}
+
+// TestNoNeedlessHandovers counts the handovers without a lasting reason, beside the devices that invite them.
+func TestNoNeedlessHandovers(t *testing.T) {
+	testsize.NeedFull(t, "it runs many plans")
+	for _, d := range []Defect{{Flaps: 7}, {Flaps: 3, Owner: 2}, {Kind: ShortDisk, Reserve: true, Member: 1, Owner: 2}} {
+		var counts Counts
+		for seed := range uint64(8) {
+			r := run(t, alone(d)(seed), Mutant{})
+			if counts.Merge(r.Counts); r.Violation != nil {
+				t.Errorf("%+v, seed %d: %v", d, seed, r.Violation)
+			}
+		}
+		if n := counts["needless handover"]; n > 0 {
+			t.Errorf("%+v: %d needless handovers", d, n)
+		}
 	}
 }

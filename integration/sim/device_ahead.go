@@ -29,12 +29,8 @@ func (t *tray) limitJobs() {
 	if !p.LimitsJobs {
 		return
 	}
-	separator := "?"
-	if t.site != nil {
-		separator = "&"
-	}
 	t.jobs = 1 + int((p.Seed+uint64(t.number))%3)
-	t.uri += fmt.Sprint(separator, "jobs=", t.jobs)
+	t.addOption(fmt.Sprint("jobs=", t.jobs))
 }
 
 // capacity returns how many units a stream may have that are not out, or how many jobs a spooler may.

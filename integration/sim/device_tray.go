@@ -3,6 +3,7 @@ package sim
 import (
 	"fmt"
 	"io"
+	"strings"
 	"time"
 
 	"printq/printer"
@@ -42,6 +43,8 @@ type tray struct {
 	hung          bool
 	waiting       []func()
 	down          bool
+	owner         uint64 // the only member that drives it; 0: all do
+	flaps, faded  bool   // it comes and goes; it is out of reach now
 	// Faults for its next unit: crash after printing and before answering, or before printing.
 	crashAfterPrint, crashBeforePrint bool
 }
@@ -62,8 +65,17 @@ func (w *World) addTray(kind DeviceKind) int {
 	}
 	w.place(t)
 	t.limitJobs()
+	t.attach()
 	w.trays = append(w.trays, t)
 	return number
+}
+
+func (t *tray) addOption(option string) {
+	if strings.Contains(t.uri, "?") {
+		t.uri += "&" + option
+	} else {
+		t.uri += "?" + option
+	}
 }
 
 // deviceID is this device's number in the log, or 0 before it is configured.

@@ -25,7 +25,8 @@
 //     time, while people use aliases, redirects, release at the printer and jobs of several documents, stop jobs by force,
 //     replace and remove devices, rename printers and set limits on them.
 //  2. Members and network are healed, apart from a Defect, which every third seed has. New jobs must print beside it within
-//     30 seconds. It stays until all jobs have ended, unless there is no healthy majority. In a plan with outages, the broken
+//     30 seconds. It stays until all jobs have ended, unless there is no healthy majority. Some devices flap meanwhile, or
+//     belong to one member, and every handover must have a reason that lasts. In a plan with outages, the broken
 //     devices stay so and nobody helps, until the working devices have printed all that they can.
 //     Each job that is left must wait by somebody's choice, or have an alarm.
 //  3. The devices are repaired, apart from the dead ones. An administrator takes the jobs from those and replaces them,

@@ -57,6 +57,7 @@ func (w *World) beginDefect() {
 	}
 	w.defect = defect{Defect: d, member: m}
 	w.trace.logf(w.now, "DEFECT of m%d: %+v", m.id, d)
+	w.startFlapping()
 	if d.Kind == WrongClock {
 		m.jumpClock(m.clockError(), 0, false)
 	}
@@ -109,12 +110,12 @@ func (m *member) syncDelay() time.Duration {
 	return time.Duration(250+m.w.defect.Variant%600) * time.Millisecond
 }
 
-// misses reports whether a defect keeps the member from a device. All devices of a site share its line.
+// misses reports whether a defect or the device's URI keeps the member from a device. All devices of a site share its line.
 func (m *member) misses(t *tray) bool {
 	if t.site != nil {
 		return m.missesSite(t.site)
 	}
-	return m.missesPlace(t.number)
+	return t.owner != 0 && t.owner != m.id || m.missesPlace(t.number)
 }
 
 func (m *member) missesSite(s *site) bool { return m.missesPlace(int(s.name[len(s.name)-1])) }
@@ -130,7 +131,7 @@ func (m *member) missesPlace(n int) bool {
 
 // cutFrom reports whether nothing passes between the member and a device.
 func (m *member) cutFrom(t *tray) bool {
-	return m.w.network.deviceCut[m.id][t.number] > 0 || m.misses(t)
+	return m.w.network.deviceCut[m.id][t.number] > 0 || t.faded || m.misses(t)
 }
 
 // blocked reports whether one member's frames do not reach another.

@@ -58,6 +58,7 @@ func (p prober) Probe(targets []consensus.Target, done func([]*nodepb.Finding)) 
 			if p.driver.hub.tunnels[t.site.name] != nil {
 				f.Result = nodepb.Finding_OPEN
 			}
+		case t.owner != 0 && t.owner != p.id:
 		case t.off || p.cutFrom(t):
 			takes = probeTimeout
 		case t.starting():
@@ -93,7 +94,7 @@ func (m *member) watchFitness() {
 		m.core.SetReadHangs(s.hungAt > 0 && m.w.now-s.hungAt >= readsUnfit && m.has(HangingReads))
 		if short := m.has(ShortDisk); short || s.shortDisk {
 			s.shortDisk = short
-			m.core.SetLowDisk(short)
+			m.reportShortDisk(short)
 		}
 		if s.syncs > 0 {
 			m.core.NoteSyncs(s.syncTotal / time.Duration(s.syncs))
@@ -103,6 +104,18 @@ func (m *member) watchFitness() {
 		}
 		return nil
 	})
+}
+
+func (m *member) reportShortDisk(short bool) {
+	const limit = 1 << 30
+	switch {
+	case !m.w.plan.Defect.Reserve:
+		m.core.SetLowDisk(short)
+	case short:
+		m.core.SetDisk(limit*9/10, limit, m.applied)
+	default:
+		m.core.SetDisk(4*limit, limit, m.applied)
+	}
 }
 
 // errUnmade has the effect of the driver's own error for a page that it could not make: nothing was sent.

@@ -17,6 +17,12 @@ type Defect struct {
 	Shared bool `json:",omitempty"`
 	// Pinned pins leadership first.
 	Pinned bool `json:",omitempty"`
+	// Flaps has a bit for each device that comes and goes while the defect is watched, alike for all members.
+	Flaps int `json:",omitempty"`
+	// Owner is the only member that drives the last printer's first device (?member=N); 0: all do. It needs Outages.
+	Owner uint64 `json:",omitempty"`
+	// Reserve leaves a ShortDisk enough space for small jobs.
+	Reserve bool `json:",omitempty"`
 }
 
 // A DefectKind says what a member cannot do.
@@ -63,6 +69,12 @@ func (p Plan) WithDefect() Plan {
 	}
 	if r.IntN(3) == 0 && !d.Shared { // so that no other fault deposes the leader, and all of the wait counts
 		d.At = p.Length + time.Duration(r.Int64N(int64(3*time.Second)))
+	}
+	if d.Kind == NoDefect || r.IntN(4) == 0 {
+		d.Flaps = r.IntN(16) | r.IntN(16)
+	}
+	if p.Outages && (d.Kind == ShortDisk || r.IntN(3) == 0) {
+		d.Owner, d.Reserve = uint64(1+r.IntN(p.Members)), d.Kind == ShortDisk && r.IntN(2) == 0
 	}
 	p.Defect = d
 	return p
