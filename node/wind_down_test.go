@@ -35,3 +35,24 @@ func TestHandoverWindsDown(t *testing.T) {
 		})
 	}
 }
+
+// A stuckPrinter never finishes a page.
+type stuckPrinter struct{ busyLaser }
+
+func (p stuckPrinter) RunEmpty(ctx context.Context) error { return p.WindDown(ctx) }
+func (p stuckPrinter) Finish(ctx context.Context) error   { return p.WindDown(ctx) }
+
+// A single member waits for its printers, but only for the 20 seconds that the manual and the systemd unit allow.
+func TestSingleMemberStopsInTime(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		c := newCluster(t)
+		c.driver, c.list = stuckPrinter{}, map[uint64]string{1: addr(1)}
+		c.all()
+		defer c.end()
+		began := time.Now()
+		err := c.stop[1]()
+		if took := time.Since(began); err != nil || took.Round(time.Second) != 20*time.Second {
+			t.Errorf("it took %v: %v", took, err)
+		}
+	})
+}

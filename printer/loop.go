@@ -88,8 +88,8 @@ func (l *loop) changed(drives []queue.Drive) {
 	}
 }
 
-func (l *loop) finish(quiet chan struct{}, all bool) {
-	l.quiet, l.drain = append(l.quiet, quiet), l.drain || all
+func (l *loop) finish(all bool) {
+	l.drain = l.drain || all
 	for _, w := range l.workers {
 		if all || w.core.holdsReports() {
 			w.core.Drain()
@@ -98,13 +98,13 @@ func (l *loop) finish(quiet chan struct{}, all bool) {
 	}
 }
 
-// checkQuiet lets Finish and WindDown return once their devices are quiet.
+// checkQuiet lets Finish, WindDown and RunEmpty return once their devices are quiet.
 func (l *loop) checkQuiet() {
 	if len(l.quiet) == 0 {
 		return
 	}
 	for _, w := range l.workers {
-		if (l.drain || w.core.drain) && !w.core.Quiet() {
+		if (l.drain || w.core.drain) && w.core.delaysStop() {
 			return
 		}
 	}

@@ -76,7 +76,10 @@ func TestUnstoredPageLeavesNoDoubtAtAHandover(t *testing.T) {
 	l, d, _ := unwritablePages(t, func(l *fakeLog) {
 		if first {
 			first = false
-			l.driver.post(func(l *loop) { l.finish(quiet, true) })
+			l.driver.post(func(l *loop) {
+				l.quiet = append(l.quiet, quiet)
+				l.finish(true)
+			})
 		}
 	})
 	<-quiet

@@ -26,7 +26,7 @@ func (p *planner) spool(w *queue.Work) {
 		p.cancel(w)
 	case w.Remote != "":
 		p.recordProgress(w)
-		if p.drain {
+		if p.drain && !p.runsEmpty {
 			p.stopOperation()
 		}
 		p.begin(p.remoteOperation(FollowJob, w))

@@ -30,9 +30,9 @@ func (p *planner) spoolAhead(w *queue.Work) {
 		if p.stopOperation() { // a job that the printer refuses to cancel must not hold up the others
 			p.begin(p.remoteOperation(CancelJob, uncanceled[p.retry.count%len(uncanceled)]))
 		}
-	case p.drain:
+	case p.drain && !p.runsEmpty:
 		p.stopFollowing()
-	case !joins:
+	case !joins, p.drain && w.Remote == "":
 		p.followNewest(followed, open)
 	case !p.planned(w):
 		p.stopFollowing()

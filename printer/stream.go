@@ -16,7 +16,7 @@ func (p *planner) stream(w *queue.Work) {
 		return
 	}
 	// A page that has begun is finished, and a document is not cut.
-	if p.drain && w.Units > 1 && !p.sendsOneUnit() && !p.slidesLabels() && !p.awaitsLastPage(w) {
+	if p.drain && w.Units > 1 && !p.sendsOneUnit() && !p.slidesLabels() && !p.awaitsLastPage(w) && !p.completesWindow(w) {
 		p.stopOperation()
 	}
 	p.recordProgress(w)
@@ -123,19 +123,25 @@ func (p *planner) sendsOneUnit() bool {
 
 // owesUnit reports whether, while draining, one unit still has to be sent: it is announced, or about to be, and the
 // next leader could not ask a blind device about it. Sending it leaves nothing in doubt when the leadership is
-// handed over.
+// handed over. A printer that runs empty is owed all announced units.
 func (c *Core) owesUnit() bool {
 	w := c.drive.Work
-	if !c.drain || !c.leads || w == nil || w.Stopping || c.drive.Class != queue.Blind && !c.session.ready.Follows || c.session.ready.attempt != w.Attempt ||
+	canAskLater := c.drive.Class != queue.Blind && !c.session.ready.Follows && !c.runsEmpty
+	if !c.drain || !c.leads || w == nil || w.Stopping || canAskLater || c.session.ready.attempt != w.Attempt ||
 		c.session.token != c.drive.Token || c.session.broken || c.session.failed.attempt == w.Attempt || c.session.unclear == w.Attempt {
 		return false
 	}
-	announced := w.Intended
+	announced := c.announced(w)
+	return announced == c.unitsOut()+1 || announced > c.unitsOut() && (c.runsEmpty || c.copyByCopy(w) || c.slidesLabels())
+}
+
+// announced returns the last unit that the log has announced, or is about to.
+func (c *Core) announced(w *queue.Work) int {
 	proposed := c.proposals[intent].command.GetIntent()
 	if proposed.GetAttempt() == w.Attempt && tokenOf(proposed) == c.drive.Token {
-		announced = max(announced, int(proposed.GetUnits()))
+		return max(w.Intended, int(proposed.GetUnits()))
 	}
-	return announced == c.unitsOut()+1 || announced > c.unitsOut() && (c.copyByCopy(w) || c.slidesLabels())
+	return w.Intended
 }
 
 func tokenOf(m *queuepb.Intent) queue.Token {

@@ -42,6 +42,7 @@ var decided = []string{
 	"./node/consensus.JobStatus.Layered",
 	"./node/consensus.MemberStatus.Behind",
 	"./printer.(*Driver).Steps",
+	"./printer.(*Driver).RunEmpty",
 	"./printer/device.Choices.NeedsCRLF",
 	"./printer/device.Sent.Reported",
 	"./printer/device.Sent.Shortage",

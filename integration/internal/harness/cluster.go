@@ -86,6 +86,16 @@ func StartCluster(ctx context.Context, t *testing.T, args ...string) *Cluster {
 	return c
 }
 
+// StartSingle starts a cluster of one member and waits until it is ready.
+func StartSingle(ctx context.Context, t *testing.T, args ...string) *Cluster {
+	t.Helper()
+	c := NewCluster(t, args...)
+	c.Members, c.Client = c.Members[:1], c.ClientOf(c.Members[0])
+	c.Start(c.Members...)
+	c.Ready(ctx, c.Members...)
+	return c
+}
+
 // ClientOf returns a client that talks to these members only.
 func (c *Cluster) ClientOf(members ...*Member) *Client {
 	var addrs []string

@@ -89,12 +89,25 @@ func Label(t *testing.T, page time.Duration) *Press {
 
 // WithLabels makes each page a ZPL label. It returns p.
 func (p *Press) WithLabels() *Press {
-	labels := p.Pages
 	p.labels = true
+	return p.trimming("^XA^FD", "^XZ")
+}
+
+const receiptStart, receiptCut = "\x1b@", "\x1dVB\x00"
+
+// WithReceipts makes each page an ESC/POS receipt. It returns p.
+func (p *Press) WithReceipts() *Press {
+	p.receipts = true
+	return p.trimming(receiptStart, receiptCut)
+}
+
+// trimming makes Pages leave out the commands around each page. It returns p.
+func (p *Press) trimming(prefix, suffix string) *Press {
+	printed := p.Pages
 	p.Pages = func() []emulator.Page {
-		pages := labels()
+		pages := printed()
 		for i, s := range pages {
-			pages[i].Data = bytes.TrimSuffix(bytes.TrimPrefix(s.Data, []byte("^XA^FD")), []byte("^XZ"))
+			pages[i].Data = bytes.TrimSuffix(bytes.TrimPrefix(s.Data, []byte(prefix)), []byte(suffix))
 		}
 		return pages
 	}

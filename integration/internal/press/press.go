@@ -27,6 +27,7 @@ type Press struct {
 	Jobs      []uint64
 	Size      int  // of a page; 0: as paper has it
 	labels    bool // its pages go as ZPL
+	receipts  bool // its pages go as ESC/POS
 	codes     bool // its documents are PDFs with a code on each page
 	// Jobs that were in doubt, and units; of those that are pages, which.
 	Doubts, inDoubt int
@@ -65,6 +66,9 @@ func (p *Press) Submit(ctx context.Context, c *harness.Cluster, pages int) {
 	sent.Data = harness.InMemory(d.Text())
 	if p.labels {
 		sent.Data = harness.InMemory([]byte("^XA^FD" + strings.ReplaceAll(strings.TrimSuffix(string(d.Text()), "\f"), "\f", "^XZ^XA^FD") + "^XZ"))
+	}
+	if p.receipts {
+		sent.Data = harness.InMemory([]byte(receiptStart + strings.ReplaceAll(strings.TrimSuffix(string(d.Text()), "\f"), "\f", receiptCut+receiptStart) + receiptCut))
 	}
 	if p.codes {
 		sent.Data, sent.Pages = harness.InMemory(codedPDF(len(p.Documents), pages)), make([]harness.Body, 1)

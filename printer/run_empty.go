@@ -1,0 +1,43 @@
+package printer
+
+import (
+	"context"
+
+	"printq/queue"
+)
+
+// A handover stops operations early, because the next leader continues them within seconds. When a cluster's only member stops,
+// nobody continues them, and the printers may forget their jobs or be switched off before it returns. So it lets them run empty.
+
+// RunEmpty is like Finish, but interrupts nothing: each printer gets all units that the log has announced, and jobs at a spooler are
+// followed to their end. It does not wait for a printer that has stopped. Call Finish afterwards.
+func (d *Driver) RunEmpty(ctx context.Context) error {
+	return d.awaitQuiet(ctx, func(l *loop) {
+		l.drain = true
+		for _, w := range l.workers {
+			w.core.runEmpty()
+			l.step(w)
+		}
+	})
+}
+
+// runEmpty is Drain for RunEmpty. A later Drain interrupts what is still under way.
+func (c *Core) runEmpty() { c.drain, c.runsEmpty = true, true }
+
+// delaysStop reports whether Finish, WindDown or RunEmpty must still wait for this device.
+func (c *Core) delaysStop() bool {
+	if !c.runsEmpty {
+		return !c.Quiet()
+	}
+	stopped := c.drive.Stopped || queue.Blocking(c.trouble.reason)
+	return !stopped && c.drive.Oldest() != nil && (!c.Quiet() || len(c.remoteJobs()) > 0)
+}
+
+// completesWindow reports whether the window under way must not be stopped yet. A sliding window is stopped once the printer has
+// all announced units, or it would wait for more.
+func (c *Core) completesWindow(w *queue.Work) bool {
+	if !c.runsEmpty || c.op == nil || c.op.Kind != SendWindow {
+		return false
+	}
+	return !c.op.slides || c.session.accepted != progress{w.Attempt, c.announced(w)}
+}
