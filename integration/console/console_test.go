@@ -181,3 +181,17 @@ func (b *browser) usable(where string) {
 		b.t.Errorf("%s: %s", where, v)
 	}
 }
+
+// The console calls one member a valid setup, and says what it lacks.
+func TestConsoleWithSingleMember(t *testing.T) {
+	t.Parallel()
+	ctx := harness.Within(t, 60*time.Second)
+	b := openBrowser(ctx, t)
+	h := hospitalOn(ctx, t, harness.StartSingle(ctx, t))
+	b.run(chromedp.Navigate("http://" + h.Members[0].Addr))
+	b.signIn(h.password)
+	b.open("#/servers")
+	b.reads("A single member is a supported setup, without failover or replication")
+	b.reads("failover needs three members")
+	b.savePicture("single-member")
+}

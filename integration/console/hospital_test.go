@@ -34,7 +34,13 @@ const aPage = 400 * time.Millisecond
 // openHospital starts the servers. There is no printer yet.
 func openHospital(ctx context.Context, t *testing.T, args ...string) *hospital {
 	t.Helper()
-	h := &hospital{Cluster: harness.StartCluster(ctx, t, args...), payslips: emulator.NewJetDirect(press.Small(emulator.Options{}, aPage))}
+	return hospitalOn(ctx, t, harness.StartCluster(ctx, t, args...))
+}
+
+// hospitalOn is openHospital for a cluster that is already running.
+func hospitalOn(ctx context.Context, t *testing.T, c *harness.Cluster) *hospital {
+	t.Helper()
+	h := &hospital{Cluster: c, payslips: emulator.NewJetDirect(press.Small(emulator.Options{}, aPage))}
 	harness.Until(ctx, t, "the servers know each other's addresses, to which a page may go on", func() bool {
 		v := h.Members[0].Status(ctx)
 		return v != nil && !slices.ContainsFunc(v.Members, func(m api.Member) bool { return m.HTTP == "" })

@@ -46,7 +46,8 @@ function reserve(all, data) {
   if (!data) return "\u00a0";
   const behind = data.members.find((m) => m.behind && m.voter);
   if (behind && data.tolerates < 1) return `${data.tolerates < 0 ? "Nothing" : "If another one stops, nothing"} prints until member ${behind.id} has caught up.`;
-  if (data.tolerates < 1) return `If ${all.length === 1 ? "it" : "another one"} stops, nothing prints until it is back.`;
+  if (all.length === 1) return "A single member is a supported setup, without failover or replication. Nothing prints while it is down, and only its disk has the jobs. You can add two more members without downtime.";
+  if (data.tolerates < 1) return "If another one stops, nothing prints until it is back.";
   return `If ${data.tolerates === 1 ? "one stops" : `${lower(count(data.tolerates, "member"))} stop`}, the others go on by themselves.`;
 }
 
@@ -90,7 +91,7 @@ function Backup({ begun }) {
   const old = hours < 1 ? "Less than an hour old" : `${hours < 48 ? count(hours, "hour") : count(Math.floor(hours / 24), "day")} old`;
   const well = begun && age < backupOverdue;
   return html`<section class="section" id="backup"><div class="bar"><h2>Backup</h2></div>
-    <ul class="rows loose"><li><b>${well ? old : html`<mark>${begun ? old : "None yet"}</mark>`}</b><span>${begun ? `The newest is from ${clock(begun)}.` : "If all members are lost, so are the printers’ settings and the jobs."}
+    <ul class="rows loose"><li><b>${well ? old : html`<mark>${begun ? old : "None yet"}</mark>`}</b><span>${begun ? `The newest is from ${clock(begun)}.` : `If ${cluster.value.members.length === 1 ? "this member’s disk is" : "all members are"} lost, so are the printers’ settings and the jobs.`}
       ${!well && html`<span class="note">Whoever looks after the cluster makes one with <code>printq backup</code>, best every night.</span>`}</span></li></ul></section>`;
 }
 

@@ -12,17 +12,18 @@ import { clock, number, plural, printerName } from "./words.js";
 
 export function Upkeep({ members, more }) {
   const { invitations = [], pinned, version_held: held, log } = more;
+  const several = members.length > 1;
   const choices = [["", "Choose one"], ...members.map((m) => [m.id, `Member ${m.id}${m.connected ? "" : ", does not answer"}`])];
   return html`<section class="section">
     <div class="bar"><h2>Upkeep</h2><span class="note">Every change is written down with your name, except letting another member lead</span></div>
     <ul class="rows">
       ${invitations.map((i) => html`<${Row} key=${i.member} title=${`Member ${i.member}`} value=${`May join until ${clock(i.expires)}`} note=${i.replaces && `It takes the place of member ${i.replaces}.`}
         verb="Withdraw" change=${() => withdraw(i.member)}/>`)}
-      <${Row} title="Another member" value="It gets a copy of everything, and then takes part" note="Add two at a time: four are no safer than three." verb="Add one" change=${() => invite()}/>
-      <${Row} title="A member is lost" value="A new one takes its place" verb="Replace it" change=${() => replace(choices)}/>
-      <${Row} title="A member is not needed" value="It leaves for good" verb="Remove it" change=${() => dismiss(choices)}/>
+      <${Row} title="Another member" value="It gets a copy of everything, and then takes part" note=${several ? "Add two at a time: four are no safer than three." : "Add two: failover needs three members."} verb="Add one" change=${() => invite()}/>
+      ${several && html`<${Row} title="A member is lost" value="A new one takes its place" verb="Replace it" change=${() => replace(choices)}/>
+        <${Row} title="A member is not needed" value="It leaves for good" verb="Remove it" change=${() => dismiss(choices)}/>`}
       ${!cluster.value.sites && html`<${Row} title="Printers at another site" value="A small computer there connects them" note="For shops and branches that the members cannot reach." verb="Add a site" change=${addSite}/>`}
-      <${Row} title="Who leads" value=${pinned ? `Does not change until ${clock(pinned)}` : "The members decide"} note="If the one that leads stops, another one always takes over." change=${() => pin(pinned)}/>
+      ${(several || pinned) && html`<${Row} title="Who leads" value=${pinned ? `Does not change until ${clock(pinned)}` : "The members decide"} note="If the one that leads stops, another one always takes over." change=${() => pin(pinned)}/>`}
       <${Row} title="After an update" value=${held ? "New features wait" : "New features start when all members have the new program"}
         note=${held ? "So the old program can come back." : "Then the old program cannot come back."} verb=${held ? "Let them start" : "Let them wait"} change=${() => holdVersion(!held)}/>
       ${log && html`<${Row} title="The audit log" value=${`Kept for ${daysOrHours(log.keep)}, at most ${number(log.lines)} lines`}
