@@ -17,6 +17,7 @@ import (
 	"time"
 
 	"printq/cmd/printq/internal/cli"
+	"printq/integration/testsize"
 	"printq/internal/connect/freeport"
 )
 
@@ -26,6 +27,7 @@ type testHost struct {
 	t        *testing.T
 	http     string
 	noSystem bool  // there is no systemd
+	sandbox  bool  // it hides devices
 	broken   error // of Start
 	stop     func()
 }
@@ -54,6 +56,7 @@ func newTestHost(t *testing.T) *testHost {
 func (h *testHost) Managed() bool                             { return !h.noSystem }
 func (h *testHost) Check(context.Context) error               { return nil }
 func (h *testHost) Status(context.Context) string             { return "" }
+func (h *testHost) HidesDevices(context.Context) bool         { return h.sandbox }
 func (h *testHost) Journal(context.Context, time.Time) string { return "the cause\n" }
 
 func (h *testHost) Start(context.Context) error {
@@ -124,6 +127,7 @@ func TestSetup(t *testing.T) {
 	}
 	invitation = regexp.MustCompile(`pqjoin1\w+`).FindString(second.expect("member add", 0, "serve --join"))
 	third.expect("setup --join "+invitation, 0, "printq printer add")
+	first.expect("printer add usb /dev/usb/lp0 --server "+first.Data, cli.ExitUsage, "'file:/dev/usb/lp0?member=N'")
 
 	first.stop()
 	first.serve("--data", first.Data)
@@ -160,4 +164,32 @@ func TestSetupProblems(t *testing.T) {
 			h.expect(c.line, c.code, c.want)
 		})
 	}
+}
+
+// printer add names the steps that are still missing before the installed member can use a port.
+func TestAddPort(t *testing.T) {
+	testsize.NeedFull(t, "it starts a member twice")
+	h := newTestHost(t)
+	h.sandbox = true
+	h.expect("setup", 0, "printq printer add")
+	h.expect("status", 0, "one member is a valid setup")
+	const add = "printer add till /dev/absent/lp0 --kind receipt --dry-run"
+	h.expect(add, cli.ExitUsage, `device-path = ["/dev/absent/lp0"]\n' | sudo tee -a `+h.Config)
+	h.expect("printer add till /dev/absent/lp0?baud=x", cli.ExitUsage, "baud")
+
+	original := h.configText()
+	writeFile(t, h.Config, original+"device-path = '/srv/trays'")
+	h.expect(add, cli.ExitUsage, `device-path = ["/srv/trays", "/dev/absent/lp0"]`)
+	writeFile(t, h.Config, original+"device-path = ['/dev/absent']")
+	h.sandbox = false
+	h.expect(add, cli.ExitUsage, "1. Restart the member")
+
+	h.stop()
+	h.serve("--config", h.Config)
+	h.expect("printers --server "+h.Data, 0, "")
+	h.expect(add, 0, "file:/dev/absent/lp0?member=1&speaks=escpos")
+	h.expect(add, 0, "/dev/absent/lp0 does not exist")
+	h.expect("printer add .till /dev/absent/lp0", cli.ExitUsage, "use a name such as")
+	h.sandbox = true
+	h.expect(add, cli.ExitUsage, "1. Give the service access")
 }

@@ -43,7 +43,7 @@ func (p *Policy) allowed(path string, named []string) (string, error) {
 			return filepath.Clean(n), nil
 		}
 	}
-	return "", p.forbid("allow its path with %s --device-path %s", p.Command(), path)
+	return "", p.forbid("allow its path with %s --device-path %s (device-path in the configuration file)", p.Command(), path)
 }
 
 // below reports whether a path is dir or in it, as far as the names tell.

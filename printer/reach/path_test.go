@@ -79,7 +79,7 @@ func TestNoFileSearch(t *testing.T) {
 	p := newPolicy(t, Options{Paths: []string{allowed}})
 	for _, name := range []string{"secret", "missing"} {
 		path := filepath.Join(dir, name)
-		want := "out of reach of this member: allow its path with printq serve --device-path " + path
+		want := "out of reach of this member: allow its path with printq serve --device-path " + path + " (device-path in the configuration file)"
 		if _, err := p.ReadFile(path, 100); err == nil || err.Error() != want {
 			t.Errorf("%s: %v", name, err)
 		}

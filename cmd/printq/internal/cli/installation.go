@@ -36,6 +36,7 @@ type Service interface {
 	Check(ctx context.Context) error
 	Start(ctx context.Context) error
 	Status(ctx context.Context) string
+	HidesDevices(ctx context.Context) bool
 	Journal(ctx context.Context, since time.Time) string
 }
 

@@ -32,6 +32,11 @@ func (a *App) servers() string {
 	return cmp.Or(a.signedIn, a.Flags.server)
 }
 
+// UsesInstalledMember reports whether commands go to the packaged member on this machine.
+func (a *App) UsesInstalledMember() bool {
+	return !a.namesServer() && a.Installed.RunningMember() != ""
+}
+
 func (a *App) namesServer() bool {
 	return a.Flags.serverFlag.Changed || cmp.Or(a.Getenv("PRINTQ_SERVER"), a.Getenv(login.Env), a.Getenv(secret.Env)) != ""
 }

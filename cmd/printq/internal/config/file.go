@@ -119,6 +119,14 @@ func (f *File) Value(key string) any {
 	return nil
 }
 
+// Strings returns the value of a key that takes an array of strings, or nil.
+func (f *File) Strings(key string) []string {
+	if list, ok := texts(Array, f.Value(key)); ok {
+		return list
+	}
+	return nil
+}
+
 // Apply sets the flags that are not set yet. It checks the name and type of the other keys, too. The error is an [*Error].
 func (f *File) Apply(flags *pflag.FlagSet) error {
 	settings := Settings(flags)

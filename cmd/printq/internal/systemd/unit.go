@@ -38,8 +38,15 @@ func (u Unit) control(ctx context.Context, verb string) error {
 }
 
 // Status returns what the service has last reported as its [State].Status, or nothing if that cannot be read.
-func (u Unit) Status(ctx context.Context) string {
-	out, _ := exec.CommandContext(ctx, "systemctl", "show", "--property", "StatusText", "--value", string(u)).Output()
+func (u Unit) Status(ctx context.Context) string { return u.property(ctx, "StatusText") }
+
+// HidesDevices reports whether the service's sandbox hides the machine's devices in /dev.
+func (u Unit) HidesDevices(ctx context.Context) bool {
+	return u.property(ctx, "PrivateDevices") == "yes"
+}
+
+func (u Unit) property(ctx context.Context, name string) string {
+	out, _ := exec.CommandContext(ctx, "systemctl", "show", "--property", name, "--value", string(u)).Output()
 	return strings.TrimSpace(string(out))
 }
 

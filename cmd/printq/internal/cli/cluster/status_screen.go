@@ -144,6 +144,8 @@ func (s *status) reserve() string {
 		return fmt.Sprintf("none: if another member fails, printing waits for %s to catch up", membersNamed(behind))
 	case v.Tolerates < 0:
 		return fmt.Sprintf("too few members are up and connected: nothing prints without %d more", -v.Tolerates)
+	case len(v.Members) == 1:
+		return "none: one member is a valid setup, but failover and replication need three"
 	case v.Tolerates == 0:
 		return "none: if another member fails, nothing prints"
 	case len(unfit) > 0:

@@ -220,6 +220,10 @@ func (s *setup) await(ctx context.Context) (*api.Cluster, error) {
 }
 
 func nextStep(v *api.Cluster) string {
+	if len(v.Members) == 1 {
+		return "It is ready to print. To add a printer:\n\n  sudo printq printer add NAME ADDRESS\n\n" +
+			"This is 1 of the 3 members that failover needs. You can add the others at any time, with sudo printq member add."
+	}
 	if len(v.Members) < 3 {
 		return fmt.Sprintf("The cluster has %d of the 3 members that it needs to survive a failure. To add a host, run this here:\n\n"+
 			"  sudo printq member add", len(v.Members))

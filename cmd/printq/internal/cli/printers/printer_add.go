@@ -57,11 +57,15 @@ ADDRESS. A URI may have printq send queries at once: a warning says so, also wit
 
 ` + deviceURIs + `
 
+For a USB, parallel or serial printer on a member's machine, ADDRESS is its path, such as /dev/usb/lp0. Run the command on that machine.
+If the installed member is not allowed to use the path yet, the command prints the steps that allow it.
+
 With --site, the agent of that site asks the address, and prints there: see printq site. ADDRESS may then also be a path on the
 agent's computer, such as /dev/usb/lp0.`,
 		Example: `  printq printer add office 10.0.0.9 --location "2nd floor"
   printq printer add office 10.0.0.9 --dry-run
   printq printer add labels 10.0.0.7 --kind zebra --paper 100x50mm
+  printq printer add receipts /dev/usb/lp0 --kind receipt
   printq printer add till 192.168.1.50 --site shop-17
   printq printer add spare ipp://10.0.0.8/ipp/print`,
 		Args: cobra.ExactArgs(2),
@@ -102,7 +106,18 @@ func addPrinter(ctx context.Context, a *cli.App, name, address string, patch api
 	}
 	var added addition
 	uri := address
-	if fleet.IsAddress(address, f.site) {
+	if f.site == "" && portPath.MatchString(address) {
+		if uri, err = portDevice(ctx, a, c, name, address); err != nil {
+			return err
+		}
+		if f.kind == "" && !strings.Contains(address, "?") && a.Interactive() {
+			k, paper, err := askKind(ctx, a, "printq cannot detect the printer at "+address+".", f.paper)
+			if err != nil {
+				return err
+			}
+			f.kind, f.paper = k.Name, paper
+		}
+	} else if fleet.IsAddress(address, f.site) {
 		if added.Detection, err = detectPrinter(ctx, a, c, api.Detect{Address: address, Printer: name, Site: f.site}); err != nil {
 			return err
 		}

@@ -54,7 +54,11 @@ func completeDevice(ctx context.Context, a *cli.App, device string, d *api.Detec
 			device = uri.With(device, "site", f.site)
 		}
 		if k == nil {
-			if k, paper, err = askKind(ctx, a, d, paper); err != nil {
+			if !a.Interactive() {
+				return "", cli.Usage("a printer answers at %s, but does not tell its language, so nothing was added: say what it is with --kind %s", d.Address, kindNames())
+			}
+			why := fmt.Sprintf("%s answers at %s, but does not tell its language.", cmp.Or(d.Model, "A printer"), d.Address)
+			if k, paper, err = askKind(ctx, a, why, paper); err != nil {
 				return "", err
 			}
 		}
@@ -126,11 +130,8 @@ func parsePaper(typed string) (string, error) {
 }
 
 // askKind asks the person at the terminal what the printer is, and for the size of its labels unless that is given.
-func askKind(ctx context.Context, a *cli.App, d *api.Detection, paper string) (k *language.Kind, _ string, err error) {
-	if !a.Interactive() {
-		return nil, "", cli.Usage("a printer answers at %s, but does not tell its language, so nothing was added: say what it is with --kind %s", d.Address, kindNames())
-	}
-	fmt.Fprintf(a.Stderr, "%s answers at %s, but does not tell its language. What is it?\n", cli.Printable(cmp.Or(d.Model, "A printer")), cli.Printable(d.Address))
+func askKind(ctx context.Context, a *cli.App, why, paper string) (k *language.Kind, _ string, err error) {
+	fmt.Fprintln(a.Stderr, cli.Printable(why), "What is it?")
 	for i, k := range language.Kinds {
 		fmt.Fprintf(a.Stderr, "  %d  %s\n", i+1, k.Words)
 	}
