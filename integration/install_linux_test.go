@@ -3,9 +3,11 @@ package integration
 import (
 	"bytes"
 	"context"
+	"fmt"
 	"os"
 	"regexp"
 	"runtime"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -21,15 +23,15 @@ const (
 	devicePage  = "../docs/operating/device-access.md"
 )
 
-// TestInstall follows the manual from the deb to the first page, on three fresh servers with systemd. The printer takes only
-// raster images, so the member has to render the PDF inside its sandbox.
+// TestInstall follows the manual from the deb to the first label, and on to three members, on fresh servers with systemd.
+// The office printer takes only raster images, so the member has to render the PDF inside its sandbox.
 func TestInstall(t *testing.T) {
 	t.Parallel()
 	releaseDir(t)
-	ctx := harness.Within(t, 90*time.Second)
-	const printer = "10.0.0.9"
+	ctx := harness.Within(t, 3*time.Minute)
+	const printer, labelPrinter = "10.0.0.9", "10.0.0.7"
 	addrs := []string{"10.0.0.1", "10.0.0.2", "10.0.0.3"}
-	network := newHosts(t, append(addrs, printer)...)
+	network := newHosts(t, append(addrs, printer, labelPrinter)...)
 	p := emulator.NewIPP(emulator.IPPOptions{PageTime: time.Millisecond, Formats: []string{"image/pwg-raster"}})
 	t.Cleanup(func() { p.Close() })
 	go p.Serve(network.listen(network.byAddr[printer], printer+":631"))
@@ -39,25 +41,47 @@ func TestInstall(t *testing.T) {
 	}
 	servers[0].write("/root/report.pdf", string(rendertest.PDF("20 20 60 60 re f")))
 
-	commands, invitation := 0, ""
-	for _, step := range stepsOf(t, installPage, "## From the package to the first page\n", 1) {
-		line := strings.NewReplacer("INVITATION", invitation, "amd64", runtime.GOARCH).Replace(step.command)
-		for _, s := range servers {
-			if step.on != "" && step.on != s.addr {
-				continue
-			}
-			commands += len(regexp.MustCompile(`&&|;|\|`).Split(step.command, -1))
-			if found := regexp.MustCompile(`setup --join (\S+)`).FindStringSubmatch(s.run(line)); strings.Contains(line, "member add") {
-				if found == nil {
-					t.Fatal("member add does not print the command that joins")
-				}
-				invitation = found[1]
-			}
+	zebra := network.zebra(labelPrinter)
+
+	if commands := followInstall(t, servers, "## Install on one machine\n"); commands > 4 {
+		t.Errorf("the first label takes %d commands", commands)
+	}
+	first := servers[0]
+	first.until("printq job show 1 | grep -q completed")
+	testLabels := len(zebra.Pages())
+	if testLabels == 0 {
+		t.Fatal("no test label came out")
+	}
+	first.want("printq status", "one member is a valid setup")
+
+	// Labels print while the member restarts, and while two more join.
+	const submitLabel = `n=$((n+1)); echo "^XA^FDlabel $n^FS^XZ" >label.zpl; printq submit label.zpl -p labels`
+	first.run("n=0; while [ $n -lt 10 ]; do " + submitLabel + "; done; systemctl restart printq")
+	var said bytes.Buffer
+	sender := first.command(ctx, "n=10; until [ -e enough ]; do "+submitLabel+" --wait; done; echo $n >sent")
+	sender.Stderr = &said
+	if err := sender.Start(); err != nil {
+		t.Fatal(err)
+	}
+	const process = "systemctl show printq -P MainPID"
+	before := first.run(process)
+	followInstall(t, servers, "## Add two members\n")
+	first.until("printq status | grep -q '1 more may fail'")
+	first.run("touch enough; test $(" + process + ") = " + before)
+	if err := sender.Wait(); err != nil {
+		t.Fatalf("a label has failed: %v\n%s", err, &said)
+	}
+	labels := zebra.Pages()[testLabels:]
+	if sent := first.run("cat sent"); sent != fmt.Sprint(len(labels)) {
+		t.Errorf("%d labels came out, want %s", len(labels), sent)
+	}
+	for i, label := range labels {
+		if !bytes.Contains(label.Data, fmt.Appendf(nil, "label %d^", i+1)) {
+			t.Fatalf("label %d is %q", i+1, label.Data)
 		}
 	}
-	if commands > 10 {
-		t.Errorf("the first page takes %d commands", commands)
-	}
+
+	first.run("printq printer add office " + printer + "; printq submit report.pdf -p office --wait")
 	if pages := p.Pages(); len(pages) != 1 || !bytes.Contains(pages[0].Data, []byte("PwgRaster")) {
 		t.Fatalf("%d pages came out, want one raster image", len(pages))
 	}
@@ -81,6 +105,54 @@ func TestInstall(t *testing.T) {
 	servers[1].run("printq member remove 1")
 	servers[0].until("systemctl is-failed printq")
 	servers[0].want("systemctl show printq -p ExecMainStatus", "=4")
+}
+
+// followInstall runs each command of a section on the server that the page names, and returns the number of commands.
+func followInstall(t *testing.T, servers []*server, title string) (commands int) {
+	t.Helper()
+	invitation := ""
+	for _, step := range stepsOf(t, installPage, title, 1) {
+		commands += len(regexp.MustCompile(`&&|;|\|`).Split(step.command, -1))
+		s := servers[slices.IndexFunc(servers, func(s *server) bool { return s.addr == step.on })]
+		said := s.run(strings.NewReplacer("INVITATION", invitation, "amd64", runtime.GOARCH).Replace(step.command))
+		if strings.Contains(step.command, "member add") {
+			found := regexp.MustCompile(`setup --join (\S+)`).FindStringSubmatch(said)
+			if found == nil {
+				t.Fatal("member add does not print the command that joins")
+			}
+			invitation = found[1]
+		}
+	}
+	return commands
+}
+
+// zebra starts a label printer on a host. It reports its model by SNMP.
+func (n *hosts) zebra(addr string) *emulator.JetDirect {
+	model := emulator.ZebraZT410
+	model.PageTime = 300 * time.Millisecond
+	p := emulator.NewJetDirect(model)
+	n.t.Cleanup(func() { p.Close() })
+	go p.Serve(n.listen(n.byAddr[addr], addr+":9100"))
+	if err := n.byAddr[addr].do(func() error { _, err := p.StartSNMP(addr + ":161"); return err }); err != nil {
+		n.t.Fatal(err)
+	}
+	return p
+}
+
+// TestUSBPrinter runs the commands that printer add prints for a USB printer. They must allow that printer, and no other.
+func TestUSBPrinter(t *testing.T) {
+	t.Parallel()
+	s := newMember(harness.Within(t, 2*time.Minute), t)
+	s.run("mkdir /dev/usb; mknod -m 660 /dev/usb/lp0 c 1 3; chgrp lp /dev/usb/lp0") // it is /dev/null
+	const add = "printq printer add till /dev/usb/lp0 --kind receipt"
+	for line := range strings.Lines(s.run("! " + add)) {
+		if strings.HasPrefix(line, " ") {
+			s.run(line)
+		}
+	}
+	s.want(add, "file:/dev/usb/lp0?member=1")
+	s.run(`printf '\033@tea\n' >receipt; printq submit receipt -p till --wait`)
+	s.want("! printq printer add other /dev/usb/lp1", `device-path = ["/dev/usb/lp0", "/dev/usb/lp1"]`)
 }
 
 // newMember returns a server on which the deb is installed, and a cluster of one member runs.
