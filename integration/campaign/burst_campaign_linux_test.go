@@ -99,7 +99,7 @@ func (g *burstCampaign) addLasers(ctx context.Context) {
 	path := emulator.Mechanics{PathTime: 3 * pageTime, StartTime: pageTime / 2, StatusLag: pageTime / 10}
 	for _, p := range []*press.Press{
 		press.Socket(c.T, "pjl-jobs", "", emulator.Options{PageTime: pageTime, Mechanics: path}, true),
-		press.IPP(c.T, "ipp-jobs", emulator.IPPOptions{PageTime: pageTime, Mechanics: path}, true),
+		press.IPP(c.T, "ipp-jobs", emulator.IPPOptions{Formats: []string{"text/plain"}, PageTime: pageTime, Mechanics: path}, true),
 	} {
 		p.Make(ctx, c)
 		g.lasers = append(g.lasers, &burstLine{&roll{Press: p, c: c}, asText, pagesPerBurst, 1, true})

@@ -113,14 +113,14 @@ var clusterBugs = []sourceBug{
 	},
 	{
 		name: "applied-before-save",
-		old: `	if err := c.save(rd); err != nil {
+		old: `	err := c.save(rd)
 `,
 		new: `	if PLANTED {
 		if err := c.apply(rd.CommittedEntries); err != nil {
 			return err
 		}
 	}
-	if err := c.save(rd); err != nil {
+	err := c.save(rd)
 `,
 	},
 	{
