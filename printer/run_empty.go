@@ -10,7 +10,7 @@ import (
 // nobody continues them, and the printers may forget their jobs or be switched off before it returns. So it lets them run empty.
 
 // RunEmpty is like Finish, but interrupts nothing: each printer gets all units that the log has announced, and jobs at a spooler are
-// followed to their end. It does not wait for a printer that has stopped. Call Finish afterwards.
+// followed to their end. It does not wait for a printer that reports a stop or is unreachable. Call Finish afterwards.
 func (d *Driver) RunEmpty(ctx context.Context) error {
 	return d.awaitQuiet(ctx, func(l *loop) {
 		l.drain = true
@@ -29,7 +29,8 @@ func (c *Core) delaysStop() bool {
 	if !c.runsEmpty {
 		return !c.Quiet()
 	}
-	stopped := c.drive.Stopped || queue.Blocking(c.trouble.reason)
+	// Silence is not a stop: a busy printer answers no queries while it is behind on its input.
+	stopped := c.drive.Stopped || queue.Blocking(c.trouble.reason) && c.trouble.reason != reasonTimedOut
 	return !stopped && c.drive.Oldest() != nil && (!c.Quiet() || len(c.remoteJobs()) > 0)
 }
 
