@@ -91,6 +91,9 @@ func TestOnlyDirectoryDeletedWhileRunning(t *testing.T) {
 	harness.Until(ctx, t, "the directory is deleted", func() bool { return os.RemoveAll(m.Dir) == nil })
 	wantRefusal(ctx, t, m, harness.TextOf("office", "refused", 1, 1))
 	alarms := strings.Join(awaitAlarm(ctx, t, m, "backup FILE").Alarms, "\n")
+	if !strings.Contains(alarms, "move them back") {
+		t.Errorf("the alarms have no advice for moved files:\n%s", alarms)
+	}
 	socketDir := regexp.MustCompile(`--server (.+) backup FILE`).FindStringSubmatch(alarms)[1]
 
 	r, err := http.NewRequestWithContext(ctx, http.MethodPost, "http://"+m.Addr+"/v1/backup", nil)
@@ -107,10 +110,14 @@ func TestOnlyDirectoryDeletedWhileRunning(t *testing.T) {
 	}
 
 	file := filepath.Join(c.Dir, "printq.backup")
-	run("--server", socketDir, "backup", file)
+	if out := harness.Command(ctx, t, "--server", socketDir, "backup", file); out.Code != 0 || strings.Contains(out.Stderr, "Not possible") {
+		t.Fatalf("the backup failed, or reads as if it had: %+v", out)
+	}
 	m.Terminate(os.Interrupt)
 	harness.Until(ctx, t, "it has stopped", func() bool { return !m.Process.Running() })
-	run("restore", file, "--data", m.Dir)
+	if report := run("restore", file, "--data", m.Dir); !strings.Contains(report, "--restored --unconfirmed") {
+		t.Errorf("the report has no step for jobs that stay held:\n%s", report)
+	}
 	c.Start(m)
 	c.Ready(ctx, m)
 	if jobs := run("--server", m.Addr, "jobs"); !strings.Contains(jobs, "acknowledged") || strings.Contains(jobs, "refused") {

@@ -36,7 +36,8 @@ func (c *Core) allDataLost() bool {
 // dataLostRemedy says what to do about a member that has lost files.
 func (c *Core) dataLostRemedy(id uint64) string {
 	if c.allDataLost() {
-		return "do not stop it, because it may hold the only copy of the data. Save a backup first, then stop it and run `printq restore`"
+		return "do not stop it, because it may hold the only copy of the data. Save a backup first. " +
+			"Then, if the files were moved, move them back and restart it. Otherwise stop it and run `printq restore`"
 	}
 	return fmt.Sprintf("if the files were moved, move them back and restart it. Otherwise run `printq member replace %d` at another member, "+
 		"or `printq recover` there if most members are lost", id)

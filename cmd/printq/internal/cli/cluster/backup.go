@@ -102,7 +102,10 @@ func backUp(ctx context.Context, a *cli.App, c *client.Client, file string, requ
 		return err
 	}
 	record := api.BackupSaved{Begun: saved.Begun, SHA256: saved.SHA256, Encrypted: saved.Encrypted, Cause: request.Cause}
-	if err := c.Call(ctx, &client.Request{Method: http.MethodPost, Path: "/v1/backup/saved", Repeatable: true}, record, nil); err != nil {
+	err = c.Call(ctx, &client.Request{Method: http.MethodPost, Path: "/v1/backup/saved", Repeatable: true}, record, nil)
+	if p, ok := errors.AsType[*api.Problem](err); ok && p.Type == api.ProblemState { // expected of a member that has lost its files
+		fmt.Fprintln(a.Stderr, "printq: the backup is complete. printq status will not show it, because this member cannot record anything now")
+	} else if err != nil {
 		fmt.Fprintln(a.Stderr, "printq: the backup is complete, but printq status will not show it: "+cli.Printable(cli.OneLine(err)))
 	}
 	return cli.PrintOne(&report, saved, func(w io.Writer) {

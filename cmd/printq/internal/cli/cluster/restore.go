@@ -137,6 +137,8 @@ Next:
   2. %s
   3. See what the printers know about the held jobs:               printq jobs --state held
   4. Let those go on that are safe to print:                       printq job release --restored
+     Check the paper for the others, and cancel what has printed:  printq job cancel ID
+     Release the rest, which can print pages twice:                printq job release --restored --unconfirmed
   5. Let the printers print:                                       printq printer adopt --all
   6. Add two members:                                              printq member add
 `, cli.Printable(startStep(a.Installed, dir)))
