@@ -142,7 +142,7 @@ func (t *transition) retire(j *job) {
 	}
 	t.ended.add(&finished{
 		id: j.Id, ended: t.time, printer: j.Printer, document: extentsOf(j.Document), bytes: ownBytes(&j.Job),
-		memory: memoryOfEnded(&j.Job), canceled: j.state() == Canceled,
+		canceled: j.state() == Canceled,
 	})
 	t.endKey(j)
 	t.countEnd(j)

@@ -14,7 +14,6 @@ type finished struct {
 	document []Extent // nil once it is released
 	sum      uint64   // what its record adds to the digest
 	bytes    int64    // see ownBytes
-	memory   int32    // see memoryOfEnded
 	canceled bool
 }
 
@@ -35,8 +34,8 @@ type printerHistory struct {
 	documents fifo[*finished] // whose documents are kept
 	// The number and the bytes of those.
 	kept, keptBytes int64
-	// The number of all its jobs, and the bytes of memory that they take.
-	count, memory int64
+	// The number of all its jobs, and the bytes of memory for their idempotency keys, which may outlive them.
+	count, keyMemory int64
 }
 
 func (h *history) find(printer string) (int, bool) {
@@ -56,7 +55,7 @@ func (h *history) add(f *finished) {
 	h.byAge.push(f)
 	p := h.of(f.printer)
 	p.jobs.push(f)
-	p.count, p.memory = p.count+1, p.memory+int64(f.memory)
+	p.count++
 	if f.document != nil {
 		p.documents.push(f)
 		p.kept, p.keptBytes = p.kept+1, p.keptBytes+f.bytes
@@ -86,7 +85,7 @@ func (h *history) remove(f *finished) {
 	h.byAge.remove(f.id)
 	p := h.of(f.printer)
 	p.jobs.remove(f.id)
-	p.count, p.memory = p.count-1, p.memory-int64(f.memory)
+	p.count--
 }
 
 // keep and retention return the settings of a printer, or the defaults if it was removed.

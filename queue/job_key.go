@@ -50,8 +50,11 @@ func (s *State) fingerprint(j *job) []byte {
 func ownedKey(owner, key string) string { return owner + "\x00" + key }
 
 // countKey adds n to the numbers of keys of ended jobs.
-func (s *State) countKey(name string, n int) {
-	s.memory += int64(n * (keyMemory + allocated(len(name))))
+func (s *State) countKey(name, printer string, n int) {
+	bytes := int64(n * (keyMemory + allocated(len(name))))
+	if s.memory += bytes; printer != "" {
+		s.ended.of(printer).keyMemory += bytes
+	}
 	if s.keys += n; !strings.Contains(name, "\x00") {
 		s.sharedKeys += n
 	}
@@ -148,10 +151,13 @@ func (t *transition) endKey(j *job) {
 		return
 	}
 	k := &usedKey{name: j.keyName(), Key: queuepb.Key{Job: j.Id, Fingerprint: j.Fingerprint, Ended: j.Ended}}
+	if t.version >= OwnerVersion {
+		k.Printer = j.Printer
+	}
 	delete(t.liveKeys, k.name)
 	t.usedKeys[k.name] = k
 	t.keyEnds.push(keyEnd{k.name, k.Job, k.Ended})
-	t.countKey(k.name, +1)
+	t.countKey(k.name, k.Printer, +1)
 	t.touch(k)
 }
 
@@ -159,6 +165,6 @@ func (t *transition) endKey(j *job) {
 func (t *transition) dropKey(k *usedKey) {
 	t.usedKeys[k.name] = k
 	t.keyEnds.remove(k.Job)
-	t.countKey(k.name, -1)
+	t.countKey(k.name, k.Printer, -1)
 	t.erase(k)
 }

@@ -221,7 +221,6 @@ func (l *loader) finished(key, value []byte) error {
 		return err
 	}
 	f := &finished{id: m.Id, ended: m.Ended, printer: m.Printer, sum: l.count(key, value), bytes: ownBytes(&m), canceled: JobState(m.State) == Canceled}
-	f.memory = memoryOfEnded(&m)
 	if !m.DocumentGone {
 		f.document = extentsOf(m.Document)
 	}
@@ -237,6 +236,7 @@ func (l *loader) key(key, value []byte) error {
 	name := string(key)
 	l.keySums[name] = l.count(key, value)
 	l.keys = append(l.keys, keyEnd{name, m.Job, m.Ended})
+	l.countKey(name, m.Printer, +1)
 	return nil
 }
 
@@ -325,7 +325,6 @@ func (l *loader) finish() (*State, error) {
 	slices.SortFunc(l.keys, func(a, b keyEnd) int { return cmp.Or(cmp.Compare(a.ended, b.ended), cmp.Compare(a.job, b.job)) })
 	for _, k := range l.keys {
 		l.keyEnds.push(k)
-		l.countKey(k.key, +1)
 	}
 	l.firstJob = l.oldest()
 	slices.SortFunc(l.unseen, func(a, b *unseen) int { return cmp.Or(cmp.Compare(a.Index, b.Index), cmp.Compare(a.Job, b.Job)) })

@@ -26,8 +26,8 @@ func (s *State) Memory() int64 {
 	return s.memory + int64(len(s.ended.byID))*endedJobMemory + int64(len(s.unseen.byJob))*unseenMemory
 }
 
-// MemoryFootprint is Footprint for memory. Its kept jobs are all ended jobs that still have a record. Keys that have outlived
-// their jobs count for no printer.
+// MemoryFootprint is Footprint for memory. Its kept jobs are all ended jobs that still have a record. Its kept bytes include
+// the idempotency keys that have outlived their jobs.
 func (s *State) MemoryFootprint(printer string) (f Footprint) {
 	if p := s.printers[printer]; p != nil {
 		f.Jobs, f.Bytes = int64(p.live()), p.memory
@@ -35,7 +35,8 @@ func (s *State) MemoryFootprint(printer string) (f Footprint) {
 		f.Removed = true
 	}
 	if i, found := s.ended.find(printer); found {
-		f.KeptJobs, f.KeptBytes = s.ended.byPrinter[i].count, s.ended.byPrinter[i].memory
+		p := s.ended.byPrinter[i]
+		f.KeptJobs, f.KeptBytes = p.count, p.count*endedJobMemory+p.keyMemory
 	}
 	return f
 }
@@ -73,8 +74,6 @@ func memoryOfLive(j *Job) int {
 	}
 	return liveJobMemory + allocated(text) + elements*elementMemory + len(j.Attempts)*attemptMemory + memoryOfKey(j)
 }
-
-func memoryOfEnded(j *Job) int32 { return int32(endedJobMemory + memoryOfKey(j)) }
 
 func memoryOfKey(j *Job) int {
 	if j.Key == "" {

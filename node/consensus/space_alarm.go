@@ -33,7 +33,7 @@ func (c *Core) describeUse(res resource, x consumer) string {
 	case res == diskSpace:
 		return x.String()
 	case c.endedJobsCount() && x.KeptBytes > x.Bytes:
-		return fmt.Sprintf("printer %s has %d ended jobs in %s of memory (wait until they expire, or add memory)", x.printer, x.KeptJobs, mebibytes(x.KeptBytes))
+		return fmt.Sprintf("printer %s has ended jobs and idempotency keys in %s of memory (wait until they expire, or add memory)", x.printer, mebibytes(x.KeptBytes))
 	case x.Jobs == 0: // they are not applied yet
 		return consumer{printer: x.printer}.String()
 	}

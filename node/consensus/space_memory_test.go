@@ -92,6 +92,7 @@ func TestEveryFloodStaysInTheBudget(t *testing.T) {
 		"LPD":    func(cmd *queuepb.Command, _ int) { cmd.Via = uint32(queue.ViaLPD) },
 		"spread": func(cmd *queuepb.Command, i int) { cmd.GetSubmit().Printer = fmt.Sprint("p", i%20) },
 		"ended":  func(cmd *queuepb.Command, i int) { cmd.GetSubmit().Key = fmt.Sprintf("%0250d", i) },
+		"keys":   func(cmd *queuepb.Command, i int) { cmd.GetSubmit().Key = fmt.Sprintf("%0250d", i) },
 	} {
 		t.Run(name, func(t *testing.T) {
 			w := newWorld(t, 1)
@@ -99,18 +100,30 @@ func TestEveryFloodStaysInTheBudget(t *testing.T) {
 			for i := range 21 {
 				m.addPaused(fmt.Sprint("p", i))
 			}
+			if name == "keys" { // they outlive their jobs
+				brief := setPrinter("p0", "tray:/p0")
+				settings := brief.GetSetPrinter().Settings
+				settings.Keep, settings.Retention = 1, 1
+				m.must(brief, nil)
+			}
 			m.core.SetMemory(testBudget)
 			w.run(4 * statusTicks)
-			for i := range 2000 {
+			for i := range 2400 {
+				if name == "keys" && i%200 == 0 {
+					w.run(2 * statusTicks)
+				}
 				cmd := submit("p0", "", doc)
 				change(cmd, i)
 				if err := w.outcome(m, cmd, doc); err != nil && !errors.Is(err, ErrLowMemory) {
 					t.Fatal(err)
-				} else if err == nil && name == "ended" {
-					m.must(cancelOf(uint64(i+1)), nil)
+				} else if key := cmd.GetSubmit().Key; err == nil && key != "" {
+					job, _ := m.core.queue.JobOfKey("", key, m.core.View())
+					m.must(cancelOf(job), nil)
 				}
 			}
-			m.must(submit("p20", "", doc), doc)
+			for range 3 {
+				m.must(submit("p20", "", doc), doc)
+			}
 			w.run(statusTicks)
 			s := m.core.queue
 			if used := s.Memory(); used < testBudget*3/4 || used > testBudget {

@@ -3750,8 +3750,10 @@ type Key struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	Job   uint64                 `protobuf:"varint,1,opt,name=job,proto3" json:"job,omitempty"`
 	// A hash of the request, to tell a repeat from another request under the same key.
-	Fingerprint   []byte `protobuf:"bytes,2,opt,name=fingerprint,proto3" json:"fingerprint,omitempty"`
-	Ended         int64  `protobuf:"varint,3,opt,name=ended,proto3" json:"ended,omitempty"`
+	Fingerprint []byte `protobuf:"bytes,2,opt,name=fingerprint,proto3" json:"fingerprint,omitempty"`
+	Ended       int64  `protobuf:"varint,3,opt,name=ended,proto3" json:"ended,omitempty"`
+	// The printer for whose share of memory the key counts. Empty before version 14.
+	Printer       string `protobuf:"bytes,4,opt,name=printer,proto3" json:"printer,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -3805,6 +3807,13 @@ func (x *Key) GetEnded() int64 {
 		return x.Ended
 	}
 	return 0
+}
+
+func (x *Key) GetPrinter() string {
+	if x != nil {
+		return x.Printer
+	}
+	return ""
 }
 
 // Member is the record of a member, from its invitation until long after it has left. It does not say whether the member
@@ -4639,11 +4648,12 @@ const file_records_proto_rawDesc = "" +
 	"\x04code\x18\x03 \x01(\tR\x04code\x12\x16\n" +
 	"\x06values\x18\x04 \x03(\tR\x06values\x12\"\n" +
 	"\fsubscription\x18\x05 \x01(\x04R\fsubscription\x12\x16\n" +
-	"\x06member\x18\x06 \x01(\x04R\x06member\"O\n" +
+	"\x06member\x18\x06 \x01(\x04R\x06member\"i\n" +
 	"\x03Key\x12\x10\n" +
 	"\x03job\x18\x01 \x01(\x04R\x03job\x12 \n" +
 	"\vfingerprint\x18\x02 \x01(\fR\vfingerprint\x12\x14\n" +
-	"\x05ended\x18\x03 \x01(\x03R\x05ended\"\x80\x02\n" +
+	"\x05ended\x18\x03 \x01(\x03R\x05ended\x12\x18\n" +
+	"\aprinter\x18\x04 \x01(\tR\aprinter\"\x80\x02\n" +
 	"\x06Member\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\x04R\x02id\x12\x12\n" +
 	"\x04http\x18\x02 \x01(\tR\x04http\x12\x12\n" +
