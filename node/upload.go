@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"printq/internal/disk/ration"
+	"printq/internal/disk/ration/memlimit"
 	"printq/queue"
 	"printq/queue/queuepb"
 )
@@ -46,7 +47,7 @@ func (n *Node) UploadFor(ctx context.Context, job uint64, r io.Reader, limit int
 }
 
 // uploadWindow is how many chunks of one upload may be under way: enough to keep the log busy, and few enough that
-// other clients' labels do not wait behind them.
+// other clients' labels do not wait behind them. The window shrinks while memory is low.
 const uploadWindow = 4
 
 type upload struct {
@@ -138,7 +139,8 @@ func (u *upload) send(ctx context.Context, data []byte) error {
 	if u.chunks == queue.MaxChunks {
 		return fmt.Errorf("%w: more than %d chunks", ErrTooLarge, queue.MaxChunks)
 	}
-	if len(u.window) == uploadWindow {
+	room := memlimit.Get().Buffer(queue.MaxInline, uploadWindow*queue.MaxInline)
+	for len(u.window) >= int(room/queue.MaxInline) {
 		if err := u.awaitOldest(ctx); err != nil {
 			return err
 		}

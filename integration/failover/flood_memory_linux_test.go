@@ -8,6 +8,7 @@ import (
 	"os"
 	"path/filepath"
 	"strings"
+	"sync"
 	"syscall"
 	"testing"
 	"time"
@@ -18,13 +19,17 @@ import (
 	"printq/integration/testsize"
 )
 
-// Long names fill the memory with fewer jobs.
+// longNames fill the memory with fewer jobs.
+func longNames() url.Values {
+	long := strings.Repeat("x", 1000)
+	return url.Values{"name": {long}, "user": {long}}
+}
+
 func TestFloodCannotExhaustMemory(t *testing.T) {
 	t.Parallel()
 	testsize.NeedFull(t, "it submits thousands of jobs")
-	long := strings.Repeat("x", 1000)
 	ctx := harness.Within(t, 6*time.Minute)
-	floodMemory(ctx, t, 320, url.Values{"name": {long}, "user": {long}}).freeMemory(ctx)
+	floodMemory(ctx, t, 240, longNames()).freeMemory(ctx)
 }
 
 func TestFloodCannotExhaust500MiB(t *testing.T) {
@@ -51,6 +56,40 @@ func TestFloodCannotExhaust500MiB(t *testing.T) {
 	c.freeMemory(ctx)
 }
 
+// The leader has a full queue and a follower that does not read. It may refuse requests, but must not exit.
+func TestBurstsCannotExhaust500MiB(t *testing.T) {
+	t.Parallel()
+	testsize.NeedLong(t, "it sends more than a gigabyte")
+	ctx := harness.Within(t, 10*time.Minute)
+	c := fillMemory(ctx, t, 500, longNames())
+	c.Printer(ctx, "letters", "")
+	pausePrinter(ctx, c.Cluster, "letters", true)
+	leader := c.Leader(ctx)
+	paused := c.Others(leader)[1].Process
+	paused.Pause(t)
+	defer paused.Wake()
+	label := func(size int) string { return "^XA^FD" + strings.Repeat("x", size) + "^FS^XZ" }
+	post := func(suffix, contentType, body string) *harness.Request {
+		return &harness.Request{Method: "POST", Path: harness.JobsPath("letters") + suffix, ContentType: contentType, Body: harness.InMemory([]byte(body))}
+	}
+	for _, r := range []*harness.Request{
+		{Method: "GET", Path: "/v1/jobs", Query: url.Values{"limit": {"1000"}}},
+		post("", "", label(4<<20)),
+		post(":json", "application/json", `{"text":"`+label(20<<20)+`"}`),
+		batchOf("letters", label(250<<10), 64),
+	} {
+		t.Log(r.Method, r.Path)
+		r.Timeout = time.Minute
+		var senders sync.WaitGroup
+		for range 64 {
+			senders.Go(func() { _, _, _ = leader.Try(ctx, leader.Addr, r) })
+		}
+		senders.Wait()
+		c.checkRunning()
+	}
+	c.Kill(c.Members...)
+}
+
 // cappedProgram returns a script that runs printq with so many MiB of memory. With cgo, the stack of each thread counts, too.
 func cappedProgram(t *testing.T, mebibytes int) string {
 	path := filepath.Join(t.TempDir(), "printq")
@@ -63,8 +102,8 @@ func cappedProgram(t *testing.T, mebibytes int) string {
 	return path
 }
 
-// floodMemory floods members that have so many MiB each. The cluster fails the test if one of them exits.
-func floodMemory(ctx context.Context, t *testing.T, mebibytes int, options url.Values) floodedCluster {
+// fillMemory starts members that have so many MiB each, and floods them. The cluster fails the test if one of them exits.
+func fillMemory(ctx context.Context, t *testing.T, mebibytes int, options url.Values) floodedCluster {
 	if harness.WithRace() {
 		t.Skip("the race detector multiplies the use of memory")
 	}
@@ -76,6 +115,12 @@ func floodMemory(ctx context.Context, t *testing.T, mebibytes int, options url.V
 	c.start(ctx)
 	c.floodWithBatches(ctx, options)
 	awaitStatus(ctx, t, c.Members, "memory is low on member")
+	return c
+}
+
+// floodMemory is fillMemory, followed by a snapshot, a backup, a restart and jobs for another printer.
+func floodMemory(ctx context.Context, t *testing.T, mebibytes int, options url.Values) floodedCluster {
+	c := fillMemory(ctx, t, mebibytes, options)
 
 	// A follower that holds the flood gets it again in a snapshot.
 	leader := c.Leader(ctx)
@@ -138,7 +183,7 @@ func (c floodedCluster) floodWithBatches(ctx context.Context, options url.Values
 				if ctx.Err() != nil || !m.Process.Running() {
 					return fmt.Errorf("member %d has not refused the flood: %v", m.ID, err)
 				}
-				r := batchOf("reports", "^XA^FDlabel^FS^XZ", 1000)
+				r := batchOf("reports", "^XA^FDlabel^FS^XZ", 200)
 				r.Query, r.Key = options, fmt.Sprint(m.ID, "-", time.Now().UnixNano())
 				if _, _, err = m.Try(ctx, m.Addr, r); diskFull(err) && strings.Contains(err.Error(), "memory ("+floodHelp) {
 					refusals++

@@ -15,6 +15,7 @@ import (
 	"printq/http/internal/call"
 	"printq/http/internal/jobs"
 	"printq/http/internal/view"
+	"printq/internal/disk/ration/memlimit"
 	"printq/node"
 	"printq/queue"
 	"printq/queue/queuepb"
@@ -27,6 +28,9 @@ const (
 	// MaxArriving is how many bytes of all batches and submits in JSON together a member keeps while it waits for the rest of them.
 	MaxArriving = 8 * MaxBatchBytes
 )
+
+// arrivingLimit returns MaxArriving, or less while memory is low. A request asks once, or its own bytes would count twice.
+func arrivingLimit() int64 { return memlimit.Get().Buffer(MaxBatchBytes+1<<20, MaxArriving) }
 
 // A batchItem is the command for one document of a batch, or the reason why there is none.
 type batchItem struct {
@@ -120,7 +124,7 @@ func (h *Handler) readBatch(body io.Reader, contentType string, t *submission) (
 	}
 	var parts []batchPart
 	var after, between string // the name of a field after the last document so far, and of one between two documents
-	total := 0
+	total, limit := 0, arrivingLimit()
 	defer func() { h.Arriving.Add(int64(-total)) }()
 	for {
 		p, err := mr.NextPart()
@@ -143,7 +147,7 @@ func (h *Handler) readBatch(body io.Reader, contentType string, t *submission) (
 		if len(parts) == MaxBatch {
 			return nil, fmt.Errorf("more than %d documents: %w: send several batches", MaxBatch, node.ErrTooLarge)
 		}
-		document, err := h.readDocument(p, len(parts)+1, &total)
+		document, err := h.readDocument(p, len(parts)+1, &total, limit)
 		if err != nil {
 			return nil, err
 		}
@@ -180,7 +184,7 @@ func (t *submission) ignoreWait(w jobs.Wait) {
 }
 
 // readDocument reads the n-th document of a batch, and adds its size to the total of the batch.
-func (h *Handler) readDocument(p *multipart.Part, n int, total *int) ([]byte, error) {
+func (h *Handler) readDocument(p *multipart.Part, n int, total *int, maxArriving int64) ([]byte, error) {
 	document, err := readPart(p, queue.MaxInline)
 	if err != nil {
 		return nil, fmt.Errorf("document %d: %w: submit large documents one by one", n, err)
@@ -189,7 +193,7 @@ func (h *Handler) readDocument(p *multipart.Part, n int, total *int) ([]byte, er
 	switch arriving := h.Arriving.Add(int64(len(document))); {
 	case *total > MaxBatchBytes:
 		return nil, fmt.Errorf("more than %d bytes: %w: send several batches", MaxBatchBytes, node.ErrTooLarge)
-	case arriving > MaxArriving:
+	case arriving > maxArriving:
 		return nil, call.ErrBusy
 	}
 	return document, nil

@@ -44,7 +44,7 @@ func (h *Handler) receiveJSON(w *call.Response, r *nethttp.Request, t *submissio
 	if err != nil {
 		return nil, err
 	}
-	body := &heldBody{Reader: opened, handler: h}
+	body := &heldBody{Reader: opened, handler: h, limit: arrivingLimit()}
 	defer body.release()
 	var v api.Submission
 	if err := call.DecodeJSON(body, call.MaxValues, &v); err != nil {
@@ -99,6 +99,7 @@ func (t *submission) setAll(v *api.Submission) error {
 type heldBody struct {
 	io.Reader
 	handler *Handler
+	limit   int64 // see arrivingLimit
 	size    int64
 	err     error // why it could not be read
 }
@@ -109,7 +110,7 @@ func (b *heldBody) Read(p []byte) (int, error) {
 	switch arriving := b.handler.Arriving.Add(jsonCopies * int64(n)); {
 	case b.size > MaxJSONSubmit:
 		b.err = fmt.Errorf("%w for JSON: the body may have %d bytes: send a larger document as it is", node.ErrTooLarge, MaxJSONSubmit)
-	case arriving > MaxArriving:
+	case arriving > b.limit:
 		b.err = call.ErrBusy
 	case err != nil && err != io.EOF:
 		b.err = call.Unread(err)

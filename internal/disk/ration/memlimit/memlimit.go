@@ -38,8 +38,13 @@ var once = sync.OnceValue(func() Limits {
 func (l Limits) own() int64 { return min(l.Shared/4*3, l.Process) }
 
 // Collector returns the size below which the garbage collector should keep the process. The margin is for fragmentation, and for
-// what is allocated during a collection.
-func (l Limits) Collector() int64 { return min(l.own()/5*4, l.Soft) }
+// what is allocated during a collection. Resource limits need a wider margin, because they also count pages that were freed.
+func (l Limits) Collector() int64 { return min(l.own()/5*4, l.Process/3*2, l.Soft) }
+
+// Buffer returns the current bound for a buffer of incoming documents, in bytes. It shrinks from most to least as the heap fills.
+func (l Limits) Buffer(least, most int64) int64 {
+	return max(least, min(l.Collector()/2-metric("/gc/heap/live:bytes"), most))
+}
 
 // Jobs returns how much memory jobs may take; 0: there is no limit. They get a third of what buffers and caches leave, because a
 // snapshot or backup loads a second copy of them, and the garbage collector needs room, too.

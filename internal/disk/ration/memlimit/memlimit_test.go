@@ -62,6 +62,20 @@ func TestJobs(t *testing.T) {
 	}
 }
 
+func TestBuffer(t *testing.T) {
+	const least, most = 1 << 20, 16 << 20
+	small, ample, jobs := Limits{None, None, 64 << 20}, Limits{1 << 30, None, None}, make([]byte, 32<<20)
+	runtime.GC()
+	if s, a := small.Buffer(least, most), ample.Buffer(least, most); s != least || a != most {
+		t.Errorf("%d bytes with a full heap, and %d with ample memory", s, a)
+	}
+	runtime.KeepAlive(jobs)
+	runtime.GC()
+	if got := small.Buffer(least, most); got != most {
+		t.Errorf("%d bytes with an empty heap", got)
+	}
+}
+
 func TestCheck(t *testing.T) {
 	l, jobs := Limits{None, 64 << 20, None}, make([]byte, 50<<20)
 	runtime.GC()
