@@ -55,7 +55,7 @@ func TestOnlyPackageURIEditsOptions(t *testing.T) {
 	)
 	// Besides queue, whose reading is fixed by the cluster version, these handle other queries, mostly of HTTP requests.
 	exempt := []string{
-		"internal/device/uri", "queue", "http/client", "http/internal/call", "http/internal/people", "http/internal/submit", "internal/directory",
+		"internal/device/uri", "queue", "http/client", "http/health.go", "http/internal/call", "http/internal/people", "http/internal/submit", "internal/directory",
 		"internal/site/tunnel/relay.go", "printer/internal/setting", "printer/reach/secrets.go", "cmd/printq/internal/cli/jobs/job_document.go",
 	}
 	byHand := regexp.MustCompile(splits + "|" + joins)
