@@ -130,6 +130,12 @@ func (c *Core) behindFor(id uint64) time.Duration {
 	return time.Duration(c.healthOf(id).GetBehindNanos())
 }
 
+// majorityIsBehind reports whether the leader has a majority only with members that have been catching up for some time.
+func (c *Core) majorityIsBehind() bool {
+	linked := func(id uint64) bool { return c.linked(c.leader, id) }
+	return !c.majority(func(id uint64) bool { return linked(id) && c.behindFor(id) < catchUpGrace }) && c.majority(linked)
+}
+
 // needsCatchUp reports whether a request must not be forwarded while this member is behind, because its client would not
 // learn the outcome.
 func (r *Request) needsCatchUp() bool {

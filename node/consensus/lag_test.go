@@ -6,6 +6,8 @@ import (
 	"math/rand/v2"
 	"testing"
 
+	"go.etcd.io/raft/v3/raftpb"
+
 	"printq/queue"
 )
 
@@ -145,5 +147,43 @@ func TestEntriesAfterSnapshotAreKept(t *testing.T) {
 				t.Error("the leader still keeps entries for it")
 			}
 		})
+	}
+}
+
+func TestSlowLinkGetsNoRepeatedBacklog(t *testing.T) {
+	w, leader, slow, _ := three(t)
+	slow.kill(rand.New(rand.NewPCG(1, 1)))
+	const size = 32 << 10
+	doc := make([]byte, size)
+	leader.propose(submit("p", "", doc), doc)
+	w.run(2 * silentTicks)
+	queued := 0
+	w.lost = func(p packet) bool { // the frames after a large one wait behind it, unless they are urgent
+		m, _ := Decode(p.kind, p.body)
+		if m, ok := m.(*raftpb.Message); !ok || p.to != slow.id || m.GetType() != raftpb.MsgApp {
+			return false
+		}
+		queued += len(p.body) / size
+		return queued > 0
+	}
+	slow.start()
+	if w.trickle(slow, 5); queued != 1 {
+		t.Errorf("the document was sent %d times, want once", queued)
+	}
+}
+
+func TestNotReadyWhileMajorityNeedsMemberThatIsBehind(t *testing.T) {
+	w, leader, slow, other := three(t)
+	w.returnsBehind(slow)
+	if w.trickle(slow, 7); leader.core.Hindrance() != nil {
+		t.Fatalf("hindrance with two current members: %v", leader.core.Hindrance())
+	}
+	other.kill(rand.New(rand.NewPCG(1, 1)))
+	if w.trickle(slow, 4); !errors.Is(leader.core.Hindrance(), ErrNoQuorum) {
+		t.Errorf("hindrance while nothing can commit: %v", leader.core.Hindrance())
+	}
+	w.narrow()
+	if w.run(statusTicks); leader.core.Hindrance() != nil {
+		t.Errorf("hindrance after the member has caught up: %v", leader.core.Hindrance())
 	}
 }

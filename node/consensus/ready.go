@@ -7,6 +7,7 @@ import (
 
 	"go.etcd.io/raft/v3"
 	"go.etcd.io/raft/v3/raftpb"
+	"go.etcd.io/raft/v3/tracker"
 )
 
 // processReady carries out one round of what raft asks for. Every promise rests on its order:
@@ -93,6 +94,7 @@ func (c *Core) send(messages []*raftpb.Message) {
 		if m.GetTo() == c.id || c.withholds(m) || c.postpone(m) {
 			continue
 		}
+		c.shortenProbe(m)
 		ok := listsReceiver(m) && c.shell.Send(m.GetTo(), raftFrame(m))
 		switch {
 		case m.GetType() == raftpb.MsgSnap:
@@ -102,6 +104,26 @@ func (c *Core) send(messages []*raftpb.Message) {
 		}
 	}
 	runtime.Gosched() // the connections write these now, not after this goroutine's next sync
+}
+
+// maxProbeBytes is the size above which a probe is sent without its entries.
+const maxProbeBytes = 16 << 10
+
+// shortenProbe removes the entries from a large append to a member whose log position is not known yet. Raft repeats that append
+// at every heartbeat until it is answered, and the copies would occupy a slow link for minutes. The entries follow the answer.
+func (c *Core) shortenProbe(m *raftpb.Message) {
+	size := 0
+	for _, e := range m.GetEntries() {
+		size += len(e.GetData())
+	}
+	if m.GetType() != raftpb.MsgApp || size <= maxProbeBytes {
+		return
+	}
+	c.raft.WithProgress(func(id uint64, _ raft.ProgressType, p tracker.Progress) {
+		if id == m.GetTo() && p.State == tracker.StateProbe {
+			m.Entries = nil
+		}
+	})
 }
 
 // postpone keeps an answer that repeats the last one until the next tick. The leader needs it only if that one was lost.

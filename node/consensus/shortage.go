@@ -209,6 +209,8 @@ func (c *Core) Hindrance() error {
 		return fmt.Errorf("%w: %s", ErrNoQuorum, c.whyUnfit(c.leader))
 	case c.catchUp.behind:
 		return errBehind
+	case c.majorityIsBehind():
+		return fmt.Errorf("%w: nothing commits until a member that is far behind has caught up", ErrNoQuorum)
 	case short != nil:
 		return short
 	case refusesDocuments(c.shortageOf(c.leader)):

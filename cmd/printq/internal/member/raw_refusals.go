@@ -35,7 +35,8 @@ func rawAlarms(byPrinter map[string]raw.Refusals, now time.Time) (alarms []strin
 	for _, printer := range slices.Sorted(maps.Keys(byPrinter)) {
 		if r := byPrinter[printer]; r.Count > 0 && now.Sub(r.Time) < rawAlarmTime {
 			if errors.Is(r.Cause, node.ErrUnknown) { // its own text is for clients that have idempotency keys
-				r.Cause = fmt.Errorf("%w: check the printer's jobs before it is sent again", node.ErrUnknown)
+				r.Cause = fmt.Errorf("%w: check the printer's jobs before it is sent again. "+
+					"It can still appear there until the cluster has accepted a later job", node.ErrUnknown)
 			}
 			alarms = append(alarms, fmt.Sprintf("a raw job from %s for %s was refused at %s (%d since the start), and its sender may not know: %v",
 				r.Host, printer, r.Time.UTC().Format("15:04:05 UTC"), r.Count, r.Cause))
