@@ -143,19 +143,18 @@ func (c *Core) noteEvidence() {
 	s.suspects = slices.DeleteFunc(s.suspects, func(d queue.DueDevice) bool { return reachedBy[d.Device] == nil })
 }
 
-// weighEvidence ends the survey, repeats step 2 within a second, or continues with the suspects whose difference has lasted.
+// weighEvidence ends the survey, repeats step 2 within a second, or continues once a difference has lasted. Suspects with a
+// newer difference stay in the survey, since step 4 compares them again.
 func (c *Core) weighEvidence() {
 	c.noteEvidence()
 	if len(c.gains(c.Others()...)) == 0 {
 		return
 	}
 	s := &c.lead.survey
-	lasting := slices.DeleteFunc(slices.Clone(s.suspects), func(d queue.DueDevice) bool { return !c.lasts(d.Device) })
-	if len(lasting) == 0 {
+	if !slices.ContainsFunc(c.missed(), c.lasts) {
 		s.then, s.until = c.askOthers, c.ticks
 		return
 	}
-	s.suspects = lasting
 	c.askHeirs()
 }
 
@@ -189,6 +188,7 @@ func (c *Core) conclude(heirs []uint64) {
 	s := &c.lead.survey
 	s.standing.update(c.queue.DueDevices(), c.ticks)
 	c.noteEvidence()
+	s.suspects = slices.DeleteFunc(s.suspects, func(d queue.DueDevice) bool { return !c.lasts(d.Device) })
 	s.obstacles = nil
 	for _, id := range c.Others() {
 		lacks := c.lacks(id, slices.Sorted(maps.Keys(s.found[id])))

@@ -269,3 +269,14 @@ func TestLowDiskIsBetterThanNoPrinter(t *testing.T) {
 	w.run(60 * statusTicks)
 	w.staysLeader(leader)
 }
+
+// No heir reaches x. The surveys about it must not hold up a job for y that just misses the first of them.
+func TestLastingDifferenceDelaysNoOther(t *testing.T) {
+	w, leader, a, b := ward(t)
+	leader.miss("x", "y")
+	a.miss("x")
+	b.miss("z")
+	w.run(2 * statusTicks)
+	leader.must(submit("y", "", []byte("d")), []byte("d"))
+	w.movesTo(a, 30)
+}
