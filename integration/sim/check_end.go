@@ -246,7 +246,8 @@ func (w *World) checkSameState(a, b *member) {
 	if err := errors.Join(err, err2); err != nil {
 		w.violated(1, "%v", err)
 	}
-	if x.Index() == y.Index() && (x.Chain() != y.Chain() || x.Digest() != y.Digest()) {
+	// Before its first entry, a new member stores only the members that it was told of when it joined.
+	if x.Index() > 0 && x.Index() == y.Index() && (x.Chain() != y.Chain() || x.Digest() != y.Digest()) {
 		w.violated(1, "members %d and %d differ at entry %d", a.id, b.id, x.Index())
 	}
 }
