@@ -78,7 +78,11 @@ func (c *Core) watchLearners() {
 // caughtUp reports whether a learner is ready to vote. One whose disk is nearly full would soon exit, and be missed.
 func (c *Core) caughtUp(id uint64) bool {
 	since, keepsUp := c.lead.keepsUp[id]
-	return keepsUp && c.ticks-since >= keepUpTicks && c.roomToStore(id).shared >= 0
+	r := c.roomToStore(id)
+	if d := c.peer(id).lastDisk; d != nil && c.healthOf(id) == nil { // as just after a reconnect
+		r = c.roomOn(d, ampleBytes)
+	}
+	return keepsUp && c.ticks-since >= keepUpTicks && r.shared >= 0
 }
 
 // hears reports whether a member is up. It answers a leader's heartbeats, and so is never silent for long.

@@ -260,3 +260,16 @@ func TestLeaderIsReplacedBesideUnfitVoters(t *testing.T) {
 		t.Errorf("member %d leads after %d elections, want member %d after one", l.id, l.core.term-term, fresh.id)
 	}
 }
+
+func TestFullLearnerGetsNoVoteAfterAReconnect(t *testing.T) {
+	w, leader, old, _ := three(t)
+	m := w.add(old.id)
+	m.measure(0)
+	w.run(2 * keepUpTicks)
+	leader.core.NoteHealth(m.id, nil) // a lost connection clears the report, too
+	if leader.core.caughtUp(m.id) {
+		t.Fatal("a learner with a full disk may vote until its next status arrives")
+	}
+	m.measure(1 << 30)
+	w.untilLeft(old.id)
+}
