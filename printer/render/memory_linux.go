@@ -10,7 +10,7 @@ import (
 )
 
 // limitMemory makes the system refuse to give this process more than maxGrowth from now on. The process ends if it needs more.
-// Without /proc there is no limit.
+// A lower hard limit that it has inherited stays in force. Without /proc there is no limit.
 func limitMemory() error {
 	var total, resident, shared, code, libraries, data uint64 // in pages
 	statm, _ := os.ReadFile("/proc/self/statm")
@@ -20,6 +20,11 @@ func limitMemory() error {
 	var m runtime.MemStats
 	runtime.ReadMemStats(&m)
 	limit := data*uint64(os.Getpagesize()) - m.HeapReleased + maxGrowth // Go may use again what it has released
+	var inherited syscall.Rlimit
+	if err := syscall.Getrlimit(syscall.RLIMIT_DATA, &inherited); err != nil {
+		return err
+	}
+	limit = min(limit, inherited.Max)
 	return syscall.Setrlimit(syscall.RLIMIT_DATA, &syscall.Rlimit{Cur: limit, Max: limit})
 }
 

@@ -12,6 +12,8 @@ import (
 	"testing"
 	"time"
 
+	"golang.org/x/sys/unix"
+
 	"printq/printer/render"
 	"printq/printer/render/failure"
 	"printq/printer/render/raster"
@@ -109,5 +111,28 @@ func TestCrash(t *testing.T) {
 		if _, err := open(r, rendertest.PDF(half)).Pages(t.Context()); err != want {
 			t.Errorf("%s: %v", end, err)
 		}
+	}
+}
+
+// A child keeps a hard limit that is lower than its own. Without privileges, it could not raise that limit.
+func TestInheritedLimit(t *testing.T) {
+	notRacing(t)
+	t.Parallel()
+	const limit = 500 << 20
+	shell := []string{"/bin/sh", "-c", fmt.Sprintf(`ulimit -s 512 && ulimit -d %d && exec "$@"`, limit>>10), "sh"}
+	if _, err := open(rendertest.New(t, render.Options{}), rendertest.PDF(half)).Pages(t.Context()); err != nil { // compiles PDFium
+		t.Fatal(err)
+	}
+	r, err := render.New(render.Options{Command: append(shell, rendertest.Command(t)...)})
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer r.Close()
+	if err := open(r, rendertest.PDF(half)).Print(t.Context(), a4(300, 1), io.Discard); err != nil {
+		t.Fatal(err)
+	}
+	var got unix.Rlimit
+	if err := unix.Prlimit(r.Processes()[0].Pid, unix.RLIMIT_DATA, nil, &got); err != nil || got.Max > limit {
+		t.Errorf("the child's limit is %d bytes: %v", got.Max, err)
 	}
 }
