@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"printq/http/tcpserver"
+	"printq/internal/disk/ration/memlimit"
 	"printq/internal/wait/turn"
 	"printq/node"
 	"printq/queue"
@@ -38,23 +39,41 @@ type proposal struct {
 // Upload leaves a large document in the socket until its turn. Its chunks would expire while it waits, and take the disk space that
 // earlier jobs need.
 func (n orderedNode) Upload(ctx context.Context, r io.Reader, limit int64) (*node.Document, error) {
-	head := &io.LimitedReader{R: r, N: queue.MaxInline - 1}
-	return n.Node.Upload(ctx, io.MultiReader(head, pause(func() error {
-		if head.N > 0 {
-			return nil
-		}
-		return turn.From(ctx).Await(ctx)
-	}), r), limit)
+	return n.Node.Upload(ctx, &pausingReader{r, queue.MaxInline - 1, func() error { return turn.From(ctx).Await(ctx) }}, limit)
 }
 
-// A pause is an empty reader that calls a function.
-type pause func() error
+// smallJob is how many bytes fit the buffers that every job starts with.
+const smallJob = 3 << 10
 
-func (p pause) Read([]byte) (int, error) {
-	if err := p(); err != nil {
-		return 0, err
+// awaitMemory waits for the connection's turn if memory is too low to buffer all unstored jobs. The job stays in the socket meanwhile.
+func (s *Server) awaitMemory(ctx context.Context) error {
+	const jobBytes = queue.MaxInline * 3 / 2 // the first chunk, and the buffer for detecting the format
+	if s.unstored.Load()*jobBytes <= memlimit.Get().Buffer(4*jobBytes, memlimit.None) {
+		return nil
 	}
-	return 0, io.EOF
+	return turn.From(ctx).Await(ctx)
+}
+
+// A pausingReader calls wait before it reads beyond the first bytes of r.
+type pausingReader struct {
+	r    io.Reader
+	left int          // bytes before the pause
+	wait func() error // nil: no pause, or it is over
+}
+
+func (p *pausingReader) Read(b []byte) (int, error) {
+	if p.left > 0 {
+		n, err := p.r.Read(b[:min(len(b), p.left)])
+		p.left -= n
+		return n, err
+	}
+	if p.wait != nil {
+		if err := p.wait(); err != nil {
+			return 0, err
+		}
+		p.wait = nil
+	}
+	return p.r.Read(b)
 }
 
 // Propose ignores the caller's deadline, so that a job is not lost only because earlier ones take long.

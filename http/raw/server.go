@@ -27,6 +27,8 @@ type Server struct {
 	lines *turn.Lines
 	// spaceRetries counts the retries of jobs that wait for disk space.
 	spaceRetries atomic.Uint64
+	// unstored counts the jobs that have begun to arrive and are not committed.
+	unstored atomic.Int64
 }
 
 // New returns a server that is not serving yet.
@@ -72,6 +74,7 @@ func (s *Server) receive(ctx context.Context, c *tcpserver.Conn) error {
 	n := &session{r: bufio.NewReaderSize(c, maxLine), w: c, end: o.End, finder: s.finder, status: func() status { return s.status(printer) }}
 	ctx, denied := tcpserver.Admit(ctx, o.Access, c, queue.ViaRaw, access.Print, printer)
 	denied = cmp.Or(c.Refused(), denied)
+	n.awaitMemory = func() error { return s.awaitMemory(ctx) }
 	n.idle = func(idle bool) {
 		c.Busy(!idle)
 		if idle && n.answered && n.r.Buffered() == 0 { // a client that polls the status holds up no job
@@ -127,6 +130,8 @@ func (s *Server) refuse(c *tcpserver.Conn, cause error) error {
 func (s *Server) submit(ctx context.Context, from *session, j tcpserver.Job, body io.Reader) (id uint64, err error) {
 	done := s.track(j.User)
 	defer func() { done(err) }()
+	s.unstored.Add(1)
+	defer s.unstored.Add(-1)
 	job := s.newUnstoredJob(j.Printer, j.User)
 	ctx = ration.Unless(ctx, job.stillWanted)
 	n := tcpserver.Guard(orderedNode{Node: s.node, ctx: ctx, session: from, job: job, timeout: s.options.CommitTimeout}, s.options.Access)

@@ -19,6 +19,8 @@ type session struct {
 	known  status        // when the session began
 	// idle is told when the session begins and ceases to wait between jobs.
 	idle func(bool)
+	// awaitMemory is called before more than smallJob bytes of a job are read.
+	awaitMemory func() error
 	// finder is nil if the node cannot look jobs up.
 	finder jobFinder
 
@@ -50,7 +52,7 @@ func (s *session) nextJob() (body io.Reader, name string, err error) {
 	}
 	s.jobs++
 	j := s.newJobReader(p.kept)
-	body = io.MultiReader(bytes.NewReader(append(kept, p.kept...)), j)
+	body = io.MultiReader(bytes.NewReader(append(kept, p.kept...)), &pausingReader{j, smallJob, s.awaitMemory})
 	if s.end == EndAtLabel {
 		now := s.status()
 		s.spread = s.spread || now.pool || now.device != s.known.device || s.storedElsewhere()
