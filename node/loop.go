@@ -7,6 +7,7 @@ import (
 	"sync"
 	"time"
 
+	"printq/internal/disk/ration/memlimit"
 	"printq/internal/wait"
 	"printq/node/consensus"
 )
@@ -85,7 +86,7 @@ func (n *Node) loop(ctx context.Context, c *consensus.Core, quarantined func() e
 				return err
 			}
 		}
-		more, err := c.Step(n.now())
+		more, err := n.step(c)
 		if err == nil && c.Quarantine() != "" {
 			err = quarantined()
 		}
@@ -108,6 +109,22 @@ func (n *Node) loop(ctx context.Context, c *consensus.Core, quarantined func() e
 			n.inbox.poke()
 		}
 	}
+}
+
+// step calls Step. With small buffers, a Step may apply only one entry, so it is repeated while the store keeps up. Otherwise a busy
+// member would receive entries faster than it applies them.
+func (n *Node) step(c *consensus.Core) (more bool, err error) {
+	const maxSteps = 16
+	for range maxSteps {
+		before := c.Applied()
+		if more, err = c.Step(n.now()); err != nil || !memlimit.Get().Small() {
+			break
+		}
+		if c.Applied() == before || c.Overfull() || c.Quarantine() != "" {
+			break
+		}
+	}
+	return more, err
 }
 
 func (n *Node) handleEvents(c *consensus.Core) error {

@@ -34,6 +34,7 @@ var decided = []string{
 	"./node/consensus.(*Core).ProposeInOrder",
 	"./node/consensus.(*Core).SetDriverStalled",
 	"./node/consensus.(*Core).SetMemory",
+	"./node/consensus.Config.SmallBuffers",
 	"./node/consensus.ErrAllDataLost",
 	"./node/consensus.ErrDataLost",
 	"./node/consensus.ErrLowMemory",

@@ -1,12 +1,16 @@
 package failover
 
 import (
+	"cmp"
 	"context"
+	"encoding/json"
 	"errors"
 	"fmt"
+	"net"
 	"net/url"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"sync"
 	"syscall"
@@ -15,6 +19,7 @@ import (
 
 	"golang.org/x/sync/errgroup"
 
+	"printq/http/api"
 	"printq/integration/internal/harness"
 	"printq/integration/testsize"
 )
@@ -56,7 +61,7 @@ func TestFloodCannotExhaust500MiB(t *testing.T) {
 	c.freeMemory(ctx)
 }
 
-// The leader has a full queue and a follower that does not read. It may refuse requests, but must not exit.
+// The leader has a full queue and a follower that does not read. It may refuse requests, but must not exit, or lose or reorder raw jobs.
 func TestBurstsCannotExhaust500MiB(t *testing.T) {
 	t.Parallel()
 	testsize.NeedLong(t, "it sends more than a gigabyte")
@@ -64,6 +69,7 @@ func TestBurstsCannotExhaust500MiB(t *testing.T) {
 	c := fillMemory(ctx, t, 500, longNames())
 	c.Printer(ctx, "letters", "")
 	pausePrinter(ctx, c.Cluster, "letters", true)
+	pausePrinter(ctx, c.Cluster, "bands", true)
 	leader := c.Leader(ctx)
 	paused := c.Others(leader)[1].Process
 	paused.Pause(t)
@@ -87,7 +93,80 @@ func TestBurstsCannotExhaust500MiB(t *testing.T) {
 		senders.Wait()
 		c.checkRunning()
 	}
-	c.Kill(c.Members...)
+
+	rawJobs := c.pileUpRawJobs(ctx, c.ports[leader][0], label)
+	t.Log(rawJobs, "raw jobs")
+	c.checkRunning()
+	paused.Wake()
+	harness.Until(ctx, t, "the flood is canceled", func() bool {
+		c.checkRunning()
+		return harness.Command(ctx, t, append(strings.Fields(floodHelp)[1:], "--server", leader.Addr)...).Code == 0
+	})
+	harness.Until(ctx, t, "all raw jobs are stored", func() bool {
+		var p api.Printer
+		_, body, _ := leader.Try(ctx, leader.Addr, &harness.Request{Method: "GET", Path: "/v1/printers/bands"})
+		return !leader.Process.Running() || json.Unmarshal(body, &p) == nil && p.Pending == rawJobs
+	})
+	c.checkRunning()
+	c.checkRawOrder(ctx, rawJobs)
+
+	// The follower that was paused gets the cancels all at once.
+	applied := c.Applied(ctx, nil)
+	for _, m := range c.Members {
+		harness.Until(ctx, t, "the member has caught up", func() bool {
+			s := m.Status(ctx)
+			return !m.Process.Running() || s != nil && s.Applied >= applied
+		})
+	}
+	c.checkRunning()
+}
+
+// pileUpRawJobs sends jobs of increasing size behind one that is still arriving, without waiting for them. That one ends up as the
+// largest. It stops early if the port closes.
+func (c floodedCluster) pileUpRawJobs(ctx context.Context, addr string, label func(size int) string) (sent int) {
+	var first net.Conn
+	harness.Until(ctx, c.T, "the raw port is open", func() bool {
+		first, _ = net.Dial("tcp", addr)
+		return first != nil
+	})
+	defer first.Close()
+	fmt.Fprint(first, "^XA^FD", strings.Repeat("x", 130<<10))
+	for sent = 1; sent < 1500; sent++ {
+		conn, err := net.Dial("tcp", addr)
+		if err != nil {
+			break
+		}
+		fmt.Fprint(first, strings.Repeat("x", 1000))
+		fmt.Fprint(conn, label(130<<10+sent))
+		conn.Close()
+	}
+	fmt.Fprint(first, "^FS^XZ")
+	return sent
+}
+
+// checkRawOrder checks the jobs of pileUpRawJobs. The largest may be anywhere, because it loses its turn if the test is slow to send it.
+func (c floodedCluster) checkRawOrder(ctx context.Context, sent int) {
+	var jobs []api.Job
+	for query := (url.Values{"printer": {"bands"}, "state": {"pending"}, "limit": {"1000"}}); ; {
+		var page api.Jobs
+		_, body, err := c.Do(ctx, &harness.Request{Method: "GET", Path: "/v1/jobs", Query: query})
+		if err := cmp.Or(err, json.Unmarshal(body, &page)); err != nil {
+			c.T.Fatal(err)
+		}
+		if jobs = append(jobs, page.Jobs...); page.Cursor == "" {
+			break
+		}
+		query.Set("cursor", page.Cursor)
+	}
+	if len(jobs) != sent {
+		c.T.Fatalf("%d of %d raw jobs are stored", len(jobs), sent)
+	}
+	slices.SortFunc(jobs, func(a, b api.Job) int { return cmp.Compare(a.Bytes, b.Bytes) })
+	for i := 1; i < sent-1; i++ {
+		if a, b := jobs[i-1], jobs[i]; a.ID > b.ID || a.Bytes+1 != b.Bytes {
+			c.T.Fatalf("job %d has %d bytes, and the next larger job %d has %d", a.ID, a.Bytes, b.ID, b.Bytes)
+		}
+	}
 }
 
 // cappedProgram returns a script that runs printq with so many MiB of memory. With cgo, the stack of each thread counts, too.

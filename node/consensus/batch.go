@@ -78,7 +78,9 @@ func (c *Core) flush(force bool) {
 }
 
 // Overfull reports whether so much waits for the store that the loop must wait for it.
-func (c *Core) Overfull() bool { return c.batch.writing != nil && c.batch.lineBytes > maxUnwritten }
+func (c *Core) Overfull() bool {
+	return c.batch.writing != nil && uint64(c.batch.lineBytes) > c.cfg.buffer(maxUnwritten, maxUnwritten/8)
+}
 
 // Written tells that the batch on its way is durable. Only now may the log forget what it replaces.
 func (c *Core) Written() error {

@@ -46,6 +46,16 @@ type Config struct {
 	Seed uint64
 	// Quarantine is what Core.Quarantine returned in an earlier run.
 	Quarantine string
+	// SmallBuffers saves memory: fewer entries are in flight, a Step applies fewer of them, and fewer changes wait for the store.
+	SmallBuffers bool
+}
+
+// buffer chooses the size of a buffer.
+func (c *Config) buffer(normal, small uint64) uint64 {
+	if c.SmallBuffers {
+		return small
+	}
+	return normal
 }
 
 func (c Config) withDefaults() Config {
@@ -168,8 +178,8 @@ func New(cfg Config, log Log, store Store, shell Shell, driver Driver) (*Core, e
 	c.raft, err = raft.NewRawNode(&raft.Config{
 		ID: c.id, ElectionTick: electionTicks, HeartbeatTick: heartbeatTicks,
 		Storage: storage{c}, Applied: c.applied.Index,
-		MaxSizePerMsg: 1 << 20, MaxInflightMsgs: 512, MaxInflightBytes: 32 << 20,
-		MaxCommittedSizePerReady:  16 << 20,
+		MaxSizePerMsg: 1 << 20, MaxInflightMsgs: 512, MaxInflightBytes: cfg.buffer(32<<20, 4<<20),
+		MaxCommittedSizePerReady:  cfg.buffer(16<<20, packBytes), // a cancel is short, but copies its job several times
 		MaxUncommittedEntriesSize: uint64(2 * cfg.MaxPendingBytes),
 		CheckQuorum:               true, PreVote: true, StepDownOnRemoval: true,
 		ReadOnlyOption: raft.ReadOnlySafe, DisableProposalForwarding: true,

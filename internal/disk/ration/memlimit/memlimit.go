@@ -57,6 +57,9 @@ func (l Limits) Jobs() int64 {
 	return max((usable-buffers)/3, usable/8, 4<<20)
 }
 
+// Small reports whether the normal buffers for replication could exhaust the memory that jobs leave.
+func (l Limits) Small() bool { return min(l.own(), l.Soft) <= 1<<30 }
+
 // ErrExceeded is wrapped by the error of [Limits.Check].
 var ErrExceeded = errors.New("not enough memory for the stored jobs")
 
