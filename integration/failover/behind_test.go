@@ -2,6 +2,7 @@ package failover
 
 import (
 	"errors"
+	"net"
 	"net/http"
 	"strings"
 	"testing"
@@ -64,4 +65,49 @@ func TestFollowerCatchesUpOverSlowLink(t *testing.T) {
 	}
 	c.Network.Heal()
 	c.Audit(ctx)
+}
+
+// Reads still succeed while the majority needs a member that is far behind, but jobs would not commit.
+func TestRawPortClosesWhileMajorityIsBehind(t *testing.T) {
+	t.Parallel()
+	ctx := harness.Within(t, 2*time.Minute)
+	c := harness.StartLinkedCluster(ctx, t)
+	c.Printer(ctx, "office", "")
+	ports := harness.FreeAddrs(t, len(c.Members))
+	for i, m := range c.Members {
+		c.Kill(m)
+		m.Args = append(m.Args, "--raw", ports[i]+"=office")
+	}
+	c.Start(c.Members...)
+	c.Ready(ctx, c.Members...)
+	slow := c.Others(c.Leader(ctx))[0]
+	c.Kill(slow)
+	for n := range 40 {
+		c.MustSubmit(ctx, c.ClientOf(c.Others(slow)...), harness.Label("office", n, 200<<10))
+	}
+	for _, m := range c.Others(slow) {
+		c.Network.Link(uint64(m.ID), uint64(slow.ID)).Set(link.Fault{Kind: link.Slow, Delay: time.Millisecond, Bandwidth: 64 << 10})
+	}
+	leader := c.Leader(ctx)
+	c.Start(slow)
+	harness.Until(ctx, t, "the status says that it is behind", func() bool {
+		v := leader.Status(ctx)
+		return v != nil && v.Members[slow.ID-1].Behind
+	})
+	listens := func() bool {
+		conn, err := net.Dial("tcp", ports[leader.ID-1])
+		if err == nil {
+			conn.Close()
+		}
+		return err == nil
+	}
+	harness.Until(ctx, t, "the raw port is open", listens)
+	for _, m := range c.Others(slow) {
+		if m != leader {
+			c.Kill(m)
+		}
+	}
+	harness.Until(ctx, t, "the raw port is closed", func() bool { return !listens() })
+	c.Network.Heal()
+	harness.Until(ctx, t, "the raw port is open again", listens)
 }

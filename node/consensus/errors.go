@@ -1,6 +1,9 @@
 package consensus
 
-import "errors"
+import (
+	"errors"
+	"fmt"
+)
 
 // The errors of a request, beside those of package queue. Each is wrapped with the remedy.
 var (
@@ -27,6 +30,8 @@ var (
 	ErrStopping = errors.New("member is stopping")
 	// ErrDiverged: this member is quarantined. It comes together with ErrNoQuorum.
 	ErrDiverged = errors.New("this member's state differs from the majority's")
+	// ErrCannotCommit is ErrNoQuorum when heartbeats pass but new entries would not commit. Reads may still succeed.
+	ErrCannotCommit = fmt.Errorf("%w", ErrNoQuorum)
 	// ErrDataLost: this member is quarantined, because its files were deleted, moved or replaced. It comes together with ErrNoQuorum.
 	ErrDataLost = errors.New("files of this member's data directory are missing")
 	// ErrAllDataLost takes the place of ErrDataLost if that is true of every member.

@@ -150,8 +150,12 @@ func (r *Request) needsCatchUp() bool {
 	return false
 }
 
-// lagAlarms names the members that have long been behind, unless another alarm gives the cause.
+// lagAlarms says whether lag has stopped printing. It also names the members that have long been behind, unless another alarm
+// gives the cause.
 func (c *Core) lagAlarms() (texts []string) {
+	if c.leader != 0 && c.majorityIsBehind() {
+		texts = append(texts, "nothing prints until a member that is far behind has caught up: start the members that are down")
+	}
 	for _, id := range append(c.Others(), c.id) {
 		if c.behindFor(id) >= lagAlarmAfter && c.passesEntries(id) {
 			texts = append(texts, fmt.Sprintf("member %d has been far behind the leader for over a minute, and does not count toward "+

@@ -179,8 +179,8 @@ func TestNotReadyWhileMajorityNeedsMemberThatIsBehind(t *testing.T) {
 		t.Fatalf("hindrance with two current members: %v", leader.core.Hindrance())
 	}
 	other.kill(rand.New(rand.NewPCG(1, 1)))
-	if w.trickle(slow, 4); !errors.Is(leader.core.Hindrance(), ErrNoQuorum) {
-		t.Errorf("hindrance while nothing can commit: %v", leader.core.Hindrance())
+	if w.trickle(slow, 4); !errors.Is(leader.core.Hindrance(), ErrCannotCommit) || !leader.alarmed("nothing prints") {
+		t.Errorf("while nothing can commit: hindrance %v, alarms %q", leader.core.Hindrance(), leader.core.Alarms())
 	}
 	w.narrow()
 	if w.run(statusTicks); leader.core.Hindrance() != nil {

@@ -204,13 +204,13 @@ func (c *Core) Hindrance() error {
 	case c.leader != c.id && !c.arrives(c.id, c.leader):
 		return fmt.Errorf("%w: this member is cut off: its messages do not arrive at the leader", ErrNoQuorum)
 	case c.alarms.stalled || c.alarms.starved:
-		return fmt.Errorf("%w: %s", ErrNoQuorum, c.whyUnfit(c.id))
+		return fmt.Errorf("%w: %s", ErrCannotCommit, c.whyUnfit(c.id))
 	case c.shortageOf(c.leader) == nodepb.Health_STALLED:
-		return fmt.Errorf("%w: %s", ErrNoQuorum, c.whyUnfit(c.leader))
+		return fmt.Errorf("%w: %s", ErrCannotCommit, c.whyUnfit(c.leader))
 	case c.catchUp.behind:
 		return errBehind
 	case c.majorityIsBehind():
-		return fmt.Errorf("%w: nothing commits until a member that is far behind has caught up", ErrNoQuorum)
+		return fmt.Errorf("%w: nothing commits until a member that is far behind has caught up", ErrCannotCommit)
 	case short != nil:
 		return short
 	case refusesDocuments(c.shortageOf(c.leader)):

@@ -15,6 +15,7 @@ import (
 	"printq/internal/disk/ration"
 	"printq/internal/wait"
 	"printq/node"
+	"printq/node/consensus"
 )
 
 const (
@@ -26,7 +27,7 @@ const (
 )
 
 // probe returns why this member cannot commit a job now, or nil. Knowing a leader is not enough: the path to it may work in one
-// direction only.
+// direction only. A read is not enough either, because it needs only heartbeats.
 func (m *Member) probe(ctx context.Context) error {
 	ctx, cancel := context.WithTimeout(ctx, probeTimeout)
 	defer cancel()
@@ -35,7 +36,7 @@ func (m *Member) probe(ctx context.Context) error {
 	} else if err != nil {
 		return err
 	}
-	if err := m.node.Ready(); errors.Is(err, node.ErrDiskFull) || errors.Is(err, node.ErrOpenFiles) {
+	if err := m.node.Ready(); errors.Is(err, node.ErrDiskFull) || errors.Is(err, node.ErrOpenFiles) || errors.Is(err, consensus.ErrCannotCommit) {
 		return err
 	}
 	return nil
