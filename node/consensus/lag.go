@@ -23,6 +23,8 @@ const (
 	caughtUpLag = 5 * time.Second
 	// catchUpGrace is how long requests wait for this member to catch up. After that, they are refused at once.
 	catchUpGrace = 5 * time.Second
+	// blockedTicks is below the 3 s after which a member that cannot commit must close its printing ports.
+	blockedTicks = 5 * statusTicks / 2
 	// lagAlarmAfter is how long a member may be behind without an alarm.
 	lagAlarmAfter = time.Minute
 )
@@ -130,10 +132,15 @@ func (c *Core) behindFor(id uint64) time.Duration {
 	return time.Duration(c.healthOf(id).GetBehindNanos())
 }
 
-// majorityIsBehind reports whether the leader has a majority only with members that have been catching up for some time.
+// majorityIsBehind reports whether the leader has a majority only with members that are behind. A short catch-up counts only once
+// it has held up an entry for blockedTicks.
 func (c *Core) majorityIsBehind() bool {
+	grace := catchUpGrace
+	if c.ticks-c.stall.since >= blockedTicks {
+		grace = 0
+	}
 	linked := func(id uint64) bool { return c.linked(c.leader, id) }
-	return !c.majority(func(id uint64) bool { return linked(id) && c.behindFor(id) < catchUpGrace }) && c.majority(linked)
+	return !c.majority(func(id uint64) bool { return linked(id) && c.behindFor(id) <= grace }) && c.majority(linked)
 }
 
 // needsCatchUp reports whether a request must not be forwarded while this member is behind, because its client would not
@@ -154,7 +161,7 @@ func (r *Request) needsCatchUp() bool {
 // gives the cause.
 func (c *Core) lagAlarms() (texts []string) {
 	if c.leader != 0 && c.majorityIsBehind() {
-		texts = append(texts, "nothing prints until a member that is far behind has caught up: start the members that are down")
+		texts = append(texts, "nothing prints until a member that is far behind has caught up: start the members that are down, and keep the others running")
 	}
 	for _, id := range append(c.Others(), c.id) {
 		if c.behindFor(id) >= lagAlarmAfter && c.passesEntries(id) {

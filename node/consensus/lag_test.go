@@ -187,3 +187,13 @@ func TestNotReadyWhileMajorityNeedsMemberThatIsBehind(t *testing.T) {
 		t.Errorf("hindrance after the member has caught up: %v", leader.core.Hindrance())
 	}
 }
+
+func TestReturningMemberDoesNotProlongReadiness(t *testing.T) {
+	w, leader, slow, other := three(t)
+	w.returnsBehind(slow)
+	other.kill(rand.New(rand.NewPCG(1, 1)))
+	leader.submitLabel()
+	if w.trickle(slow, 3); !errors.Is(leader.core.Hindrance(), ErrCannotCommit) {
+		t.Errorf("hindrance after a job has waited for 3 s: %v", leader.core.Hindrance())
+	}
+}
