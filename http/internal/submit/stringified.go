@@ -49,7 +49,7 @@ func (h *Handler) receiveStringified(r *nethttp.Request, body io.Reader, t *subm
 	case !bytes.HasPrefix(head, []byte(`"`)) || !isJSON(r.Header.Get("Content-Type")):
 		return h.receive(r.Context(), buffered, r.ContentLength, t)
 	}
-	held := &heldBody{Reader: buffered, handler: h}
+	held := h.holdBody(buffered)
 	defer held.release()
 	data, err := io.ReadAll(held)
 	if err != nil {

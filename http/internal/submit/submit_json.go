@@ -44,7 +44,7 @@ func (h *Handler) receiveJSON(w *call.Response, r *nethttp.Request, t *submissio
 	if err != nil {
 		return nil, err
 	}
-	body := &heldBody{Reader: opened, handler: h, limit: arrivingLimit()}
+	body := h.holdBody(opened)
 	defer body.release()
 	var v api.Submission
 	if err := call.DecodeJSON(body, call.MaxValues, &v); err != nil {
@@ -102,6 +102,10 @@ type heldBody struct {
 	limit   int64 // see arrivingLimit
 	size    int64
 	err     error // why it could not be read
+}
+
+func (h *Handler) holdBody(r io.Reader) *heldBody {
+	return &heldBody{Reader: r, handler: h, limit: arrivingLimit()}
 }
 
 func (b *heldBody) Read(p []byte) (int, error) {
