@@ -68,7 +68,7 @@ func (n *Node) serveChecked(ctx context.Context, w io.Writer, check func(*boltSt
 	return n.sendSnapshot(ctx, w, f, store.Head(), c)
 }
 
-// contents are what the sender of a snapshot needs of its state.
+// contents holds the parts of the queue's state that are needed to send a snapshot.
 type contents struct {
 	seq, digest uint64
 	chain       [32]byte

@@ -201,7 +201,7 @@ func fillMemory(ctx context.Context, t *testing.T, mebibytes int, options url.Va
 func floodMemory(ctx context.Context, t *testing.T, mebibytes int, options url.Values) floodedCluster {
 	c := fillMemory(ctx, t, mebibytes, options)
 
-	// A follower that holds the flood gets it again in a snapshot.
+	// A follower must be able to load a snapshot while the same jobs are already in its memory.
 	leader := c.Leader(ctx)
 	behind := c.Others(leader)[0]
 	c.Kill(behind)

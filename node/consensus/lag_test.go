@@ -13,7 +13,7 @@ import (
 
 func (m *member) submitLabel() *call { return m.propose(submit("p", "", []byte("x")), []byte("x")) }
 
-// trickle lets seconds pass in which bytes of entries arrive at a member, so that its link does not count as dry.
+// trickle advances the clock while a member keeps receiving a few bytes, so that its link counts as slow and not as blocked.
 func (w *world) trickle(m *member, seconds int) {
 	for range seconds {
 		m.core.Arriving(m.core.leader)

@@ -6,7 +6,7 @@ import "printq/node/nodepb"
 // would run out as soon as it led (R32).
 
 const (
-	// filesPerDevice allows for a connection and a document, and for the half of the limit that clients may use.
+	// Each device needs two files: a connection and a document. filesPerDevice doubles that, because clients may use half of the limit.
 	filesPerDevice = 4
 	// exhaustedTicks is for how long a member remembers that it ran out of files. The number varies from moment to moment.
 	exhaustedTicks = 30 * statusTicks

@@ -190,7 +190,7 @@ func (c *Core) lessFitThanLeader(id uint64) bool {
 // Hindrance returns why this member cannot get a document committed, although there is a leader; nil: it can, or there is
 // none. The error is ErrNoQuorum if the member is cut off or entries do not pass, and ErrDiskFull or ErrOpenFiles if
 // documents are refused. A member that is otherwise unfit has a hindrance only while a fit one can take its clients.
-// A member that has yet to catch up always has one, even without a leader.
+// Hindrance always returns an error while this member is catching up, even if there is no leader.
 func (c *Core) Hindrance() error {
 	switch short := c.spaceHindrance(); {
 	case c.dataLost:

@@ -26,7 +26,7 @@ const (
 	gracesOfLimit = 256
 )
 
-// rations describeUse the shortage of one resource.
+// rations describe the shortage of one resource.
 type rations struct {
 	// The shortage lasts at most until this tick; 0: there is none.
 	tightUntil uint64
