@@ -209,8 +209,8 @@ func (p *JetDirect) hostStatus(formats, labels int, partial bool) string {
 	if p.options.SilentWhenStopped && (p.noPaper || p.coverOpen) {
 		return ""
 	}
-	return fmt.Sprintf("\x02030,%d,%d,1245,%03d,0,0,%d,000,0,0,0\x03\r\n\x02000,0,%d,0,1,%s,4,0,%08d,1,000\x03\r\n\x021234,0\x03\r\n",
-		bit(p.noPaper), bit(p.stopped()), formats, bit(partial), bit(p.coverOpen), cmp.Or(p.options.PrintMode, "2"), labels)
+	return fmt.Sprintf("\x02030,%d,%d,1245,%03d,0,0,%d,000,0,0,0\x03\r\n\x02000,0,%d,0,1,%s,4,%d,%08d,1,000\x03\r\n\x021234,0\x03\r\n",
+		bit(p.noPaper), bit(p.stopped()), formats, bit(partial), bit(p.coverOpen), cmp.Or(p.options.PrintMode, "2"), bit(p.thermal != nil && p.thermal.waiting), labels)
 }
 
 // errorStatus returns the answer to ~HQES, if there is one. mu must be held.

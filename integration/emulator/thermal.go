@@ -24,6 +24,8 @@ type Thermal struct {
 
 	// ParseTime is how long a ZPL format takes to show in ~HS, and to begin.
 	ParseTime time.Duration
+	// PeelTime is how long each label waits to be taken, as in peel-off mode. The next label begins only then.
+	PeelTime time.Duration
 	// NoCancel ignores ~JA and ESC ! and a period.
 	NoCancel bool
 
@@ -67,6 +69,7 @@ type thermal struct {
 	late    []*task // the task of each label that is out, until the status shows that
 	unseen  bool    // no answer has shown the last task
 	working bool    // a goroutine carries out the tasks
+	waiting bool    // a label waits to be taken
 	faulted bool    // the printer has been without paper or open since the page began
 }
 
@@ -171,7 +174,7 @@ func (t *thermal) work() {
 	defer p.mu.Unlock()
 	for t.powered() && len(t.tasks) > 0 {
 		switch k := t.tasks[0]; {
-		case p.stopped():
+		case p.stopped(), t.waiting:
 			p.running = false
 			p.cond.Wait()
 		case k.command != nil:
@@ -240,7 +243,16 @@ func (t *thermal) print(k *task) {
 	}
 	if !spoiled {
 		p.printed++
+		t.present()
 		p.run(p.due(false, p.printed))
+	}
+}
+
+// present lets the label that is out wait for Thermal.PeelTime.
+func (t *thermal) present() {
+	if d := t.p.options.Thermal.PeelTime; d > 0 {
+		t.waiting = true
+		time.AfterFunc(d, func() { t.p.press(&t.waiting, false) })
 	}
 }
 
