@@ -34,8 +34,9 @@ type mishap struct {
 	begin, end    func()
 }
 
-func (s *shift) mishaps() []mishap {
-	x, job := s.route, 1+s.random.Uint64N(shiftJobs)
+// mishaps returns what can happen on the shift's route. Holds, moves and cancels apply to the given job.
+func (s *shift) mishaps(job uint64) []mishap {
+	x := s.route
 	command := func(c *queuepb.Command) func() { return func() { x.fact(c) } }
 	all := []mishap{
 		{"jam", "printer", x.zebra.Jam, x.zebra.ClearJam},
@@ -83,7 +84,7 @@ func (s *shift) pause() {
 func (s *shift) suffer() {
 	var lasting []mishap
 	for range 1 + s.random.IntN(3) {
-		all := s.mishaps()
+		all := s.mishaps(1 + s.random.Uint64N(shiftJobs))
 		m := all[s.random.IntN(len(all))]
 		if s.pause(); !slices.ContainsFunc(lasting, func(other mishap) bool { return other.subject == m.subject }) {
 			s.note(m.name)

@@ -1,0 +1,191 @@
+package printer
+
+import (
+	"flag"
+	"fmt"
+	"maps"
+	"os"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"printq/integration/emulator"
+	"printq/integration/testsize"
+	"printq/queue"
+)
+
+var update = flag.Bool("update", false, "rewrite the lines of "+accidentsFile+" whose result has changed")
+
+const (
+	accidentsFile   = "testdata/accidents.txt"
+	accidentsHeader = `# The result of one mishap during three jobs, which have the sheets 1-12, 13 and 14-15. Nobody resolves a doubt.
+# Each line has: printer/mishap/moment/route: the paper; each job; the alarms. A spoiled sheet is "!".
+# An accident has several lines if the scheduling of goroutines decides between them.
+# After an intended change: PRINTQ_FULL=1 go test ./printer -run TestAccidents -update
+`
+)
+
+// An accident is one mishap at a fixed moment.
+type accident struct{ printer, mishap, moment, way string }
+
+// accidentMoments says how many sheets are out when the mishap begins.
+var accidentMoments = map[string]int{"first": 0, "midway": 4, "last": 11}
+
+func (a accident) String() string {
+	return strings.ReplaceAll(strings.Join([]string{a.printer, a.mishap, a.moment, a.way}, "/"), " ", "_")
+}
+
+// accidentMishaps are those of a shift, and two that are too short for a printer to restart.
+func (s *shift) accidentMishaps() []mishap {
+	return append(s.mishaps(1),
+		mishap{"failover", "leader", func() { s.lose(); time.Sleep(time.Second); s.lead() }, func() {}},
+		mishap{"reset", "printer", s.zebra.Reset, func() {}},
+	)
+}
+
+func allAccidents() (all []accident) {
+	for _, way := range []string{direct, behindHead, atShop} {
+		names := &shift{route: &route{way: way, zebraRig: &zebraRig{zebra: &emulator.JetDirect{}}}}
+		for _, m := range names.accidentMishaps() {
+			for _, printer := range shiftPrinters {
+				for moment := range accidentMoments {
+					all = append(all, accident{printer, m.name, moment, way})
+				}
+			}
+		}
+	}
+	slices.SortFunc(all, func(a, b accident) int { return strings.Compare(a.String(), b.String()) })
+	return all
+}
+
+// run returns the accident's result. The odd durations keep the mishap from coinciding with a timer of the driver or printer.
+func (a accident) run(t *testing.T) (result string) {
+	p, ok := contractPrinters[a.printer]
+	if !ok {
+		p.model, p.options = deepLaser(a.printer, false), withPJL
+		p.model.Mechanics.PathTime = 5 * time.Second
+	}
+	p.model.PageTime = max(p.model.PageTime, 300*time.Millisecond) + 7013*time.Microsecond
+	onWay(t, a.way, p.model, p.options, func(x *route) {
+		s := &shift{route: x}
+		x.printer("q", spareURI)
+		for _, sheets := range [shiftJobs][2]int{{1, 12}, {13, 13}, {14, 15}} {
+			time.Sleep(10100 * time.Microsecond)
+			x.submitSheets(sheets[0], sheets[1], 0)
+		}
+		x.awaitSheets(accidentMoments[a.moment])
+		time.Sleep(173337 * time.Microsecond)
+		all := s.accidentMishaps()
+		m := all[slices.IndexFunc(all, func(m mishap) bool { return m.name == a.mishap })]
+		m.begin()
+		time.Sleep(20011111 * time.Microsecond)
+		m.end()
+		time.Sleep(4 * time.Minute)
+		result = s.result()
+	})
+	return result
+}
+
+// result describes the paper, the jobs and the alarms.
+func (s *shift) result() string {
+	parts := []string{describePaper(s.zebra)}
+	if len(s.spare.zebra.Pages()) > 0 {
+		parts[0] += ", spare " + describePaper(s.spare.zebra)
+	}
+	for id := uint64(1); id <= shiftJobs; id++ {
+		parts = append(parts, describeJob(s.jobRecord(id)))
+	}
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	for _, a := range append(s.state.Alarms("p"), s.state.Alarms("q")...) {
+		parts = append(parts, fmt.Sprint("ALARM ", a.Need))
+	}
+	return strings.Join(parts, "; ")
+}
+
+// describePaper lists the sheets in their order, such as "1-4 ! 5-12".
+func describePaper(printer *emulator.JetDirect) string {
+	var runs []string
+	first, next := 0, 0
+	for _, p := range printer.Pages() {
+		var n int
+		switch _, err := fmt.Sscanf(string(sheetNumber.Find(p.Data)), "sheet%d", &n); {
+		case err != nil || p.Torn:
+			runs, next = append(runs, "!"), 0
+		case n == next:
+			runs[len(runs)-1], next = fmt.Sprint(first, "-", n), n+1
+		default:
+			runs, first, next = append(runs, fmt.Sprint(n)), n, n+1
+		}
+	}
+	return fmt.Sprint(runs)
+}
+
+func describeJob(j *queue.Job) string {
+	text := fmt.Sprint(queue.JobState(j.State), " at ", j.Printed)
+	if queue.JobState(j.State) == queue.Completed {
+		text = queue.OutputOf(j)
+	}
+	if d := j.InDoubt; d != nil {
+		p := queue.ProgressOf(j)
+		text += fmt.Sprintf(" (%d to %d are out: %s)", p.AtLeast, p.AtMost, d.Why)
+	}
+	for _, w := range j.Warnings {
+		text += " +" + w.Code
+	}
+	return text
+}
+
+// TestAccidents notices any change in what an accident leads to. Whether a result is right is for the other contract tests to say.
+func TestAccidents(t *testing.T) {
+	t.Parallel()
+	recorded, all := readAccidents(t), allAccidents()
+	results := map[string][]string{}
+	for i, a := range all {
+		name := a.String()
+		results[name] = recorded[name]
+		t.Run(name, func(t *testing.T) {
+			testsize.Sample(t, "accidents", i, 53)
+			got := a.run(t)
+			if slices.Contains(recorded[name], got) {
+				return
+			} else if !*update {
+				t.Fatalf("\ngot  %s\nwant %s", got, strings.Join(recorded[name], "\nor   "))
+			}
+			results[name] = []string{got, a.run(t), a.run(t)}
+		})
+	}
+	if *update {
+		writeAccidents(t, results)
+	} else if len(recorded) != len(all) {
+		t.Errorf("%s has %d accidents, want %d", accidentsFile, len(recorded), len(all))
+	}
+}
+
+func readAccidents(t *testing.T) map[string][]string {
+	data, err := os.ReadFile(accidentsFile)
+	if err != nil {
+		t.Fatal(err)
+	}
+	results := map[string][]string{}
+	for line := range strings.Lines(string(data)) {
+		if name, result, ok := strings.Cut(strings.TrimSpace(line), ": "); ok && line[0] != '#' {
+			results[name] = append(results[name], result)
+		}
+	}
+	return results
+}
+
+func writeAccidents(t *testing.T, results map[string][]string) {
+	data := []byte(accidentsHeader)
+	for _, name := range slices.Sorted(maps.Keys(results)) {
+		slices.Sort(results[name])
+		for _, result := range slices.Compact(results[name]) {
+			data = fmt.Appendf(data, "%s: %s\n", name, result)
+		}
+	}
+	if err := os.WriteFile(accidentsFile, data, 0o644); err != nil {
+		t.Fatal(err)
+	}
+}
