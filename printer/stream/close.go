@@ -29,7 +29,6 @@ func (c *connection) abort() {
 // the next job and a handover must not depend on a printer that never closes.
 func (d *Device) close(c *connection) {
 	close(c.closing)
-	d.leftPages = d.hasUncounted(c)
 	half, ok := c.conn.(interface{ CloseWrite() error })
 	c.halfClosed = ok && half.CloseWrite() == nil
 	over := c.awaitEnd(linger) || c.unsent() && c.awaitEnd(lingerUnsent-linger)

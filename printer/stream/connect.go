@@ -42,8 +42,8 @@ func (d *Device) connect(ctx context.Context, ask bool) (*connection, error) {
 		c.abort()
 		return nil, err
 	}
-	if c.answers {
-		d.answers = true
+	if c.answers() {
+		d.pjl.answers = true
 		d.watch.Seen(time.Now())
 	}
 	return c, nil
@@ -52,7 +52,7 @@ func (d *Device) connect(ctx context.Context, ask bool) (*connection, error) {
 // probe finds out whether the printer answers PJL. No answer is an error only if the printer has answered before, or if
 // pjl=on.
 func (d *Device) probe(ctx context.Context, c *connection) error {
-	required := d.o.PJL == On || d.answers
+	required := d.o.PJL == On || d.pjl.answers
 	if c.writeOnly {
 		if required {
 			return fmt.Errorf("%w: %s cannot be read from: use pjl=oneway or pjl=off", device.ErrUnreachable, d.name)
@@ -63,7 +63,7 @@ func (d *Device) probe(ctx context.Context, c *connection) error {
 	err := c.query(ctx, d.o.Probe, nil, nil)
 	switch {
 	case err == nil:
-		c.asked, c.answers, c.monitor = true, true, &pjlPrinter{silence: c.listener}
+		c.monitorLaser(d.pjl.counts)
 		return nil
 	case ctx.Err() != nil:
 		return d.unreachable(err)
@@ -87,11 +87,11 @@ func (d *Device) answersLate(ctx context.Context, c *connection) bool {
 		return false
 	}
 	for until := time.Now().Add(min(4*d.o.Probe, wakeTime-d.o.Probe)); time.Now().Before(until); {
-		if d.echoed.Load() || wait.Closed(c.ended) || wait.Sleep(ctx, writeSlice) != nil {
+		if d.pjl.echoed.Load() || wait.Closed(c.ended) || wait.Sleep(ctx, writeSlice) != nil {
 			break
 		}
 	}
-	return d.echoed.Load()
+	return d.pjl.echoed.Load()
 }
 
 // isReset reports whether the other side has reset the connection.

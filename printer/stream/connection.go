@@ -24,14 +24,13 @@ var errNoAnswer = errors.New("no answer")
 
 // A connection is one connection to a printer. A goroutine reads from it until end, which waits for that goroutine.
 type connection struct {
-	conn       Conn
-	endTurn    func() // lets another name of the printer connect
-	stopAsking func() // ends keepAsking
-	asked      bool   // the printer has to answer, in any dialect
-	answers    bool   // it answers PJL
-	writeOnly  bool   // nothing can be read
+	conn      Conn
+	endTurn   func() // lets another name of the printer connect
+	asked     bool   // the printer has to answer, in any dialect
+	writeOnly bool   // nothing can be read
 
 	monitor  monitor
+	laser    laser         // the monitor, if the printer answers PJL; else nil
 	listener *silence      // the reader of PJL; nil with the option status
 	news     chan struct{} // has an element after an answer was queued for the monitor
 	ended    chan struct{} // closed when reading has ended
@@ -61,7 +60,7 @@ type connection struct {
 func (d *Device) newConnection(conn Conn) *connection {
 	c := &connection{
 		conn: conn, closing: make(chan struct{}), news: make(chan struct{}, 1),
-		ended: make(chan struct{}), quit: make(chan struct{}), lastWrite: time.Now(), endTurn: func() {}, stopAsking: func() {},
+		ended: make(chan struct{}), quit: make(chan struct{}), lastWrite: time.Now(), endTurn: func() {},
 	}
 	c.monitor, c.asked = d.newMonitor(c), d.o.dialect() != nil
 	if w, ok := conn.(interface{ WriteOnly() bool }); ok && w.WriteOnly() {
@@ -75,6 +74,9 @@ func (d *Device) newConnection(conn Conn) *connection {
 	})
 	return c
 }
+
+// answers reports whether the printer answers PJL.
+func (c *connection) answers() bool { return c.laser != nil }
 
 // readError returns why nothing more can be read, or nil.
 func (c *connection) readError() error {

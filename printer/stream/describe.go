@@ -10,7 +10,8 @@ import (
 // formats and the State.Learned in the log's record of the device. Both are empty before the first Open; a printer that will
 // be asked is then expected to answer PJL.
 func (d *Device) Describe(accepted []string, learned string) device.State {
-	known := Device{o: d.o, speaks: d.o.Speaks, model: recallModel(learned), answers: d.o.PJL == On || d.o.PJL == Auto && learned != silent}
+	known := Device{o: d.o, speaks: d.o.Speaks, receipts: receiptState{model: recallModel(learned)}}
+	known.pjl.answers = d.o.PJL == On || d.o.PJL == Auto && learned != silent
 	if len(d.o.Speaks) == 0 {
 		var listed []string
 		for _, format := range accepted {
@@ -33,5 +34,5 @@ func (d *Device) describe(state *device.State) {
 
 func (d *Device) printer() setting.Printer {
 	drawing, _ := d.drawing()
-	return setting.Printer{Drawing: drawing, PJL: d.answers || d.o.PJL == OneWay || d.o.PJL == Listed}
+	return setting.Printer{Drawing: drawing, PJL: d.pjl.answers || d.o.PJL == OneWay || d.o.PJL == Listed}
 }

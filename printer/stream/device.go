@@ -13,7 +13,6 @@ import (
 	"printq/internal/device/snmp"
 	"printq/internal/wait"
 	"printq/printer/device"
-	"printq/printer/internal/risk"
 	"printq/printer/internal/setting"
 	"printq/printer/pjl"
 	"printq/printer/reach"
@@ -76,54 +75,30 @@ type Device struct {
 	o    Options
 	conn *connection // made by Ready, used by Send; nil: none
 
-	socket bool          // dial returns a *net.TCPConn
-	port   *port         // of a file: URI; else nil
-	policy *reach.Policy // of a socket; else nil
-	agent  *snmp.Agent   // of a socket's host; nil: none
+	socket   bool          // dial returns a *net.TCPConn
+	port     *port         // of a file: URI; else nil
+	policy   *reach.Policy // of a socket; else nil
+	agent    *snmp.Agent   // of a socket's host; nil: none
+	resolved string        // where the last connection led
 
 	lingering chan struct{} // has an element for each connection that is closing in the background
 	draining  atomic.Bool   // one of them is to a port, which two connections cannot share
 
+	term    uint64   // of the last Open
 	speaks  []string // names of languages; none: not known
-	answers bool     // the printer has answered an ECHO, now or to an earlier leader
-	counts  bool     // and INFO PAGECOUNT
+	traits  queue.Traits
+	watch   device.Watch
+	hearing hearing
+	losses  losses
+	warned  bool // the reason that the caller was given last is a warning
 
-	awaitsEnd bool // it prints only when the data has ended, so no window slides
-
-	echoed    atomic.Bool   // it has answered an ECHO of this Device, however late
-	hangUp    risk.Note     // what has happened between two windows; the next Open or Send reports it
-	leftPages bool          // the last connection was closed after units that no counter shows
-	awaited   time.Duration // of earlierPagesTime, over all tries of Open
-	followed  uint64        // the last attempt that Ready has begun in this term
-	stranded  uint64        // the attempt with pages inside that no connection will report; 0: none
-	endedBusy bool          // the last job has ended while the printer said "printing"
-	reprobe   reprobe
-	model     model
-	counting  counting
-	traits    queue.Traits
-	watch     device.Watch
-	settled   labelReading // the last label count of an idle printer
-	settles   time.Time    // when that is final, if it stays
-	allOut    bool         // nothing was sent since that count
-	trails    bool         // the count has risen after the printer had come to rest, if only by a moment
-	gauge     gauge
-	hearing   hearing
-	resolved  string        // where its last connection led
-	labelTime time.Duration // of its latest labels; 0: not known
-	drain     drain         // since the last Ready in this term
-
-	cut       bool      // a torn receipt was cut off in this term, and no unit was sent since
-	term      uint64    // of the last Open
-	ignoredID time.Time // when a receipt printer last left GS ( H or GS r unanswered before a job; zero: never
-
-	status       pjl.Status // reported last
-	warning      pjl.Status // the last warning, until the printer reports that all is well
-	warned       bool       // the reason that the caller was given last is a warning
-	stopReported bool       // the caller knows that the printer stopped before it was idle
-
-	presented     time.Time // since when a label waits to be taken; zero: none does
-	showsOneLabel bool      // ~HS has shown a single label while it printed
-	omitsCurrent  bool      // ~HS does not count the format that is printing among the buffered ones
+	// A monitor ends with its connection. Each kind of printer keeps here what the next connection needs.
+	pjl      pjlState     // pjlPrinter
+	counting counting     // countedLaser
+	inside   pagesInside  // uncountedLaser
+	labels   labelState   // labelPrinter and stateWatcher
+	odometer odometer     // labelCounter
+	receipts receiptState // receiptPrinter
 }
 
 var _ device.Stream = (*Device)(nil)
@@ -148,28 +123,21 @@ const (
 // Open implements device.Device.
 func (d *Device) Open(ctx context.Context, o device.Opening) (device.State, error) {
 	d.keepTurn(o)
-	if c := d.conn; o.AwaitsPages() && c != nil && d.Watches(c.job.attempt) {
-		if err := c.monitor.awaitReports(ctx); err != nil {
-			return device.State{}, err
-		}
+	if err := d.releaseAfterReports(ctx, o.AwaitsPages()); err != nil {
+		return device.State{}, err
 	}
-	_ = d.Release()      // it never fails
 	if o.Learned == "" { // it may be another printer
-		d.echoed.Store(false)
-	} else if o.Learned == silent && d.echoed.Load() {
+		d.pjl.echoed.Store(false)
+	} else if o.Learned == silent && d.pjl.echoed.Load() {
 		o.Learned = answersPJL
 	}
-	d.answers, d.traits = o.Learned == answersPJL, o.Traits
+	d.pjl.answers, d.traits = o.Learned == answersPJL, o.Traits
 	if d.term != o.Token.Term || o.InFlight { // the printer may have pages from after that rest
 		d.counting.left = rest{}
 	}
-	if d.term != o.Token.Term {
-		d.term, d.cut, d.drain, d.followed, d.endedBusy = o.Token.Term, false, drain{}, 0, false
+	if d.inside.open(o, d.term != o.Token.Term); d.term != o.Token.Term {
+		d.term, d.receipts.cut, d.labels.drain = o.Token.Term, false, drain{}
 	}
-	if o.Delivered != 0 && o.Delivered != d.followed {
-		d.stranded = o.Delivered
-	}
-	d.doubtStranded()
 	d.hearing.since(o.Since)
 	c, err := d.connectAfterPages(ctx, o)
 	if err != nil {
@@ -180,7 +148,7 @@ func (d *Device) Open(ctx context.Context, o device.Opening) (device.State, erro
 	if err == nil && o.Printable {
 		err = c.monitor.checkPrintable(ctx)
 	}
-	if err == nil && c.answers {
+	if err == nil && c.answers() {
 		_, err = c.writeAll(ctx, time.Second, []byte(pjl.UEL))
 		err = d.unreachable(err)
 	}
@@ -188,16 +156,14 @@ func (d *Device) Open(ctx context.Context, o device.Opening) (device.State, erro
 		c.abort()
 		return device.State{}, err
 	}
+	d.inside.blocking = false
 	if d.close(c); d.answersLate(ctx, c) {
 		o.Learned = answersPJL
 		return d.Open(ctx, o)
 	}
-	if !c.answers || d.counts { // these apply only to a laser without a counter
-		d.stranded, d.hangUp = 0, risk.Note{}
-	}
-	state.Address, state.Risk = d.resolved, d.hangUp
+	state.Address, state.Risk = d.resolved, d.inside.riskAt(c)
 	state.Unwatched = o.InFlight && state.Counts && (d.hearing.gapEnd.After(o.Since) || d.traits.MayCountOthers())
-	if o.InFlight && d.counts && state.Counts && (!d.watch.OnSince(o.Since) || d.hearing.broke.After(o.Since)) {
+	if o.InFlight && d.pjl.counts && state.Counts && (!d.watch.OnSince(o.Since) || d.hearing.broke.After(o.Since)) {
 		// After the counter, so that the uptime covers the time until it was read.
 		state.MayHaveRestarted, state.Uptime = true, d.agent.Uptime(ctx)
 	}
@@ -210,7 +176,7 @@ func (d *Device) Traits() queue.Traits { return d.traits }
 // identify finds out what the printer can tell, and reads its counter if it has one.
 func (d *Device) identify(ctx context.Context, c *connection, o device.Opening) (device.State, error) {
 	state := device.State{Class: queue.Blind, Mark: device.Mark{Closed: true}, Reports: c.asked}
-	d.counts, d.speaks = false, d.o.Speaks
+	d.pjl.counts, d.speaks = false, d.o.Speaks
 	if err := d.awaitBatch(ctx, c, o.Discard); err != nil {
 		return state, err
 	}
@@ -234,7 +200,7 @@ func (d *Device) window() int {
 		return 0
 	case d.o.Window > 0 && !d.o.CountLabels:
 		return d.o.Window
-	case d.counts:
+	case d.pjl.counts:
 		return 8
 	}
 	return 1
@@ -245,42 +211,39 @@ func (d *Device) Ready(ctx context.Context, j device.Job) (device.Readiness, err
 	if j.Follows {
 		return d.readyToFollow(j), nil
 	}
-	if d.Watches(j.Attempt) {
-		if err := d.conn.monitor.awaitReports(ctx); err != nil {
-			return device.Readiness{}, err
-		}
+	if err := d.releaseAfterReports(ctx, d.Watches(j.Attempt)); err != nil {
+		return device.Readiness{}, err
 	}
-	_ = d.Release() // it never fails
 	if err := d.checkFormat(j.Format); err != nil && !setting.Raw(j.Options) {
 		return device.Readiness{}, err
 	}
-	d.doubtStranded()
-	again := d.o.PJL == Listed && !d.answers && d.reprobe.due()
-	c, err := d.connect(ctx, d.answers || again)
+	d.inside.doubtStranded()
+	again := d.o.PJL == Listed && !d.pjl.answers && d.pjl.reprobe.due()
+	c, err := d.connect(ctx, d.pjl.answers || again)
 	if err != nil {
 		return device.Readiness{}, err
 	}
 	c.job = pjlJob{attempt: j.Attempt, framed: d.printer().PJL}
-	d.conn, d.counting.withheld, d.drain, d.leftPages = c, false, drain{}, false
+	d.conn, d.losses.hideCounter, d.labels.drain, d.inside.blocking = c, false, drain{}, false
 	if !j.Limited { // an older cluster could forget that an early job was only sent
 		d.counting.left = rest{}
 	}
-	if again && c.answers || !d.answers && d.echoed.Load() {
+	if again && c.answers() || !d.pjl.answers && d.pjl.echoed.Load() {
 		d.finishJob(ctx)
 		return device.Readiness{}, fmt.Errorf("%w: %s now answers PJL, and has to be opened again", device.ErrRefused, d.name)
 	} else if again {
-		d.reprobe.postpone()
+		d.pjl.reprobe.postpone()
 	}
 	for {
-		ready := device.Readiness{Counts: d.counts, Single: !d.counts && c.job.single(j), SingleLabels: d.o.singleLabels()}
+		ready := device.Readiness{Counts: d.pjl.counts, Single: !d.pjl.counts && c.job.single(j), SingleLabels: d.o.singleLabels()}
 		err := c.monitor.ready(ctx, &ready)
 		if err == nil {
 			err = d.readyModel(ctx, c)
 		}
 		switch stop, stopped := errors.AsType[*device.Trouble](err); {
 		case err == nil:
-			d.followed, d.stranded = j.Attempt, 0
-			c.tracker, d.presented = d.newTracker(j.Format), time.Time{} // last: a restart changes the traits
+			d.inside.followed, d.inside.stranded = j.Attempt, 0
+			c.tracker, d.labels.presented = d.newTracker(j.Format), time.Time{} // last: a restart changes the traits
 			return ready, nil
 		case stopped && d.isRealTime(j):
 			c.monitor = bypass{basics{d, c}, c.monitor}
@@ -297,10 +260,7 @@ func (d *Device) Release() error {
 	if d.conn == nil {
 		return nil
 	}
-	d.conn.stopAsking()
-	if d.noteHangUp(); d.hasUncounted(d.conn) {
-		d.conn.monitor.checkReports()
-	}
+	d.inside.checkReports()
 	ctx, cancel := context.WithTimeout(context.Background(), 2*time.Second)
 	defer cancel()
 	d.finishJob(ctx)
@@ -320,15 +280,15 @@ func (d *Device) HungUp() bool {
 func (d *Device) finishJob(ctx context.Context) {
 	c := d.conn
 	d.conn = nil
-	d.noteStranded(c)
-	_, _ = c.writeAll(ctx, time.Second, append(d.endLabels(c), c.job.finish(c.answers)...)) // a printer that takes nothing now may still have pages to read
+	d.inside.leave(true)
+	_, _ = c.writeAll(ctx, time.Second, append(d.endLabels(c), c.job.finish(c.answers())...)) // a printer that takes nothing now may still have pages to read
 	d.close(c)
 }
 
 // abort resets the connection, if there is one: data that the printer has not received yet is dropped.
 func (d *Device) abort() {
 	if d.conn != nil {
-		d.noteStranded(d.conn)
+		d.inside.leave(false)
 		d.conn.abort()
 		d.conn = nil
 	}

@@ -36,7 +36,7 @@ func (d *Device) Dial(ctx context.Context) (io.ReadWriteCloser, error) {
 
 // Languages returns what Open has found the printer to understand: names as in the option speaks, and "pjl" if it answers that.
 func (d *Device) Languages() []string {
-	if d.answers {
+	if d.pjl.answers {
 		return append(slices.Clone(d.speaks), "pjl")
 	}
 	return slices.Clone(d.speaks)

@@ -34,12 +34,8 @@ func (s *sending) sendsReceipts() bool {
 // follow takes the next bytes of a unit, of which left more are to come. It returns an error if they must not be sent.
 func (s *sending) follow(number int, p []byte, left int64) error {
 	_, _ = s.ending.Write(p) // it never fails
-	s.noteOwnPJL(p)
-	if s.answers {
-		s.job.copies.scan(s.w.Job, p)
-	}
-	if j := s.w.Job; s.answers && j.Units == 1 && j.PagesPerUnit() == 0 {
-		s.job.copies.count(number, p)
+	if s.answers() {
+		s.laser.scan(number, p)
 	}
 	switch {
 	case !s.ending.Endless(left):
@@ -60,12 +56,12 @@ func (s *sending) fill() []byte {
 // cutTorn returns the commands that cut off what an earlier attempt has left on the roll. They are part of the first unit, so they
 // are sent once, whoever leads.
 func (s *sending) cutTorn(number int) []byte {
-	j, cut := s.w.Job, s.d.cut
-	if s.d.cut = false; !j.Torn || number != j.Start+1 || cut || !s.sendsReceipts() {
+	j, cut := s.w.Job, s.d.receipts.cut
+	if s.d.receipts.cut = false; !j.Torn || number != j.Start+1 || cut || !s.sendsReceipts() {
 		return nil
 	}
 	var zeros []byte
-	if s.answers || !s.monitor.confirms() { // nothing has shown that the printer is outside of an image
+	if s.answers() || !s.monitor.confirms() { // nothing has shown that the printer is outside of an image
 		zeros = make([]byte, min(max(blindPadding, j.TornBytes), maxImage))
 	}
 	return append(zeros, escpos.Reset+escpos.Cut...)

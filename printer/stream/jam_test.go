@@ -59,7 +59,7 @@ func TestRepeatedLossStaysADoubt(t *testing.T) {
 	p, job := &fakePrinter{status: ready, pages: true, silent: 1}, textJob(1)
 	job.Limited = true
 	withPrinter(t, p, Options{}, job, func(t *testing.T, d *Device) {
-		d.counting.lost, d.counting.losses = lostUnit{job.ID, 1}, maxLosses
+		d.losses.last, d.losses.inARow = lostUnit{job.ID, 1}, maxLosses
 		p.show(printing)
 		time.AfterFunc(8*time.Second, func() { p.show(jammed) })
 		time.AfterFunc(2*time.Minute, func() { p.show(ready) })
@@ -72,9 +72,8 @@ func TestRepeatedLossStaysADoubt(t *testing.T) {
 // Without jam recovery, the pages after the jam are reported in the place of the lost one.
 func TestDoubtBeginsAtTheJam(t *testing.T) {
 	for reported, want := range map[int]int{5: 2, 6: 6} {
-		s := &sending{connection: new(connection), d: new(Device), w: &device.Window{Job: textJob(6)}, begun: 6}
-		s.job.pages = reported
-		p := &pjlPrinter{silence: &silence{basics: basics{d: s.d}, progress: &progress{s: s, jammed: true}}, pagesBeforeJam: 2}
+		p := laserAfter(true, textJob(6), 6).(*countedLaser)
+		p.s.job.pages, p.jammed, p.pagesBeforeJam = reported, true, 2
 		if got := p.unitsCounted(); got != want {
 			t.Errorf("with %d pages reported, %d are out, want %d", reported, got, want)
 		}

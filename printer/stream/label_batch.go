@@ -60,13 +60,13 @@ func (d *Device) awaitBatch(ctx context.Context, c *connection, discard <-chan s
 	if d.o.cancelCommand() == "" || discard == nil {
 		return nil
 	}
-	d.drain.running = false
+	d.labels.drain.running = false
 	for begun, canceled := time.Now(), false; ; {
 		left, err := c.monitor.backlog(ctx)
 		if err == nil && d.socket {
 			d.watch.Seen(time.Now())
 		}
-		if err == nil && d.drain.moved {
+		if err == nil && d.labels.drain.moved {
 			begun = time.Now()
 			motion.Note(ctx)
 		}
@@ -75,7 +75,7 @@ func (d *Device) awaitBatch(ctx context.Context, c *connection, discard <-chan s
 			if _, err := c.writeAll(ctx, d.o.Probe, []byte(d.o.cancelCommand())); err != nil {
 				return d.unreachable(err)
 			}
-			canceled, d.drain.running = true, false
+			canceled, d.labels.drain.running = true, false
 		case canceled && errors.As(err, new(*device.Trouble)):
 			return nil
 		case err != nil, left == noLabels:
@@ -117,9 +117,9 @@ func (d *drain) note(s zpl.Status) {
 // expectEnd notes when the batch may end, in case the connection breaks. It allows for twice the speed so far.
 func (l *labelPrinter) expectEnd() {
 	b := &l.bounds
-	if l.d.drain.ends = (time.Time{}); b.Labels-b.least > fewLabels && !l.idle.done() {
+	if l.d.labels.drain.ends = (time.Time{}); b.Labels-b.least > fewLabels && !l.idle.done() {
 		each := l.sighted.ran / time.Duration(2*(b.least+fewLabels))
-		l.d.drain.ends = time.Now().Add(each * time.Duration(b.Labels-b.least))
+		l.d.labels.drain.ends = time.Now().Add(each * time.Duration(b.Labels-b.least))
 	}
 }
 

@@ -15,7 +15,7 @@ import (
 func (x *labelRig) inherit(meanwhile func()) device.Drain {
 	x.DuringPage(5, x.Reset)
 	x.print(document.ZPL, "^XA^FDa^FS^PQ40^XZ")
-	opening := device.Opening{Discard: x.calledOff, Batch: &queue.Batch{Counter: x.d.settled.count}}
+	opening := device.Opening{Discard: x.calledOff, Batch: &queue.Batch{Counter: x.d.odometer.settled.count}}
 	time.AfterFunc(4*time.Second, meanwhile)
 	for range 100 {
 		if state, err := x.d.Open(x.t.Context(), opening); err == nil {
@@ -41,8 +41,8 @@ func TestInheritedBatchIsFollowed(t *testing.T) {
 			if seen.First < 30 || (seen.Last == 0) == x.d.o.CountLabels || seen.Last > 2 {
 				t.Errorf("%s: saw %+v of a batch that paused and ended", query, seen)
 			}
-			if x.print(document.ZPL, "^XA^FDb^FS^XZ"); x.d.drain != (drain{}) {
-				t.Errorf("%s: the next job inherits %+v", query, x.d.drain)
+			if x.print(document.ZPL, "^XA^FDb^FS^XZ"); x.d.labels.drain != (drain{}) {
+				t.Errorf("%s: the next job inherits %+v", query, x.d.labels.drain)
 			}
 		})
 	}
@@ -96,7 +96,7 @@ func TestBatchMayHaveEndedDuringAnOutage(t *testing.T) {
 		withLabelRig(t, "status=zpl", func(x *labelRig) {
 			x.DuringPage(10, x.Reset)
 			x.print(document.ZPL, "^XA^FDa^FS^PQ100^XZ")
-			if time.Sleep(outage); x.d.drain.result(false).Orphaned != want {
+			if time.Sleep(outage); x.d.labels.drain.result(false).Orphaned != want {
 				t.Errorf("after %v, orphaned is %v", outage, !want)
 			}
 		})

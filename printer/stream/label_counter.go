@@ -60,7 +60,7 @@ func (l *labelCounter) awaitReady(s *sending) error {
 		return device.Lost(fmt.Sprintf("the printer's label count went from %d to %d between two labels: "+
 			"one may have come out twice, or others print there, too", l.base.count, r.count))
 	}
-	l.counted, l.d.allOut, l.still, l.sampling = false, false, time.Time{}, sampling{}
+	l.counted, l.d.odometer.allOut, l.still, l.sampling = false, false, time.Time{}, sampling{}
 	return nil
 }
 
@@ -100,9 +100,9 @@ func (l *labelCounter) poll(s *sending) error {
 	}
 	if l.counted, err = l.judge(r, l.stillFor(r)); l.counted {
 		l.calibrate(s.ctx, r.count)
-		l.run.unwatched = l.run.unwatched || l.mayLackLabel(r.count) || l.d.traits.MayCountOthers() || l.rushed && l.d.trails
+		l.run.unwatched = l.run.unwatched || l.mayLackLabel(r.count) || l.d.traits.MayCountOthers() || l.rushed && l.d.odometer.trails
 		s.noPaper = r.count == l.base.count
-		l.base, l.d.settled, l.d.allOut = r, r, true
+		l.base, l.d.odometer.settled, l.d.odometer.allOut = r, r, true
 	}
 	return err
 }
@@ -113,7 +113,7 @@ func (l *labelCounter) stillFor(r labelReading) time.Duration {
 	case l.still.IsZero():
 		l.still, l.rested = now, now
 	case r.count != l.last.count:
-		if l.still, l.d.trails = now, true; now.Sub(l.rested) > settleIdle {
+		if l.still, l.d.odometer.trails = now, true; now.Sub(l.rested) > settleIdle {
 			l.d.traits |= queue.CountsLate
 		}
 	}

@@ -14,7 +14,7 @@ const fewLabels = 2
 
 func (l *labelPrinter) backlog(ctx context.Context) (backlog, error) {
 	s, err := l.probe(ctx)
-	l.d.drain.note(s)
+	l.d.labels.drain.note(s)
 	switch {
 	case s.ErrorsOnly && s.Stopped():
 		return manyLabels, err

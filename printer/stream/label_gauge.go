@@ -46,7 +46,9 @@ func (x *sampling) noteSum(short bool, counted int) {
 // lackedLabel reports whether the sums were too low for longer than a format usually takes to show.
 func (x *sampling) lackedLabel() bool { return x.prompt && x.shortTo.Sub(x.shortFrom) > showTime/2 }
 
-func (l *labelCounter) gauged() bool { return l.base.bootID != "" && l.d.gauge.bootID == l.base.bootID }
+func (l *labelCounter) gauged() bool {
+	return l.base.bootID != "" && l.d.odometer.gauge.bootID == l.base.bootID
+}
 
 func (l *labelCounter) due() uint64 { return l.base.count + uint64(l.bounds.Labels) }
 
@@ -100,9 +102,9 @@ func (l *labelCounter) sample(s *sending) error {
 		surplus := counted + status.Formats + status.Labels - b.Labels
 		x.taken, x.surplus = false, max(x.surplus, surplus)
 		if l.gauged() && l.interruptions == 0 {
-			x.noteSum(surplus < l.d.gauge.surplus, counted)
+			x.noteSum(surplus < l.d.odometer.gauge.surplus, counted)
 		}
-		if l.gauged() && !l.run.disturbed && l.interruptions == 0 && surplus == l.d.gauge.surplus && surplus == x.surplus && !status.Partial && l.inOrder() {
+		if l.gauged() && !l.run.disturbed && l.interruptions == 0 && surplus == l.d.odometer.gauge.surplus && surplus == x.surplus && !status.Partial && l.inOrder() {
 			out := min(counted, b.begun(status))
 			if surplus > 0 || status.Labels == 0 { // the count may include a label that is still printing
 				out--
@@ -126,7 +128,7 @@ func (l *labelCounter) spoiled() int64 {
 	if l.interruptions == 0 || !l.gauged() {
 		return 0
 	}
-	return int64(min(max(0, l.sampling.surplus-l.d.gauge.surplus), l.interruptions))
+	return int64(min(max(0, l.sampling.surplus-l.d.odometer.gauge.surplus), l.interruptions))
 }
 
 // mayLackLabel reports whether a spoiled label could stand in for a canceled one in the window's final count.
@@ -137,7 +139,7 @@ func (l *labelCounter) mayLackLabel(count uint64) bool {
 
 // calibrate learns from a run that has ended with this count.
 func (l *labelCounter) calibrate(ctx context.Context, count uint64) {
-	switch g := &l.d.gauge; {
+	switch g := &l.d.odometer.gauge; {
 	case !l.run.active || l.base.bootID == "" || count != l.due() || l.run.disturbed || l.interruptions > 0:
 	case l.gauged():
 		g.surplus = max(g.surplus, l.sampling.surplus)

@@ -11,9 +11,9 @@ const peelTime = 15 * time.Second
 // peeling takes the printer's latest reason, and reports whether that is a label which has not waited for long.
 func (d *Device) peeling(reason string) bool {
 	if reason != "output-area-full" || d.o.dialect() == nil {
-		d.presented = time.Time{}
+		d.labels.presented = time.Time{}
 		return false
 	}
-	d.presented = cmp.Or(d.presented, time.Now())
-	return time.Since(d.presented) < peelTime
+	d.labels.presented = cmp.Or(d.labels.presented, time.Now())
+	return time.Since(d.labels.presented) < peelTime
 }

@@ -43,6 +43,15 @@ const (
 // silenceCauses are the usual reasons why a label printer ignores ~HS.
 const silenceCauses = "it may be out of labels or ribbon, or its print head may be open, or its rewinder full"
 
+// labelState is what a label printer has shown on all connections so far.
+type labelState struct {
+	drain         drain         // since the last Ready in this term
+	labelTime     time.Duration // of its latest labels; 0: not known
+	presented     time.Time     // since when a label waits to be taken; zero: none does
+	showsOneLabel bool          // ~HS has shown a single label while it printed
+	omitsCurrent  bool          // ~HS does not count the format that is printing among the buffered ones
+}
+
 // A labelPrinter is the monitor of status=zpl.
 type labelPrinter struct {
 	basics
@@ -80,7 +89,7 @@ func (l *labelPrinter) open(ctx context.Context, _ device.Opening, state *device
 	if _, err := l.probe(ctx); err != nil {
 		return err
 	}
-	state.Drain = l.d.drain.result(l.d.o.CountLabels)
+	state.Drain = l.d.labels.drain.result(l.d.o.CountLabels)
 	state.About = "a label printer that answers ~HS: a label is out when the printer has nothing left to print"
 	return nil
 }

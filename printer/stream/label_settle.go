@@ -15,13 +15,22 @@ import (
 // settleInterval is the time between questions while a label count settles.
 const settleInterval = 100 * time.Millisecond
 
+// An odometer is what is known about a printer's label count between two connections.
+type odometer struct {
+	settled labelReading // the last label count of an idle printer
+	settles time.Time    // when that is final, if it stays
+	allOut  bool         // nothing was sent since that count
+	trails  bool         // the count has risen after the printer had come to rest, if only by a moment
+	gauge   gauge
+}
+
 // open adds to the state what the label count says about a unit in flight.
 func (l *labelCounter) open(ctx context.Context, o device.Opening, state *device.State) error {
 	if err := l.labelPrinter.open(ctx, o, state); err != nil {
 		return err
 	}
 	state.Class, state.About = queue.Counted, "a label printer that answers ~HS and counts its labels"
-	if l.d.allOut = false; o.Batch == nil {
+	if l.d.odometer.allOut = false; o.Batch == nil {
 		return l.checkCount(ctx)
 	}
 	r, err := l.settle(ctx, func(r labelReading, _ bool) time.Duration {
@@ -35,7 +44,7 @@ func (l *labelCounter) open(ctx context.Context, o device.Opening, state *device
 	} else if err != nil {
 		return l.explain(err)
 	}
-	state.Counts, state.Counter = !l.d.counting.withheld, r.count
+	state.Counts, state.Counter = !l.d.losses.hideCounter, r.count
 	if state.Counts && o.Batch.Due > 0 && r.count != o.Batch.Counter {
 		if state.Counts, err = l.isDue(ctx, r.count); err != nil {
 			return l.explain(err)
@@ -56,8 +65,8 @@ func (l *labelCounter) open(ctx context.Context, o device.Opening, state *device
 func (l *labelCounter) checkCount(ctx context.Context) error {
 	status, err := l.probe(ctx)
 	if err == nil && status.Idle() {
-		l.d.settled, err = l.readVariables(ctx)
-		l.d.settles, l.d.allOut = time.Now().Add(settleIdle), err == nil
+		l.d.odometer.settled, err = l.readVariables(ctx)
+		l.d.odometer.settles, l.d.odometer.allOut = time.Now().Add(settleIdle), err == nil
 	}
 	return l.explain(err)
 }
@@ -87,10 +96,10 @@ func (l *labelCounter) ready(ctx context.Context, ready *device.Readiness) error
 
 // timeForLateCounts returns for how long a count must stand still before a job, so that no earlier label is counted as one of the job.
 func (d *Device) timeForLateCounts(r labelReading, wasBusy bool) time.Duration {
-	switch known := !d.settles.IsZero(); {
-	case wasBusy, known && r.count > d.settled.count:
+	switch known := !d.odometer.settles.IsZero(); {
+	case wasBusy, known && r.count > d.odometer.settled.count:
 		return labelLag
-	case !known, r.count != d.settled.count, d.trails, time.Now().Before(d.settles):
+	case !known, r.count != d.odometer.settled.count, d.odometer.trails, time.Now().Before(d.odometer.settles):
 		return settleIdle
 	}
 	return 0
@@ -116,12 +125,12 @@ func (l *labelCounter) settle(ctx context.Context, needed func(r labelReading, w
 				return r, err
 			}
 			if l.stillFor(r) >= needed(r, wasBusy) {
-				d.settled, d.settles, d.allOut = r, time.Now(), true
+				d.odometer.settled, d.odometer.settles, d.odometer.allOut = r, time.Now(), true
 				return r, nil
 			}
 		default:
 			if l.still = (time.Time{}); hasLabels(status) {
-				if wasBusy = true; d.allOut {
+				if wasBusy = true; d.odometer.allOut {
 					d.traits |= queue.Shared
 				}
 			}

@@ -49,7 +49,7 @@ func TestFormatIsGoneAtTheEndOfAStop(t *testing.T) {
 
 func TestSpoiledLabelDoesNotStandInForAnother(t *testing.T) {
 	for count, want := range map[uint64]bool{3: false, 4: true} {
-		d := &Device{gauge: gauge{bootID: "a"}}
+		d := &Device{odometer: odometer{gauge: gauge{bootID: "a"}}}
 		l := &labelCounter{labelPrinter: newLabelPrinter(d, nil), base: labelReading{bootID: "a"}}
 		l.run, l.bounds.Labels, l.interruptions = labelRun{active: true, sent: make([]time.Time, 3), entered: 3}, 3, 1
 		l.status, l.asked, l.answered = zpl.Status{Formats: 2, Labels: 1}, 1, 1 // it begins the first label again

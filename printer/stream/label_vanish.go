@@ -93,8 +93,8 @@ func (l *labelPrinter) sight(s zpl.Status) {
 	if !s.ErrorsOnly {
 		l.lost = l.lost || l.vanished(s)
 		x.slipped, x.stops = x.slipped || l.slipped(s), l.interruptions
-		l.d.showsOneLabel = l.d.showsOneLabel || l.bounds.Labels == 1 && s.Labels == 1 && x.Labels == 0
-		l.d.omitsCurrent = l.d.omitsCurrent || s.Formats == 0 && s.Labels > fewLabels
+		l.d.labels.showsOneLabel = l.d.labels.showsOneLabel || l.bounds.Labels == 1 && s.Labels == 1 && x.Labels == 0
+		l.d.labels.omitsCurrent = l.d.labels.omitsCurrent || s.Formats == 0 && s.Labels > fewLabels
 		x.finished = x.Paused && s.Paused && (x.finished || s.Labels < x.Labels || s.Formats < x.Formats && x.Labels > 0)
 		l.noteLabelTime(s)
 		x.notePace(s)
@@ -148,13 +148,13 @@ func (l *labelPrinter) noteLabelTime(now zpl.Status) {
 		out = l.bounds.begun(now)
 	}
 	if out > 0 && !l.run.disturbed && now.Formats+now.Labels < x.Formats+x.Labels {
-		l.d.labelTime = x.ran / time.Duration(out)
+		l.d.labels.labelTime = x.ran / time.Duration(out)
 	}
 }
 
 // timeToPause returns how long a paused printer may take to finish its label. One that goes later was canceled.
 func (d *Device) timeToPause() time.Duration {
-	return min(max(2*cmp.Or(d.labelTime, longestLabel), time.Second), longestLabel)
+	return min(max(2*cmp.Or(d.labels.labelTime, longestLabel), time.Second), longestLabel)
 }
 
 // slipped reports whether an answer has fewer labels than the one before, with a stop in between.
@@ -172,7 +172,7 @@ func (l *labelPrinter) slipped(now zpl.Status) bool {
 func (l *labelPrinter) mostOut() int {
 	x, b := &l.sighted, &l.bounds
 	most := b.most(x.Status)
-	if x.Labels > 0 && b.others == 0 && (l.d.omitsCurrent || int64(most-fewLabels) > x.most) {
+	if x.Labels > 0 && b.others == 0 && (l.d.labels.omitsCurrent || int64(most-fewLabels) > x.most) {
 		return min(most, b.begun(x.Status)+fewLabels)
 	}
 	return most
@@ -184,7 +184,7 @@ func (l *labelPrinter) lacksFormat() bool {
 	if !l.bounds.Recalls || l.idle.busy || !l.idle.done() || l.d.o.CountLabels {
 		return false
 	}
-	return l.bounds.Labels > fewLabels || l.d.showsOneLabel && !l.sighted.blinked
+	return l.bounds.Labels > fewLabels || l.d.labels.showsOneLabel && !l.sighted.blinked
 }
 
 // vanished reports whether the printer has become idle without being seen to print: after a silence, straight from a stop,

@@ -164,7 +164,7 @@ func TestBufferedBatchVanishes(t *testing.T) {
 		want    bool
 	}{{60, []int{1}, false, true}, {30, []int{1}, true, true}, {60, []int{1, 0}, true, false}, {60, []int{2, 1}, false, false}} {
 		synctest.Test(t, func(t *testing.T) {
-			l := &labelPrinter{basics: basics{d: &Device{omitsCurrent: c.known}}, sighted: sighting{asked: time.Now()}}
+			l := &labelPrinter{basics: basics{d: &Device{labels: labelState{omitsCurrent: c.known}}}, sighted: sighting{asked: time.Now()}}
 			var answers []zpl.Status
 			for _, formats := range c.formats {
 				for n := c.labels; n > 0; n-- {

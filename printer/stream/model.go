@@ -44,7 +44,7 @@ func (o *Options) dependsOnModel() bool {
 // a narrower roll than the model has, but for a higher resolution only if a variant may have it.
 func (d *Device) drawing() (_ device.Drawing, note string) {
 	written := d.o.drawing(d.speaks)
-	needs, firm := quirk.Needs(d.model.name, cmp.Or(d.o.Speaks...))
+	needs, firm := quirk.Needs(d.receipts.model.name, cmp.Or(d.o.Speaks...))
 	if !d.o.dependsOnModel() || needs == nil {
 		return written, ""
 	}
@@ -60,7 +60,7 @@ func (d *Device) drawing() (_ device.Drawing, note string) {
 	if head.DPI != written.DPI && o.DPI == 0 || head.DPI < written.DPI && firm {
 		o.DPI, changed = head.DPI, append(changed, fmt.Sprint("dpi=", head.DPI))
 	} else if head.DPI < written.DPI {
-		note = fmt.Sprintf("; the model %q usually needs dpi=%d: check that the right edge of a receipt is not cut off", d.model.name, head.DPI)
+		note = fmt.Sprintf("; the model %q usually needs dpi=%d: check that the right edge of a receipt is not cut off", d.receipts.model.name, head.DPI)
 	}
 	if head.Width < written.Width || head.Width > written.Width && o.Media == "" {
 		o.Media, changed = head.Media, append(changed, "media="+head.Media)
@@ -68,7 +68,7 @@ func (d *Device) drawing() (_ device.Drawing, note string) {
 	if len(changed) == 0 {
 		return written, note
 	}
-	return o.drawing(d.speaks), fmt.Sprintf("; the model %q gets %s", d.model.name, strings.Join(changed, " and ")) + note
+	return o.drawing(d.speaks), fmt.Sprintf("; the model %q gets %s", d.receipts.model.name, strings.Join(changed, " and ")) + note
 }
 
 // openModel asks at each claim, because the printer may have been replaced. One that has named no model is not asked again: it may
@@ -77,17 +77,17 @@ func (d *Device) openModel(ctx context.Context, c *connection, o device.Opening,
 	if !d.o.dependsOnModel() {
 		return nil
 	}
-	if !d.model.outdated {
-		d.model = recallModel(o.Learned)
+	if !d.receipts.model.outdated {
+		d.receipts.model = recallModel(o.Learned)
 	}
-	d.model.due, d.model.outdated = !d.model.asked || d.model.name != "", false
-	if d.model.due && !o.InFlight { // or the question might become part of an image
+	d.receipts.model.due, d.receipts.model.outdated = !d.receipts.model.asked || d.receipts.model.name != "", false
+	if d.receipts.model.due && !o.InFlight { // or the question might become part of an image
 		if err := d.askModel(ctx, c); err != nil {
 			return err
 		}
 	}
-	if d.model.asked {
-		state.Learned = quirk.Learned + d.model.name
+	if d.receipts.model.asked {
+		state.Learned = quirk.Learned + d.receipts.model.name
 	}
 	_, note := d.drawing()
 	state.About += note
@@ -96,16 +96,16 @@ func (d *Device) openModel(ctx context.Context, c *connection, o device.Opening,
 
 // readyModel asks a printer that was stopped or busy when it was opened. If its answer changes the pages, it needs a new claim.
 func (d *Device) readyModel(ctx context.Context, c *connection) error {
-	if d.model.due {
+	if d.receipts.model.due {
 		before, _ := d.drawing()
 		if err := d.askModel(ctx, c); err != nil {
 			return err
 		}
 		after, _ := d.drawing()
-		d.model.due, d.model.outdated = false, after != before
+		d.receipts.model.due, d.receipts.model.outdated = false, after != before
 	}
-	if d.model.outdated {
-		return fmt.Errorf("%w: %s is the model %q, for which pages are rendered differently", device.ErrRefused, d.name, d.model.name)
+	if d.receipts.model.outdated {
+		return fmt.Errorf("%w: %s is the model %q, for which pages are rendered differently", device.ErrRefused, d.name, d.receipts.model.name)
 	}
 	return nil
 }
@@ -122,7 +122,7 @@ func (d *Device) askModel(ctx context.Context, c *connection) error {
 		name = d.agent.Model(ctx)
 	}
 	if read || name != "" {
-		d.model = model{name: clip.Line(cmp.Or(name, d.model.name), maxModel), asked: true}
+		d.receipts.model = model{name: clip.Line(cmp.Or(name, d.receipts.model.name), maxModel), asked: true}
 	}
 	return nil
 }

@@ -38,7 +38,7 @@ func (o *Options) dialect() *dialect.Dialect {
 }
 
 // A monitor asks the printer for its state on one connection, and knows what it has answered. Each kind weighs its own evidence:
-// see silence, pjlPrinter, stateWatcher, labelPrinter, labelCounter and receiptPrinter.
+// see silence, countedLaser, uncountedLaser, stateWatcher, labelPrinter, labelCounter and receiptPrinter.
 type monitor interface {
 	// read is run by the connection's goroutine. It queues the printer's answers with deliver until reading fails.
 	read() error
@@ -81,11 +81,6 @@ type monitor interface {
 	shortfall() error
 	// breakRisk returns the risk to earlier units when the connection has ended between two of them.
 	breakRisk() risk.Level
-	// awaitReports ends an unfinished job, waits until the printer has finished its pages, and records their risk. After an error it can
-	// be called again. A connection that has failed is left to Release.
-	awaitReports(context.Context) error
-	// checkReports records a loss that the reports so far show. Like awaitReports, it requires Device.hasUncounted.
-	checkReports()
 	// carryOver is called when a window is out or canceled.
 	carryOver()
 
@@ -125,8 +120,6 @@ func (basics) slides(*sending) bool                     { return false }
 func (basics) poll(*sending) error                      { return nil }
 func (basics) shortfall() error                         { return nil }
 func (basics) breakRisk() risk.Level                    { return risk.Disconnected }
-func (basics) awaitReports(context.Context) error       { return nil }
-func (basics) checkReports()                            {}
 func (basics) carryOver()                               {}
 func (basics) confirms() bool                           { return false }
 func (basics) counter() uint64                          { return 0 }

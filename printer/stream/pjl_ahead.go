@@ -49,7 +49,7 @@ func (j *pageJob) pending() bool { return !j.out && j.lost == "" }
 func onePage(j device.Job) bool { return j.Total() == 1 && j.PagesPerUnit() == 1 && sheetSides(j) == 1 }
 
 // enterRun adds the window's job to the run once its PJL job has begun.
-func (p *pjlPrinter) enterRun() {
+func (p *countedLaser) enterRun() {
 	r, job, name := &p.run, p.s.w.Job, p.s.job.name
 	if r.own == nil && name != "" && onePage(job) {
 		title := job.Title()
@@ -115,7 +115,7 @@ func (r *pageRun) namesPages() bool {
 func (r *pageRun) pending() bool { return slices.ContainsFunc(r.jobs, (*pageJob).pending) }
 
 // receiveInRun is receive from the time that the first job has made way.
-func (p *pjlPrinter) receiveInRun(m pjl.Message) {
+func (p *countedLaser) receiveInRun(m pjl.Message) {
 	r, job := &p.run, &p.s.job
 	pending := r.pending()
 	if _, _, ok := m.Job(); ok {
@@ -134,15 +134,15 @@ func (p *pjlPrinter) receiveInRun(m pjl.Message) {
 		}
 	}
 	p.jammed = p.jammed || r.miscounts // if the connection breaks, the counter is as useless as after a jam
-	p.d.counting.withheld = p.jammed && r.pending()
+	p.d.losses.hideCounter = p.jammed && r.pending()
 	if pending && !r.pending() {
 		p.carryRunOver()
 	}
 }
 
 // settleRun takes the answer to a poll, and decides on all remaining jobs if the printer will print no more.
-func (p *pjlPrinter) settleRun() {
-	r, status := &p.run, p.d.status
+func (p *countedLaser) settleRun() {
+	r, status := &p.run, p.d.pjl.status
 	staysBusy := p.s.job.ended() && processing(status) && time.Since(p.advanced) >= pathTime
 	if !p.idleEnough() && !staysBusy {
 		return
@@ -163,7 +163,7 @@ func (p *pjlPrinter) settleRun() {
 }
 
 // carryRunOver is carryOver for a run in which every job has its verdict.
-func (p *pjlPrinter) carryRunOver() {
+func (p *countedLaser) carryRunOver() {
 	c, pages := &p.d.counting, 0
 	for _, j := range p.run.jobs {
 		if pages += j.pages; j.out && j.pages == 0 && !j.blank {
@@ -180,7 +180,7 @@ func (p *pjlPrinter) carryRunOver() {
 }
 
 // runShortfall is shortfall in a run. The jobs ahead have their own verdicts.
-func (p *pjlPrinter) runShortfall() error {
+func (p *countedLaser) runShortfall() error {
 	if own := p.run.own; own != nil && own.lost != "" && len(p.s.ahead) == 0 {
 		return own.lost
 	}
@@ -188,21 +188,21 @@ func (p *pjlPrinter) runShortfall() error {
 }
 
 // runGoesOn reports whether a further job may join the run. The next leader must be able to rely on the counter.
-func (p *pjlPrinter) runGoesOn() bool {
+func (p *countedLaser) runGoesOn() bool {
 	d, c, r := p.d, &p.d.counting, &p.run
-	exact := d.counts && !c.shared && !c.inexact && d.traits&queue.CountsShort == 0 && !p.s.job.early
-	runs := !r.closed && !p.s.job.copies.asked && !p.jammed && !d.status.Stopped() && len(r.jobs) < longestPageRun
+	exact := !c.shared && !c.inexact && d.traits&queue.CountsShort == 0 && !p.s.job.early
+	runs := !r.closed && !p.s.job.copies.asked && !p.jammed && !d.pjl.status.Stopped() && len(r.jobs) < longestPageRun
 	return exact && runs && !c.unnamed && !d.o.Start && r.own != nil && r.own.started && !r.own.blank
 }
 
-func (p *pjlPrinter) room(s *sending) int {
+func (p *countedLaser) room(s *sending) int {
 	if p.runGoesOn() && !s.noPaper { // such a page may be missing from the count
 		return p.d.window()
 	}
 	return 0
 }
 
-func (p *pjlPrinter) follows(j device.Job) device.Readiness {
+func (p *countedLaser) follows(j device.Job) device.Readiness {
 	p.run.joined = true
 	if p.receiveAll(); !p.runGoesOn() || !onePage(j) {
 		return device.Readiness{}
@@ -210,14 +210,14 @@ func (p *pjlPrinter) follows(j device.Job) device.Readiness {
 	return device.Readiness{Follows: true, Counts: true, Counter: p.counterBefore + uint64(len(p.run.jobs))}
 }
 
-func (p *pjlPrinter) join(s *sending) {
+func (p *countedLaser) join(s *sending) {
 	p.progress, s.progress.jammed = &s.progress, p.jammed
 	p.run.joined, p.run.own = true, nil
 	p.echo, p.polled = "", time.Time{} // its answer would not show that the printer has read this job
 	s.job.attempt, s.job.name, s.job.settingsSent = s.w.Job.Attempt, "", false
 }
 
-func (p *pjlPrinter) firstAhead(s *sending) (device.Outcome, bool) {
+func (p *countedLaser) firstAhead(s *sending) (device.Outcome, bool) {
 	jobs := p.run.jobs
 	if p.run.own != nil {
 		jobs = jobs[:len(jobs)-1]

@@ -45,7 +45,7 @@ func (c *counting) mayBeginEarly(counter uint64) bool {
 }
 
 // earlyUnitsCounted is unitsCounted for the first window of an early job.
-func (p *pjlPrinter) earlyUnitsCounted() int {
+func (p *countedLaser) earlyUnitsCounted() int {
 	s, job, c := p.s, &p.s.job, &p.d.counting
 	endIsDue := (job.reportsJobs || c.reportsJobs) && job.endsDue > 0
 	finished := job.ended() || p.idleEnough() || p.rested && !endIsDue && p.addsUp()
@@ -68,16 +68,16 @@ func (p *pjlPrinter) earlyUnitsCounted() int {
 }
 
 // pagesNamed returns the pages of that window that the printer has reported under the job's name, if it has.
-func (p *pjlPrinter) pagesNamed() (pages int, ok bool) {
+func (p *countedLaser) pagesNamed() (pages int, ok bool) {
 	job := &p.s.job
 	return job.named + job.copies.later() + p.s.w.Pages, job.early && job.ended() && job.namesPages
 }
 
 // noteRest is called when a window is out or canceled.
-func (p *pjlPrinter) noteRest() {
+func (p *countedLaser) noteRest() {
 	c, job := &p.d.counting, &p.s.job
 	c.reportsJobs = job.reportsJobs
-	busy := processing(p.d.status) || job.reportsJobs // such a printer may not have been asked since before the window
+	busy := processing(p.d.pjl.status) || job.reportsJobs // such a printer may not have been asked since before the window
 	if c.left = (rest{}); p.addsUp() && !job.canceled && !p.jammed {
 		c.left = rest{at: time.Now(), final: job.ended() || p.counterAtRest == c.due || p.s.w.Job.Frame != nil, busy: busy}
 	}

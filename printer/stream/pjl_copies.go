@@ -8,7 +8,6 @@ import (
 
 	"printq/printer/device"
 	"printq/printer/document"
-	"printq/printer/pjl"
 )
 
 // A printer that makes copies may report the end of the job after the first one, and then number the remaining pages from 1 again. That is
@@ -136,32 +135,32 @@ func (c *ownCopies) restTime(pages int) time.Duration {
 	return min(max(least, 2*c.pace), maxRest)
 }
 
-// notePace is called with each message before it takes effect.
-func (p *pjlPrinter) notePace(m pjl.Message) {
+// notePace is called when the printer shows a page, before that message takes effect.
+func (p *pjlPrinter) notePace() {
 	c := &p.s.job.copies
-	_, reported := m.Page()
-	if n, ok := m.PageCount(); reported || ok && p.counted && n != p.count {
-		c.pace = max(c.pace, time.Since(p.advanced))
-		c.saysBusy, c.saysReady = c.saysBusy || processing(p.d.status), c.saysReady || !p.idleSince.IsZero()
-	}
+	c.pace = max(c.pace, time.Since(p.advanced))
+	c.saysBusy, c.saysReady = c.saysBusy || processing(p.d.pjl.status), c.saysReady || !p.idleSince.IsZero()
 }
 
-// pagesCopied returns the pages that are out, of those that ownCopies covers.
-func (p *pjlPrinter) pagesCopied() int {
-	if c := &p.s.job.copies; !p.d.counts {
-		return max(c.named, c.reported)
+func (p *pjlPrinter) scan(number int, data []byte) {
+	j, c := p.s.w.Job, &p.s.job.copies
+	if c.scan(j, data); j.Units == 1 && j.PagesPerUnit() == 0 {
+		c.count(number, data)
 	}
-	return p.pagesOut()
 }
 
 func (p *pjlPrinter) restsAfterCopies() bool {
-	return p.idleEnough() && p.idleFor >= p.s.job.copies.restTime(p.pagesCopied())
+	return p.idleEnough() && p.idleFor >= p.s.job.copies.restTime(p.c.laser.pagesCopied())
 }
 
 // lacksCopies reports whether copies appear to be missing. The job is then in doubt, unless more pages follow.
 func (p *pjlPrinter) lacksCopies() bool {
 	c := &p.s.job.copies
-	return c.short() || c.dropped(p.pagesCopied()) || p.shortageIsLoss()
+	return c.short() || c.dropped(p.c.laser.pagesCopied()) || p.shortageIsLoss()
+}
+
+func (p *pjlPrinter) hasLostCopies() bool {
+	return p.lacksCopies() && p.restsAfterCopies() && p.idleFor >= lagTime
 }
 
 func (p *pjlPrinter) lostCopies() error {
@@ -182,7 +181,7 @@ func (p *pjlPrinter) makesCopies() bool {
 }
 
 // copiesUnproven reports whether a printer that has finished may have left out copies. The job is then only sent.
-func (p *pjlPrinter) copiesUnproven() bool {
+func (p *countedLaser) copiesUnproven() bool {
 	c, out := &p.s.job.copies, p.pagesOut()
 	switch {
 	case !c.asked:
@@ -194,7 +193,7 @@ func (p *pjlPrinter) copiesUnproven() bool {
 }
 
 // pagesUsed returns the pages of a finished window for the usage report. Some printers show copies only in their counter.
-func (p *pjlPrinter) pagesUsed() int {
+func (p *countedLaser) pagesUsed() int {
 	if c := &p.s.job.copies; c.asked && c.later() == 0 && !p.d.traits.MayCountOthers() {
 		return p.pagesOut()
 	}

@@ -26,7 +26,8 @@ type pjlJob struct {
 	inXL       bool   // PCL XL was entered without a PJL job
 
 	settingsSent bool // in the language of the document
-	lateStarts   int  // windows that stopped sliding before their first page was out
+	ownPJL       bool // a document may have switched the reports off, so they are requested again before EOJ
+	early        bool // the printer said "printing" before this first window, which therefore ends with EOJ
 
 	reportsJobs  bool // the printer sends job statuses
 	reportsPages bool // the printer sends page statuses
@@ -34,22 +35,13 @@ type pjlJob struct {
 	pages        int  // pages of it that are out
 	pagesBefore  int  // those of earlier windows
 	foreign      int  // pages of other jobs that the numbers in the page statuses include
-
-	earlierPages int    // that were reported before the open PJL job
-	earlier      volume // what earlier windows have sent to a printer without a counter
-	unsized      bool   // one of their units has an unknown number of pages
-	ownPJL       bool   // a document for such a printer has PJL commands
-	jammed       bool   // paper was stuck while such a printer may have had pages of the attempt
-	crowded      bool   // it was printing when the connection began, so its page statuses may be for other pages
-	mingled      bool   // awaitVacancy timed out while the printer was still busy
+	earlierPages int  // that were reported before the open PJL job
 
 	endsDue   int         // EOJ commands that the printer has not reported yet
 	succeeded bool        // the last one was reported with RESULT=OK
 	unitPages map[int]int // by unit of the window, the pages with which its own PJL job has ended
 	canceled  bool
-	done      bool // all units of the attempt count as out
 
-	early      bool // this is the first window, and the printer said "printing" before it
 	namesPages bool // the end of a PJL job had a number of pages
 	named      int  // their sum
 	emptyEnds  int  // how many of them were 0

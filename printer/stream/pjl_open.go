@@ -17,26 +17,28 @@ import (
 
 // This file has what a printer that answers PJL is asked before a job.
 
-func (p *pjlPrinter) open(ctx context.Context, o device.Opening, state *device.State) (err error) {
+func (p *pjlPrinter) open(ctx context.Context, o device.Opening, state *device.State) error {
 	d := p.d
 	var said dialect.Facts
 	if err := p.c.query(ctx, d.answerTimeout(), pjl.Begin().Info("ID").Info("PAGECOUNT").Info("CONFIG"), said.AddPJL); err != nil {
 		return d.unreachable(err)
 	}
-	if d.counts = said.Counts; len(d.speaks) == 0 {
+	if d.pjl.counts = said.Counts; len(d.speaks) == 0 {
 		d.speaks = languagesOf(said.Languages)
 	} else if err := d.tryLanguage(ctx, p.c, said.Languages); err != nil {
 		return err
 	}
-	state.Learned, state.About = answersPJL, fmt.Sprintf("%.200q answers PJL, but has no page counter", said.Model)
-	if d.counts {
-		state.About = fmt.Sprintf("%.200q answers PJL and counts pages", said.Model)
-		d.stopReported = d.stopReported && !o.Printable // a head must pass the reason on before it counts as silent
-		state.Counter, err = d.awaitIdle(ctx, p.c, timeToSettle(o))
-		state.Class, state.Counts, state.Skips = queue.Counted, !d.counting.withheld && !d.status.Busy(), d.o.Start
-	} else if o.AwaitsPages() {
-		err = p.awaitEarlierPages(ctx)
-	}
+	state.Learned, state.About = answersPJL, fmt.Sprintf("%.200q answers PJL", said.Model)
+	p.c.monitorLaser(said.Counts)
+	return p.c.laser.settle(ctx, o, state)
+}
+
+func (p *countedLaser) settle(ctx context.Context, o device.Opening, state *device.State) (err error) {
+	d := p.d
+	state.About += " and counts pages"
+	d.counting.stopReported = d.counting.stopReported && !o.Printable // a head must pass the reason on before it counts as silent
+	state.Counter, err = d.awaitIdle(ctx, p.c, timeToSettle(o))
+	state.Class, state.Counts, state.Skips = queue.Counted, !d.losses.hideCounter && !d.pjl.status.Busy(), d.o.Start
 	return err
 }
 
@@ -51,31 +53,25 @@ func timeToSettle(o device.Opening) time.Duration {
 	return settleIdle
 }
 
-func (p *pjlPrinter) ready(ctx context.Context, ready *device.Readiness) (err error) {
+func (p *countedLaser) ready(ctx context.Context, ready *device.Readiness) (err error) {
 	d := p.d
-	if ready.Counter, err = d.readCounter(ctx, p.c); err == nil && d.counts && d.status.Busy() {
+	if ready.Counter, err = d.readCounter(ctx, p.c); err == nil && d.pjl.status.Busy() {
 		ready.Counter, err = d.awaitIdle(ctx, p.c, settleIdle)
-		p.c.job.early = d.status.Busy()
+		p.c.job.early = d.pjl.status.Busy()
 		ready.Counts = !p.c.job.early // the next leader could not tell whose pages were counted
-	} else if err == nil && d.status.Busy() {
-		err = p.awaitVacancy(ctx)
 	}
-	p.c.job.crowded = d.status.Busy()
+	d.counting.lateStarts = 0
 	if c := &d.counting; ready.Counter < c.due && time.Now().Before(c.dueBy) { // nor that the last job's were counted late
 		ready.Counts = false
 	}
 	return cmp.Or(err, p.trouble())
 }
 
-func (p *pjlPrinter) checkPrintable(ctx context.Context) (err error) {
-	if !p.d.counts { // else the status came with the counter
-		_, err = p.d.readCounter(ctx, p.c)
-	}
-	return cmp.Or(err, p.trouble())
-}
+// checkPrintable asks nothing, because the status came with the counter.
+func (p *countedLaser) checkPrintable(context.Context) error { return p.trouble() }
 
 func (p *pjlPrinter) trouble() error {
-	if s := p.d.status; s.Stopped() {
+	if s := p.d.pjl.status; s.Stopped() {
 		return &device.Trouble{Reason: s.Reason(), Detail: describe(s)}
 	}
 	return nil
@@ -84,10 +80,10 @@ func (p *pjlPrinter) trouble() error {
 // readCounter reads the printer's status, and its page counter if it has one.
 func (d *Device) readCounter(ctx context.Context, c *connection) (counter uint64, err error) {
 	found := false
-	d.status = pjl.Status{}
+	d.pjl.status = pjl.Status{}
 	err = c.query(ctx, d.answerTimeout(), d.question(), func(m pjl.Message) {
 		if s, ok := m.Status(); ok {
-			d.updateStatus(s)
+			d.pjl.update(s)
 		}
 		if n, ok := m.PageCount(); ok {
 			counter, found = n, true
@@ -99,12 +95,12 @@ func (d *Device) readCounter(ctx context.Context, c *connection) (counter uint64
 			d.hearing.broke = time.Now()
 		}
 		return 0, d.unreachable(err)
-	case d.counts && !found:
+	case d.pjl.counts && !found:
 		return 0, fmt.Errorf("%w: %s no longer reports its page count", device.ErrUnreachable, d.name)
 	}
 	d.watch.Seen(time.Now())
 	d.noteAnswer()
-	if d.counting.observe(d.status, counter); d.counting.shared {
+	if d.counting.observe(d.pjl.status, counter); d.counting.shared {
 		d.traits |= queue.Shared
 	}
 	return counter, nil
@@ -131,20 +127,20 @@ func (d *Device) awaitIdle(ctx context.Context, c *connection, settle time.Durat
 		if err != nil {
 			return 0, err
 		}
-		d.counting.withheld = d.counting.withheld || d.status.Reason() == queue.Jammed
+		d.losses.hideCounter = d.losses.hideCounter || d.pjl.status.Reason() == queue.Jammed
 		now := time.Now()
-		if first || counter != last || d.status.Busy() || d.status.Stopped() {
+		if first || counter != last || d.pjl.status.Busy() || d.pjl.status.Stopped() {
 			last, since = counter, now
 		}
-		if unchanged := now.Sub(since); unchanged >= max(settle, settleUnknown) || unchanged >= settle && d.status.Idle() ||
+		if unchanged := now.Sub(since); unchanged >= max(settle, settleUnknown) || unchanged >= settle && d.pjl.status.Idle() ||
 			d.counting.mayBeginEarly(counter) {
-			d.stopReported = false
+			d.counting.stopReported = false
 			return counter, nil
 		}
 		if d.counting.undisturbed(counter) { // this wait ends within pathTime, and needs no alarm
 			motion.Note(ctx)
 		}
-		if waited := now.Sub(begun); waited > idleLimit || waited > stoppedLimit && d.status.Stopped() && !d.stopReported {
+		if waited := now.Sub(begun); waited > idleLimit || waited > stoppedLimit && d.pjl.status.Stopped() && !d.counting.stopReported {
 			return 0, d.notIdle()
 		}
 		if err := wait.Sleep(ctx, settleIdle); err != nil {
@@ -154,9 +150,9 @@ func (d *Device) awaitIdle(ctx context.Context, c *connection, settle time.Durat
 }
 
 func (d *Device) notIdle() error {
-	if d.stopReported = d.status.Stopped(); d.stopReported {
-		return &device.Trouble{Reason: d.status.Reason(), Detail: fmt.Sprintf(
-			"%s has stopped (%v) with pages left to print, so its counter is not final: attend to the printer", d.name, d.status)}
+	if d.counting.stopReported = d.pjl.status.Stopped(); d.counting.stopReported {
+		return &device.Trouble{Reason: d.pjl.status.Reason(), Detail: fmt.Sprintf(
+			"%s has stopped (%v) with pages left to print, so its counter is not final: attend to the printer", d.name, d.pjl.status)}
 	}
-	return fmt.Errorf("%w: %s is printing (%v): its counter is read when it is idle", device.ErrUsed, d.name, d.status)
+	return fmt.Errorf("%w: %s is printing (%v): its counter is read when it is idle", device.ErrUsed, d.name, d.pjl.status)
 }

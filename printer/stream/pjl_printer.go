@@ -1,10 +1,14 @@
 package stream
 
 import (
+	"context"
 	"fmt"
+	"strings"
+	"sync/atomic"
 	"time"
 
 	"printq/internal/wait"
+	"printq/printer/device"
 	"printq/printer/internal/motion"
 	"printq/printer/pjl"
 	"printq/queue"
@@ -24,37 +28,75 @@ const (
 // noPages is the detail after that. Unlike other warnings, it ends with its window.
 const noPages = "the printer says that it is printing, but has reported no page for over a minute"
 
-// A pjlPrinter is the monitor of a printer that answers PJL. It begins anew with each window, unless that follows other
-// jobs (pjl_ahead.go). tally.go adds up the pages.
-type pjlPrinter struct {
-	*silence
-
-	counted               bool // the printer has reported its counter
-	count, counterAtStart uint64
-	counterBefore         uint64 // what counterAtStart would be without lag
-	counterAtRest         uint64 // the last value that no sheet on its way had raised
-	pagesBeforeJam        int
-	warm                  bool // the printer has shown that it prints, so a warm-up may come after pages of this window
-	rested                bool // its last message has shown it at rest, and not stopped
-
-	echo   string // text of the ECHO that was not answered yet; empty: none
-	polled time.Time
-
-	run pageRun
+// pjlState is what a printer has said in PJL, on any connection.
+type pjlState struct {
+	answers bool        // it has answered an ECHO, now or to an earlier leader
+	counts  bool        // and INFO PAGECOUNT
+	echoed  atomic.Bool // it has answered an ECHO of this Device, however late
+	reprobe reprobe
+	status  pjl.Status // reported last
+	warning pjl.Status // the last warning, until the printer reports that all is well
 }
 
-func (p *pjlPrinter) awaitReady(s *sending) error {
-	*p, p.progress = pjlPrinter{silence: p.silence}, &s.progress
-	for {
-		p.receiveAll() // query would drop a cancellation that came between two windows
-		if err := p.askState(s); err != nil {
+// update records a status. A warning stays until the printer reports that it is idle without one: while it is
+// busy or stopped, the code tells only that.
+func (p *pjlState) update(s pjl.Status) {
+	switch p.status = s; {
+	case s.Stopped():
+	case s.Reason() != "":
+		p.warning = s
+	case !s.Busy():
+		p.warning = pjl.Status{}
+	}
+}
+
+// A laser is the monitor of a printer that answers PJL: a countedLaser or an uncountedLaser.
+type laser interface {
+	monitor
+	settle(context.Context, device.Opening, *device.State) error // finishes open, and waits for earlier pages
+	scan(number int, data []byte)                                // takes the next bytes of a unit
+	endWindow(error)                                             // takes the result of sending.run
+	pagesOut() int                                               // of the window
+	pagesCopied() int                                            // the pages that are out, of those that ownCopies covers
+	totalIsFinal() bool                                          // a printer at rest has shown all pages that it is going to count
+	mayStillPrint() bool
+}
+
+// monitorLaser replaces the monitor of a printer that has answered PJL.
+func (c *connection) monitorLaser(counts bool) {
+	if p := (pjlPrinter{silence: c.listener}); counts {
+		c.laser = &countedLaser{pjlPrinter: p}
+	} else {
+		c.laser = &uncountedLaser{pjlPrinter: p, stopAsking: func() {}}
+	}
+	c.asked, c.monitor = true, c.laser
+}
+
+// A pjlPrinter is the part that both kinds of laser share. It asks the printer and listens, but does not decide which units are out.
+type pjlPrinter struct {
+	*silence
+	echo    string // text of the ECHO that was not answered yet; empty: none
+	polled  time.Time
+	earlier volume // what earlier windows have sent without waiting for the paper
+}
+
+func (p *pjlPrinter) beginWindow(s *sending) {
+	p.progress, p.echo, p.polled = &s.progress, "", time.Time{}
+}
+
+// awaitPrintable begins a window, and asks for the printer's state until it would print.
+func (p *pjlPrinter) awaitPrintable(s *sending, askState func() error) error {
+	for p.beginWindow(s); ; {
+		s.monitor.receiveAll() // query would drop a cancellation that came between two windows
+		if err := askState(); err != nil {
 			return err
 		}
 		if s.job.canceled {
 			return errCanceled
 		}
-		if !p.d.status.Stopped() {
-			break
+		if !p.d.pjl.status.Stopped() {
+			p.start()
+			return nil
 		}
 		if p.reportWaiting(); s.stopping() && !s.awaitsRefill() {
 			return errStopped
@@ -63,112 +105,46 @@ func (p *pjlPrinter) awaitReady(s *sending) error {
 			return err
 		}
 	}
-	p.counterAtStart, p.counterBefore = p.count, p.d.counting.base(p.count)
-	if p.counted && p.counterAtStart < p.counterBefore {
-		p.d.traits |= queue.CountsShort
-	}
-	p.d.counting.left = rest{}
-	if p.d.counting.try(p.count); p.d.counting.triedSides > 0 {
-		p.d.traits |= queue.CountsPromptly
-	}
-	p.start()
-	return nil
-}
-
-// askState waits for the answer to a question. Without a counter, earlier pages may be ahead of it, and a reset could drop them.
-// So the printer then gets all the time that it needs.
-func (p *pjlPrinter) askState(s *sending) error {
-	if !p.d.hasUncounted(p.c) {
-		return s.query(s.ctx, p.d.answerTimeout(), p.d.question(), p.receive)
-	}
-	p.echo, p.polled = newEchoToken(), time.Now()
-	err := s.writeCommands(p.d.question().Echo(p.echo))
-	for err == nil && p.echo != "" {
-		select {
-		case <-s.news:
-		case <-time.After(writeSlice):
-		case <-s.ctx.Done():
-		}
-		err = s.check()
-	}
-	p.polled = time.Time{}
-	return err
 }
 
 // question returns the commands that ask the printer for its state.
 func (d *Device) question() pjl.Commands {
 	c := pjl.Begin().Info("STATUS")
-	if d.counts {
+	if d.pjl.counts {
 		c = c.Info("PAGECOUNT")
 	}
 	return c
 }
 
-func (p *pjlPrinter) receiveAll() { takeAll(p.messages, p.receive) }
-
-func (p *pjlPrinter) receive(m pjl.Message) {
-	if p.enterRun(); p.run.joined {
-		p.receiveInRun(m)
-		return
+// hear processes a message, and returns false if the job was canceled and the message no longer counts.
+func (p *pjlPrinter) hear(m pjl.Message, inRun bool) bool {
+	job := &p.s.job
+	if _, ok := m.Page(); ok {
+		p.notePace()
 	}
-	p.run.jobStatus(m)
-	p.receiveInWindow(m)
+	if p.silence.receive(m); job.canceled {
+		return false
+	}
+	if job.copies.asked && p.d.pjl.status.Stopped() {
+		job.copies.halted, job.copies.stopped = true, true
+	}
+	if status, ok := m.Status(); ok {
+		p.jammed = p.jammed || status.Reason() == queue.Jammed
+		// Not all printers report the job as canceled. In a run, the end of each job shows which one it was.
+		job.canceled = status.Code == cancelingJob && (!job.ended() || job.copies.asked) && !inRun
+	}
+	return true
 }
 
-func (p *pjlPrinter) receiveInWindow(m pjl.Message) {
-	p.notePace(m)
-	if p.silence.receive(m); p.s.job.canceled {
-		return
-	}
-	p.rested, p.warm = false, p.warm || processing(p.d.status) || p.s.job.pages > p.s.job.pagesBefore
-	if status, ok := m.Status(); ok && !p.jammed && status.Reason() == queue.Jammed {
-		p.jammed, p.pagesBeforeJam = true, p.pagesOut()
-	}
-	if p.d.status.Reason() == queue.Jammed && p.s.begun > p.s.w.Job.Start {
-		p.s.job.jammed = true
-	}
-	copies := &p.s.job.copies
-	if copies.asked && p.d.status.Stopped() {
-		copies.halted, copies.stopped = true, true
-	}
-	// Not all printers report the job as canceled. In a run, the end of each job shows which one it was.
-	if status, ok := m.Status(); ok && status.Code == cancelingJob && (!p.s.job.ended() || copies.asked) && !p.run.joined {
-		p.s.job.canceled = true
-	}
-	if n, ok := m.PageCount(); ok {
-		if !p.counted || n != p.count {
-			if p.d.status.Code == warmingUp && !p.warm && p.counted && n > p.counterBefore && p.echo != "" {
-				p.d.traits |= queue.Shared
-			}
-			if !p.idleSince.IsZero() {
-				p.d.traits |= queue.CountsLate | queue.CountsShort
-			}
-			copies.halted = false
-			p.advance()
-		}
-		p.count, p.counted = n, true
-	}
-	if text, ok := m.Echo(); ok && text == p.echo && text != "" {
-		p.echo = ""
-		p.updateIdle()
-		if p.atRest() {
-			p.counterAtRest, p.rested = p.count, !p.d.status.Stopped()
-		}
-		if p.printsUncounted() {
-			motion.Note(p.s.ctx)
-		}
-	}
-}
-
-// poll asks the printer for its state if it has reported nothing for a while. It does so only when all data has been sent,
+// pollIfQuiet asks the printer for its state if it has reported nothing for a while. It does so only when all data has been sent,
 // so that the printer is in PJL.
-func (p *pjlPrinter) poll(*sending) error {
+func (p *pjlPrinter) pollIfQuiet(expectsReports bool) error {
 	p.hung, p.awake = p.hasHung(), time.Now()
 	job, interval := &p.s.job, pollReporting
 	switch {
 	case job.ended() && p.polled.IsZero(): // only the counter is missing
 		interval = 0
-	case job.ended(), !job.reportsPages, !p.d.counts && !job.open && !job.reportsJobs:
+	case job.ended(), !expectsReports:
 		interval = pollSilent
 	}
 	if p.s.sliding || p.echo != "" || p.inactive() < interval || time.Since(p.polled) < interval {
@@ -185,9 +161,13 @@ func (p *pjlPrinter) poll(*sending) error {
 	return p.s.writeCommands(append(commands, p.d.question().Echo(p.echo)...))
 }
 
-// updateIdle is called when the printer has answered a poll, so it has read everything that was sent.
-func (p *pjlPrinter) updateIdle() {
-	switch status := p.d.status; {
+// takeAnswer reports whether a message answers the last poll. The printer has then read everything that was sent.
+func (p *pjlPrinter) takeAnswer(m pjl.Message) bool {
+	if text, ok := m.Echo(); !ok || text != p.echo || text == "" {
+		return false
+	}
+	p.echo = ""
+	switch status := p.d.pjl.status; {
 	case status.Busy() || status.Stopped():
 		p.idleSince, p.idleFor = time.Time{}, 0
 	case p.idleSince.IsZero():
@@ -195,54 +175,57 @@ func (p *pjlPrinter) updateIdle() {
 	default:
 		p.idleFor = time.Since(p.idleSince)
 	}
+	return true
 }
 
-// printsUncounted reports whether a printer that has counted nothing is still believed to print. Some count only at the end of a job.
-func (p *pjlPrinter) printsUncounted() bool {
-	return p.d.status.Busy() && p.count == p.counterAtStart && p.pagesReported() == 0 &&
-		int(time.Since(p.advanced)/motion.PageTime) < p.pagesSent()+p.s.job.earlier.sheets
+// noteSilentPrinting counts "printing" as progress for as long as the pages may take. Some printers show them only at the end of a job.
+func (p *pjlPrinter) noteSilentPrinting() {
+	if p.d.pjl.status.Busy() && p.pagesReported() == 0 && int(time.Since(p.advanced)/motion.PageTime) < p.pagesSent()+p.earlier.sheets {
+		motion.Note(p.s.ctx)
+	}
+}
+
+// mayStillPrint reports whether the printer is probably working on units in flight, as during its warm-up. A person who counted now would
+// find too few.
+func (p *pjlPrinter) mayStillPrint() bool {
+	s, status := p.s, p.d.pjl.status
+	return s.begun > s.sent.Out && !status.Stopped() && (status.Busy() || s.holding() && s.acknowledged > s.sent.Out) &&
+		time.Since(p.advanced) < p.busyLimit()
+}
+
+// slowPage is how long a slow laser takes for a page.
+const slowPage = 6 * time.Second
+
+// busyLimit returns how long "printing" is believed without a page to show for it. Without page reports, all pages may still be inside.
+func (p *pjlPrinter) busyLimit() time.Duration {
+	if p.s.job.reportsPages {
+		return busyTime
+	}
+	return busyTime + time.Duration(p.earlier.pages)*slowPage
 }
 
 func (p *pjlPrinter) busyWithoutPages() bool {
-	return p.d.status.Busy() && !p.d.status.Stopped() && !p.polled.IsZero() && time.Since(p.advanced) >= busyTime
+	return p.d.pjl.status.Busy() && !p.d.pjl.status.Stopped() && !p.polled.IsZero() && time.Since(p.advanced) >= busyTime
 }
 
 // idleEnough reports whether the printer has been idle for so long that it will print nothing more.
 func (p *pjlPrinter) idleEnough() bool {
-	if job := &p.s.job; !p.d.status.Idle() || job.reportsJobs && job.endsDue > 0 {
+	if job := &p.s.job; !p.d.pjl.status.Idle() || job.reportsJobs && job.endsDue > 0 {
 		return p.idleFor >= idleTimeNoEnd
 	}
 	return p.idleFor >= idleTime
 }
 
-func (p *pjlPrinter) confirms() bool { return p.d.counts }
-
-func (p *pjlPrinter) out(s *sending) int {
-	if r := &p.run; r.joined && r.own != nil && r.own.out {
-		s.noPaper = s.noPaper || r.own.onlySent || s.job.copies.asked // in a run, the printer is not awaited
-		return s.mayHaveArrived()
-	} else if r.joined || p.d.counts && p.makesCopies() {
-		return s.w.From
-	}
-	if s.job.early {
-		return min(p.earlyUnitsCounted(), s.mayHaveArrived())
-	}
-	if p.d.counts {
-		return min(p.unitsCounted(), s.mayHaveArrived()) // a torn page is reported like any other
-	}
-	return p.unitsUncounted()
-}
-
 func (p *pjlPrinter) waitingFor() (reason, detail string) {
 	switch d := p.d; {
-	case d.status.Stopped():
-		return d.status.Reason(), describe(d.status)
+	case d.pjl.status.Stopped():
+		return d.pjl.status.Reason(), describe(d.pjl.status)
 	case p.echo != "" && time.Since(p.polled) > stallTime && p.inactive() >= stallTime:
 		return p.stalled(timedOut, fmt.Sprintf("the printer has not answered for at least %v", time.Since(p.polled).Round(time.Second)))
 	case p.busyWithoutPages():
 		return "other-warning", noPages
-	case d.warning.Code != 0:
-		return d.warning.Reason(), describe(d.warning)
+	case d.pjl.warning.Code != 0:
+		return d.pjl.warning.Reason(), describe(d.pjl.warning)
 	}
 	return "", ""
 }
@@ -251,23 +234,47 @@ func (p *pjlPrinter) waitingFor() (reason, detail string) {
 const warmUpTime = 20 * time.Second
 
 func (p *pjlPrinter) warmsUp() bool {
-	if p.d.status.Code == warmingUp {
+	if p.d.pjl.status.Code == warmingUp {
 		return p.inactive() < busyTime
 	}
-	return !p.s.stopping() && p.pagesOut() == 0 && p.inactive() < warmUpTime
+	return !p.s.stopping() && p.c.laser.pagesOut() == 0 && p.inactive() < warmUpTime
 }
 
 func describe(status pjl.Status) string { return fmt.Sprintf("the printer reports %v", status) }
 
-// updateStatus records a status. A warning stays until the printer reports that it is idle without one: while it is
-// busy or stopped, the code tells only that.
-func (d *Device) updateStatus(s pjl.Status) {
-	d.status = s
-	switch {
-	case s.Stopped():
-	case s.Reason() != "":
-		d.warning = s
-	case !s.Busy():
-		d.warning = pjl.Status{}
+// pagesSent returns how many pages of the window were sent, at least.
+func (p *pjlPrinter) pagesSent() int {
+	return (p.s.begun - p.s.w.From) * max(p.s.w.Job.PagesPerUnit(), 1)
+}
+
+// sheetSides returns how many pages of a job go on a sheet.
+func sheetSides(j device.Job) int {
+	if j.Sides == 2 || strings.HasPrefix(sides(j), "two-sided") {
+		return 2
 	}
+	return 1
+}
+
+// sheetsSent returns how many sheets these pages take.
+func (p *pjlPrinter) sheetsSent() int {
+	switch j := p.s.w.Job; {
+	case sheetSides(j) == 1:
+		return p.pagesSent()
+	case jobPerUnit(j):
+		return (p.s.begun - p.s.w.From) * max((j.PagesPerUnit()+1)/2, 1)
+	}
+	return (p.pagesSent() + 1) / 2
+}
+
+// pagesReported returns how many pages of the window the printer has reported.
+func (p *pjlPrinter) pagesReported() int {
+	job := &p.s.job
+	ended := 0
+	for _, pages := range job.unitPages {
+		ended += pages
+	}
+	if ended > 0 {
+		ended += p.s.w.Pages
+	}
+	return max(job.pages-job.pagesBefore, ended+job.copies.later())
 }

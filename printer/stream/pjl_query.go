@@ -28,7 +28,7 @@ func (p *silence) read() error {
 	return dialect.Each(pjl.NewReader(&limit).Next, func(m pjl.Message) bool {
 		limit.left = 0 // the printer speaks PJL, whatever else it sends
 		if text, ok := m.Echo(); ok && p.c.probed.Load() && strings.HasPrefix(text, echoPrefix) {
-			p.d.echoed.Store(true)
+			p.d.pjl.echoed.Store(true)
 		}
 		return deliver(p.c, p.messages, m)
 	})

@@ -48,7 +48,7 @@ func (p *pjlPrinter) order() copyOrder {
 
 // shortage returns both numbers if a printer that has finished shows some pages, but too few.
 func (p *pjlPrinter) shortage() risk.Shortage {
-	if shown, due := p.pagesCopied(), p.order().due(); 0 < shown && shown < due {
+	if shown, due := p.c.laser.pagesCopied(), p.order().due(); 0 < shown && shown < due {
 		return risk.Shortage{Shown: shown, Due: due}
 	}
 	return risk.Shortage{}
@@ -56,17 +56,9 @@ func (p *pjlPrinter) shortage() risk.Shortage {
 
 // shortageIsLoss reports whether the printer has come to rest with a total that only missing pages explain.
 func (p *pjlPrinter) shortageIsLoss() bool {
-	if !p.restsAfterCopies() || !p.totalIsFinal() {
+	if !p.restsAfterCopies() || !p.c.laser.totalIsFinal() {
 		return false
 	}
 	short := p.shortage()
 	return short.Due > 0 && !p.order().explains(short.Shown)
-}
-
-// totalIsFinal reports whether a printer at rest has shown all the pages that it is going to count.
-func (p *pjlPrinter) totalIsFinal() bool {
-	if !p.d.counts { // the document may have turned some page reports off
-		return p.s.job.ended() && p.pagesCopied() == p.s.job.copies.named
-	}
-	return !p.jammed && p.s.w.Pages == 0 && p.d.traits&queue.CountsLate == 0
 }

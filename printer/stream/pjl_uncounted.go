@@ -2,21 +2,90 @@ package stream
 
 import (
 	"bytes"
+	"context"
 	"fmt"
 	"time"
 
 	"printq/printer/device"
 	"printq/printer/document"
 	"printq/printer/internal/risk"
+	"printq/printer/pjl"
 	"printq/queue"
 )
 
 // Without a counter, a unit is out when it has arrived, so that a failure leaves no more in doubt than at a printer that never answers. Only
 // a job's last unit waits until the printer has finished. So no job ends while a power cut, a jam or the Cancel key could still destroy it.
 
-// unitsUncounted returns how many units are out at such a printer.
-func (p *pjlPrinter) unitsUncounted() int {
-	out := p.silence.out(p.s)
+// An uncountedLaser is the monitor of a PJL printer without a page counter. Its fields cover all windows of the connection.
+type uncountedLaser struct {
+	pjlPrinter
+	unsized    bool   // a unit of an earlier window has an unknown number of pages
+	hadJam     bool   // paper was stuck while the printer may have had pages of the attempt
+	crowded    bool   // it was printing when the connection began, so its page statuses may be for other pages
+	mingled    bool   // it was still printing when the wait for those pages timed out
+	done       bool   // all units of the attempt count as out
+	stopAsking func() // ends keepAsking
+}
+
+func (p *uncountedLaser) receiveAll()      { takeAll(p.messages, p.receive) }
+func (p *uncountedLaser) pagesOut() int    { return p.pagesReported() }
+func (p *uncountedLaser) pagesCopied() int { return max(p.s.job.copies.named, p.s.job.copies.reported) }
+
+// totalIsFinal relies only on the end of the job, because the document may have turned some page reports off.
+func (p *uncountedLaser) totalIsFinal() bool {
+	return p.s.job.ended() && p.pagesCopied() == p.s.job.copies.named
+}
+
+func (p *uncountedLaser) poll(s *sending) error {
+	return p.pollIfQuiet(s.job.reportsPages && (s.job.open || s.job.reportsJobs))
+}
+
+func (p *uncountedLaser) awaitReady(s *sending) error {
+	next := s.w.Next
+	s.w.Next = func(ctx context.Context) (device.Piece, error) {
+		p.keepAsking()
+		defer p.stopAsking()
+		return next(ctx)
+	}
+	return p.awaitPrintable(s, p.askState)
+}
+
+// askState waits for the answer to a question. If earlier pages may be ahead of it, a reset could drop them.
+// So the printer then gets all the time that it needs.
+func (p *uncountedLaser) askState() error {
+	s := p.s
+	if !p.d.inside.watched() {
+		return s.query(s.ctx, p.d.answerTimeout(), p.d.question(), p.receive)
+	}
+	p.echo, p.polled = newEchoToken(), time.Now()
+	err := s.writeCommands(p.d.question().Echo(p.echo))
+	for err == nil && p.echo != "" {
+		select {
+		case <-s.news:
+		case <-time.After(writeSlice):
+		case <-s.ctx.Done():
+		}
+		err = s.check()
+	}
+	p.polled = time.Time{}
+	return err
+}
+
+func (p *uncountedLaser) receive(m pjl.Message) {
+	if !p.hear(m, false) {
+		return
+	}
+	p.hadJam = p.hadJam || p.d.pjl.status.Reason() == queue.Jammed && p.s.begun > p.s.w.Job.Start
+	if p.takeAnswer(m) {
+		p.noteSilentPrinting()
+	}
+}
+
+func (p *uncountedLaser) out(s *sending) int {
+	if s.named = p.unitsReported(); p.jammed {
+		s.risk = risk.Jammed
+	}
+	out := p.silence.out(s)
 	if out == p.s.w.Job.Total() && (!p.finished() && !p.neverRests() || p.lacksPages() || p.lacksCopies()) {
 		return out - 1
 	}
@@ -27,24 +96,13 @@ func (p *pjlPrinter) unitsUncounted() int {
 }
 
 // finished reports whether the printer will print no more of what was sent.
-func (p *pjlPrinter) finished() bool {
+func (p *uncountedLaser) finished() bool {
 	return (p.s.job.ended() || p.idleEnough()) && !p.makesCopies()
 }
 
 // neverRests reports whether a printer without job reports has answered "printing" after busyLimit. Some do for minutes after a job.
-func (p *pjlPrinter) neverRests() bool {
-	return !p.s.job.reportsJobs && p.busyWithoutPages() && p.echo == "" && p.polled.Sub(p.advanced) >= p.s.job.busyLimit()
-}
-
-// slowPage is how long a slow laser takes for a page.
-const slowPage = 6 * time.Second
-
-// busyLimit returns how long "printing" is believed without a page to show for it. Without page reports, all pages may still be inside.
-func (p *pjlJob) busyLimit() time.Duration {
-	if p.reportsPages {
-		return busyTime
-	}
-	return busyTime + time.Duration(p.earlier.pages)*slowPage
+func (p *uncountedLaser) neverRests() bool {
+	return !p.s.job.reportsJobs && p.busyWithoutPages() && p.echo == "" && p.polled.Sub(p.advanced) >= p.busyLimit()
 }
 
 // A volume is an amount of paper.
@@ -56,16 +114,16 @@ func makesPages(j device.Job) bool {
 }
 
 // carried returns the least paper of all windows on this connection, including the current one.
-func (p *pjlPrinter) carried() volume {
+func (p *uncountedLaser) carried() volume {
 	if !makesPages(p.s.w.Job) {
 		return volume{}
 	}
-	v := p.s.job.earlier
+	v := p.earlier
 	return volume{v.sheets + p.sheetsSent(), v.pages + p.pagesSent(), v.blanks + p.blanks.all}
 }
 
 // pagesDue returns the fewest pages that the printer reports if it has lost none.
-func (p *pjlPrinter) pagesDue(v volume) int {
+func (p *uncountedLaser) pagesDue(v volume) int {
 	if p.d.traits&queue.CountsSides != 0 {
 		return v.pages - v.blanks
 	}
@@ -73,67 +131,69 @@ func (p *pjlPrinter) pagesDue(v volume) int {
 }
 
 // lacksPages reports whether pages of this connection are missing, if the printer has finished.
-func (p *pjlPrinter) lacksPages() bool { return p.lacks(p.carried()) }
+func (p *uncountedLaser) lacksPages() bool { return p.lacks(p.carried()) }
 
 // lacks reports whether some pages of v seem to be missing. After a jam, a page counts as missing unless the printer has reported it.
-func (p *pjlPrinter) lacks(v volume) bool {
+func (p *uncountedLaser) lacks(v volume) bool {
 	job, due := &p.s.job, p.pagesDue(v)
 	switch {
-	case job.jammed && (job.crowded || p.s.w.Job.PagesPerUnit() == 0):
+	case p.hadJam && (p.crowded || p.s.w.Job.PagesPerUnit() == 0):
 		return true
-	case job.mingled && job.reportsPages && job.named == 0:
+	case p.mingled && job.reportsPages && job.named == 0:
 		return true
 	case job.named == 0:
-	case job.crowded && job.ended() && job.named < due && !job.ownPJL:
+	case p.crowded && job.ended() && job.named < due && !job.ownPJL:
 		return true
 	case v.pages > 0 && jobPerUnit(p.s.w.Job) && job.emptyEnds > v.blanks: // wrapped text can make up for a lost unit in the sum
 		return true
 	}
-	return (p.tellsPages() || job.jammed) && job.allPages() < due
+	return (p.tellsPages() || p.hadJam) && job.allPages() < due
 }
 
 // tellsPages reports whether the printer is known to report its pages, one by one or at the end of a job.
-func (p *pjlPrinter) tellsPages() bool {
+func (p *uncountedLaser) tellsPages() bool {
 	job := &p.c.job
 	return job.named > 0 || !job.ownPJL && (job.reportsPages || p.d.traits&queue.ReportsPages != 0)
 }
 
-// carryUncountedOver adds a window to the earlier ones, and notes what the printer's reports can show.
-func (p *pjlPrinter) carryUncountedOver() {
+// carryOver adds a window to the earlier ones, and notes what the printer's reports can show.
+func (p *uncountedLaser) carryOver() {
 	job := &p.s.job
-	if p.s.w.Job.PagesPerUnit() == 0 && p.s.begun > p.s.w.From {
-		job.unsized = true
-	}
-	if job.earlier = p.carried(); job.allPages() > 0 {
+	job.pagesBefore += p.pagesReported()
+	p.unsized = p.unsized || p.s.w.Job.PagesPerUnit() == 0 && p.s.begun > p.s.w.From
+	if p.earlier = p.carried(); job.allPages() > 0 {
 		p.d.traits |= queue.ReportsPages
 	}
-	if v := job.earlier; v.sheets < v.pages && job.allPages() > v.sheets {
+	if v := p.earlier; v.sheets < v.pages && job.allPages() > v.sheets {
 		p.d.traits |= queue.CountsSides
 	}
 }
 
-// noteOwnPJL takes the next bytes of a unit. A document's own PJL can switch the reports off, or claim the pages for a job of its own.
-func (s *sending) noteOwnPJL(data []byte) {
-	if s.answers && !s.d.counts && s.w.Job.Frame == nil && bytes.Contains(data, []byte("@PJL")) {
-		s.job.ownPJL = true
-	}
+// scan also looks for a document's own PJL, which can switch the reports off, or claim the pages for a job of its own.
+func (p *uncountedLaser) scan(number int, data []byte) {
+	p.s.job.ownPJL = p.s.job.ownPJL || p.s.w.Job.Frame == nil && bytes.Contains(data, []byte("@PJL"))
+	p.pjlPrinter.scan(number, data)
 }
 
-// uncountedShortfall is shortfall at such a printer.
-func (p *pjlPrinter) uncountedShortfall() error {
-	if p.s.acknowledged < p.s.w.Job.Total() || !p.finished() || !p.lacksPages() {
+func (p *uncountedLaser) shortfall() error {
+	switch {
+	case p.hasLostCopies():
+		return p.lostCopies()
+	case p.s.acknowledged < p.s.w.Job.Total() || !p.finished() || !p.lacksPages():
 		return nil
-	}
-	if p.s.job.allPages() >= p.pagesDue(p.carried()) {
+	case p.s.job.allPages() >= p.pagesDue(p.carried()):
 		return device.Lost("the printer has finished, but its reports do not show that every page is out")
 	}
 	return device.Lost(fmt.Sprintf("the printer has finished, and has reported %d of the last %d pages", p.s.job.allPages(), p.pagesDue(p.carried())))
 }
 
-// risk returns what may have happened to the units at such a printer, as long as the connection lasts.
-func (s *sending) risk() risk.Level {
-	if s.answers && !s.d.counts && s.progress.jammed {
-		return risk.Jammed
+// unitsReported returns Sent.Reported. It is 0 unless each page report can be matched to a unit.
+func (p *uncountedLaser) unitsReported() int {
+	job, perUnit := &p.s.job, p.s.w.Job.PagesPerUnit()
+	ambiguous := p.hadJam || job.canceled || p.crowded || p.mingled || job.ownPJL || p.unsized
+	if perUnit == 0 || job.allPages() == 0 || ambiguous {
+		return 0
 	}
-	return risk.None
+	beforeConnection := p.s.w.From*perUnit - p.earlier.pages
+	return max(0, beforeConnection+job.allPages()) / perUnit
 }

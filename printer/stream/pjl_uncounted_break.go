@@ -15,8 +15,38 @@ import (
 
 // This file follows the pages that a PJL printer without a counter still has when their connection ends.
 
-// hasUncounted reports whether the connection has carried units to a PJL printer without a counter.
-func (d *Device) hasUncounted(c *connection) bool { return c.answers && !d.counts && c.unconfirmed }
+// pagesInside follows those pages from one connection to the next. At any other kind of printer it never has a watcher.
+type pagesInside struct {
+	watcher   *uncountedLaser // the monitor of the open connection, once that has carried units; else nil
+	followed  uint64          // the last attempt that Ready has begun in this term
+	stranded  uint64          // the attempt with pages inside that no connection will report; 0: none
+	risk      risk.Note       // what has happened between two windows; the next Open or Send reports it
+	blocking  bool            // the last connection was closed after units, which may keep the printer from serving the next one
+	awaited   time.Duration   // of earlierPagesTime, over all tries of Open
+	endedBusy bool            // the last job has ended while the printer said "printing"
+}
+
+// watched reports whether units that count as out may be inside, and only the open connection can report them.
+func (in *pagesInside) watched() bool { return in.watcher != nil }
+
+// open is called before Open connects. Pages that another leader has delivered are stranded.
+func (in *pagesInside) open(o device.Opening, newTerm bool) {
+	if newTerm {
+		in.followed, in.endedBusy = 0, false
+	}
+	if o.Delivered != 0 && o.Delivered != in.followed {
+		in.stranded = o.Delivered
+	}
+	in.doubtStranded()
+}
+
+// riskAt returns State.Risk, once Open has found out on a connection what kind of printer it is.
+func (in *pagesInside) riskAt(c *connection) risk.Note {
+	if _, ok := c.monitor.(*uncountedLaser); !ok {
+		in.stranded, in.risk = 0, risk.Note{}
+	}
+	return in.risk
+}
 
 // earlierPagesTime is how long a printer may take for the pages of a connection that has ended. Some say "printing" long after them.
 const earlierPagesTime = 3 * time.Minute
@@ -25,25 +55,48 @@ const earlierPagesTime = 3 * time.Minute
 // trouble while that is this Device's own.
 func (d *Device) connectAfterPages(ctx context.Context, o device.Opening) (*connection, error) {
 	for {
-		began, ours := time.Now(), o.AwaitsPages() && d.leftPages && d.awaited < earlierPagesTime
+		began, ours := time.Now(), o.AwaitsPages() && d.inside.blocking && d.inside.awaited < earlierPagesTime
 		c, err := d.connect(ctx, d.o.PJL == On || (d.o.PJL == Auto || d.o.PJL == Listed) && o.Learned != silent)
 		if !ours || !errors.Is(err, device.ErrUsed) || wait.Sleep(ctx, settleIdle) != nil {
 			return c, err
 		}
-		d.awaited += time.Since(began)
+		d.inside.awaited += time.Since(began)
 		motion.Note(ctx)
 	}
 }
 
+func (p *uncountedLaser) settle(ctx context.Context, o device.Opening, state *device.State) error {
+	if state.About += ", but has no page counter"; !o.AwaitsPages() {
+		return nil
+	}
+	return p.awaitEarlierPages(ctx)
+}
+
+func (p *uncountedLaser) checkPrintable(ctx context.Context) error {
+	_, err := p.d.readCounter(ctx, p.c)
+	return cmp.Or(err, p.trouble())
+}
+
+// ready lets other pages come out before a job begins. A page report names no job, so theirs could hide a page that this one loses.
+func (p *uncountedLaser) ready(ctx context.Context, _ *device.Readiness) error {
+	d := p.d
+	_, err := d.readCounter(ctx, p.c)
+	waits := d.inside.stranded != 0 || d.traits&queue.ReportsPages != 0 && !d.inside.endedBusy
+	if err == nil && d.pjl.status.Busy() && waits {
+		err = p.awaitEarlierPages(ctx)
+	}
+	p.crowded, p.mingled = d.pjl.status.Busy(), d.pjl.status.Busy() && waits
+	return cmp.Or(err, p.trouble())
+}
+
 // awaitEarlierPages waits until the pages of earlier connections are out. Before that, a person would count too few, and a power cut could still destroy them.
-func (p *pjlPrinter) awaitEarlierPages(ctx context.Context) error {
-	for d := p.d; ; d.awaited += settleIdle {
-		_, err := d.readCounter(ctx, p.c)
-		if err = cmp.Or(err, p.trouble()); err != nil {
+func (p *uncountedLaser) awaitEarlierPages(ctx context.Context) error {
+	for d := p.d; ; d.inside.awaited += settleIdle {
+		if err := p.checkPrintable(ctx); err != nil {
 			return err
 		}
-		if !d.status.Busy() || d.awaited >= earlierPagesTime {
-			d.awaited, d.stranded = 0, 0
+		if !d.pjl.status.Busy() || d.inside.awaited >= earlierPagesTime {
+			d.inside.awaited, d.inside.stranded = 0, 0
 			return nil
 		}
 		motion.Note(ctx)
@@ -55,67 +108,57 @@ func (p *pjlPrinter) awaitEarlierPages(ctx context.Context) error {
 
 // noteBreak records the risk of a window that has failed, if earlier units count as out because they have arrived.
 func (s *sending) noteBreak(level risk.Level) {
-	if s.listener != nil && !s.d.counts && s.ctx.Err() == nil && s.sent.Out > s.w.Job.Start {
+	if s.listener != nil && !s.d.pjl.counts && s.ctx.Err() == nil && s.sent.Out > s.w.Job.Start {
 		s.sent.Risk = max(s.sent.Risk, level)
 	}
 }
 
 // allReported reports whether the printer has said that the earlier windows are out. If their number of pages is unknown,
 // only the ends of their PJL jobs say so. No report covers the copies that a document asks for.
-func (p *pjlJob) allReported() bool {
-	if p.copies.asked {
-		return p.done
-	}
-	return p.done || p.ended() || !p.unsized && p.allPages() >= max(1, p.earlier.pages-p.earlier.blanks)
+func (p *uncountedLaser) allReported() bool {
+	job := &p.c.job
+	counted := !p.unsized && job.allPages() >= max(1, p.earlier.pages-p.earlier.blanks)
+	return p.done || !job.copies.asked && (job.ended() || counted)
 }
 
 // breakRisk assumes that a broken connection has lost its unreported pages.
-func (p *pjlPrinter) breakRisk() risk.Level {
-	if job := &p.c.job; (!p.c.unconfirmed || job.allReported()) && !job.canceled {
+func (p *uncountedLaser) breakRisk() risk.Level {
+	if job := &p.c.job; (!p.c.unconfirmed || p.allReported()) && !job.canceled {
 		return risk.Disconnected
 	}
 	return risk.Dropped
 }
 
-// noteHangUp checks whether such a printer has ended the connection since the last window, and lost pages. The next Open or Send reports that.
-func (d *Device) noteHangUp() {
-	if c := d.conn; d.hasUncounted(c) && c.readError() != nil {
-		if c.monitor.receiveAll(); c.monitor.breakRisk() == risk.Dropped {
-			d.hangUp.Raise(c.job.attempt, risk.Dropped)
+// checkConnection ends the pause after a window. If the printer has hung up meanwhile and lost pages, the next Open or Send reports that.
+func (in *pagesInside) checkConnection() {
+	if p := in.watcher; p != nil {
+		if p.stopAsking(); p.c.readError() != nil {
+			if p.receiveAll(); p.breakRisk() == risk.Dropped {
+				in.risk.Raise(p.c.job.attempt, risk.Dropped)
+			}
 		}
 	}
 }
 
 // doubtStranded is called before the next connection, which cannot tell what became of the pages that the last one has left unreported.
-func (d *Device) doubtStranded() {
-	if d.stranded != 0 {
-		d.hangUp.Raise(d.stranded, risk.Dropped)
+func (in *pagesInside) doubtStranded() {
+	if in.stranded != 0 {
+		in.risk.Raise(in.stranded, risk.Dropped)
 	}
-}
-
-// awaitVacancy lets other pages come out before a job begins. A page report names no job, so theirs could hide a page that this one loses.
-func (p *pjlPrinter) awaitVacancy(ctx context.Context) error {
-	d := p.d
-	if d.stranded == 0 && (d.traits&queue.ReportsPages == 0 || d.endedBusy) {
-		return nil
-	}
-	err := p.awaitEarlierPages(ctx)
-	p.c.job.mingled = d.status.Busy()
-	return err
 }
 
 // LeftBehind is about an unfinished attempt at such a printer. It reports whether Release has left pages unreported, and whether pages
 // are in danger: the connection was broken, or the printer has stopped and somebody may switch it off.
 func (d *Device) LeftBehind(attempt uint64) (unreported, endangered bool) {
-	return d.stranded == attempt, d.status.Stopped() || d.hangUp.Of(attempt) == risk.Dropped
+	return d.inside.stranded == attempt, d.pjl.status.Stopped() || d.inside.risk.Of(attempt) == risk.Dropped
 }
 
-// noteStranded records whether a connection that is about to close leaves pages unreported.
-func (d *Device) noteStranded(c *connection) {
-	if !d.hasUncounted(c) {
-		return
-	}
-	if c.monitor.receiveAll(); !c.job.allReported() {
-		d.stranded = c.job.attempt
+// leave is called before the connection is closed gently, or reset. It records whether that leaves pages unreported.
+func (in *pagesInside) leave(gently bool) {
+	if p := in.watcher; p != nil {
+		in.watcher, in.blocking = nil, gently
+		if p.receiveAll(); !p.allReported() {
+			in.stranded = p.c.job.attempt
+		}
 	}
 }

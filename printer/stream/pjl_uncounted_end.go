@@ -16,72 +16,97 @@ import (
 
 // Watches reports whether the connection that has carried units of an attempt to such a printer is still open. Send can continue on it.
 func (d *Device) Watches(attempt uint64) bool {
-	c := d.conn
-	return c != nil && c.job.attempt == attempt && d.hasUncounted(c) && c.readError() == nil
+	return d.inside.watched() && d.conn.job.attempt == attempt && d.conn.readError() == nil
+}
+
+func (p *uncountedLaser) endWindow(err error) {
+	s, in := p.s, &p.d.inside
+	if err != nil && in.watched() && s.losesPackets() { // a printer without power resets nothing
+		s.noteBreak(risk.Dropped)
+	}
+	if s.begun > s.w.From {
+		p.done = s.sent.Out == s.w.Job.Total()
+		in.watcher, in.endedBusy = p, p.done && p.d.pjl.status.Busy()
+	}
 }
 
 // keepAsking asks such a printer for its state while its next page is late. Some tell of a jam only when asked, or close an idle connection.
 // The answers wait for the monitor. Nothing else may write to the connection before stopAsking.
-func (s *sending) keepAsking() {
-	c := s.connection
-	if !s.d.hasUncounted(c) || c.job.inLanguage {
+func (p *uncountedLaser) keepAsking() {
+	if !p.d.inside.watched() || p.c.job.inLanguage {
 		return
 	}
-	question := s.d.question()
+	question := p.d.question()
 	ctx, cancel := context.WithTimeout(context.Background(), earlierPagesTime)
 	var asking sync.WaitGroup
 	asking.Go(func() {
 		for wait.Sleep(ctx, pollSilent) == nil {
-			if n, _ := c.write(question); n < len(question) { // the next command begins with a UEL
+			if n, _ := p.c.write(question); n < len(question) { // the next command begins with a UEL
 				return
 			}
 		}
 	})
-	c.stopAsking = func() {
+	p.stopAsking = func() {
 		cancel()
 		asking.Wait()
 	}
 }
 
-func (p *pjlPrinter) checkReports() {
-	p.receiveAll()
-	if job := &p.c.job; !job.done && (job.canceled || (job.ended() || job.jammed) && p.lacks(job.earlier)) {
-		p.d.hangUp.Raise(job.attempt, risk.Dropped)
+// checkReports records a loss that the connection has shown so far.
+func (in *pagesInside) checkReports() {
+	if p := in.watcher; p != nil {
+		in.checkConnection()
+		p.receiveAll()
+		if job := &p.c.job; !p.done && (job.canceled || (job.ended() || p.hadJam) && p.lacks(p.earlier)) {
+			in.risk.Raise(job.attempt, risk.Dropped)
+		}
 	}
 }
 
-func (p *pjlPrinter) awaitReports(ctx context.Context) error {
+// releaseAfterReports is Release. If asked to, it first waits for the reports that the connection still owes.
+func (d *Device) releaseAfterReports(ctx context.Context, waits bool) error {
+	if waits && d.Watches(d.inside.followed) {
+		if err := d.inside.watcher.awaitReports(ctx); err != nil {
+			return err
+		}
+	}
+	return d.Release()
+}
+
+// awaitReports ends an unfinished job, waits until the printer has finished its pages, and records their risk. After an error it can
+// be called again. A connection that has failed is left to Release.
+func (p *uncountedLaser) awaitReports(ctx context.Context) error {
 	d, c := p.d, p.c
-	c.stopAsking()
+	p.stopAsking()
 	err := p.endEarly(ctx)
 	for ; err == nil && !p.finished() && !p.neverRests(); err = p.hearNext(ctx) {
-		if p.inactive() >= earlierPagesTime && !d.status.Stopped() || c.losesPackets() {
-			d.hangUp.Raise(c.job.attempt, risk.Dropped)
+		if p.inactive() >= earlierPagesTime && !d.pjl.status.Stopped() || c.losesPackets() {
+			d.inside.risk.Raise(c.job.attempt, risk.Dropped)
 			return nil
 		}
 	}
 	if _, stopped := err.(*device.Trouble); stopped {
-		p.s.keepAsking()
+		p.keepAsking()
 		return err
 	} else if ctx.Err() != nil {
-		p.s.keepAsking()
+		p.keepAsking()
 		return d.unreachable(ctx.Err())
 	}
-	if c.job.done = err == nil; c.job.canceled || err == nil && p.lacksPages() || p.lacksCopies() {
-		d.hangUp.Raise(c.job.attempt, risk.Dropped)
-	} else if c.job.jammed {
-		d.hangUp.Raise(c.job.attempt, risk.Jammed)
+	if p.done = err == nil; c.job.canceled || err == nil && p.lacksPages() || p.lacksCopies() {
+		d.inside.risk.Raise(c.job.attempt, risk.Dropped)
+	} else if p.hadJam {
+		d.inside.risk.Raise(c.job.attempt, risk.Jammed)
 	}
 	return nil
 }
 
 // endEarly begins an empty window that ends the PJL job, unless it has done so before.
-func (p *pjlPrinter) endEarly(ctx context.Context) error {
+func (p *uncountedLaser) endEarly(ctx context.Context) error {
 	if last := p.s; last.w.To > last.w.From {
 		n := last.begun
 		s := &sending{connection: p.c, d: p.d, w: &device.Window{Job: last.w.Job, From: n, To: n}, sent: last.sent, begun: n, acknowledged: n}
 		s.progress.begin(s)
-		*p, p.progress = pjlPrinter{silence: p.silence}, &s.progress
+		p.beginWindow(s)
 		p.start()
 	}
 	if p.s.ctx = ctx; !p.c.job.open {
@@ -91,7 +116,7 @@ func (p *pjlPrinter) endEarly(ctx context.Context) error {
 }
 
 // hearNext gives the printer a moment to report. It returns a Trouble if the printer has stopped.
-func (p *pjlPrinter) hearNext(ctx context.Context) error {
+func (p *uncountedLaser) hearNext(ctx context.Context) error {
 	if err := p.poll(p.s); err != nil {
 		return err
 	}

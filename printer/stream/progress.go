@@ -40,9 +40,6 @@ func (p *progress) start() {
 	p.awake, p.hung = time.Time{}, false
 	p.s.d.hearing = hearing{last: p.changed}
 	p.s.job.beginWindow()
-	if p.s.d.counts {
-		p.s.job.copies = ownCopies{}
-	}
 }
 
 // advance records that the document or its pages have advanced.

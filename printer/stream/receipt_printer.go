@@ -31,6 +31,13 @@ const confirmTime, maxConfirmTime = 30 * time.Second, 2 * time.Minute
 // A long text gets lineTime for each line and cutTime for each receipt, if that is more. An impact printer makes a few lines a second.
 const lineTime, cutTime = time.Second / 2, 3 * time.Second
 
+// receiptState is what is known about a receipt printer between two connections.
+type receiptState struct {
+	model     model
+	cut       bool      // a torn receipt was cut off in this term, and no unit was sent since
+	ignoredID time.Time // when the printer last left GS ( H or GS r unanswered before a job; zero: never
+}
+
 // A receiptPrinter is the monitor of status=escpos.
 type receiptPrinter struct {
 	*stateQuery
@@ -126,7 +133,7 @@ func (p *receiptPrinter) checkPrintable(ctx context.Context) error {
 func (p *receiptPrinter) beforeUnit(head []byte) (commands []byte, used int) {
 	if p.unitStart, p.restarted = p.c.written, false; !p.confirms() {
 		if p.paced = p.inOrders > 0; p.paced {
-			p.d.ignoredID = time.Time{}
+			p.d.receipts.ignoredID = time.Time{}
 		}
 		return nil, 0
 	}

@@ -46,7 +46,7 @@ func (p *receiptPrinter) checkConfirms(ctx context.Context) error {
 	d := p.d
 	unsupported := &device.Trouble{Reason: "other", Detail: d.name + " does not confirm receipts (GS ( H), as older models do not: " +
 		"add confirm=off to its device"}
-	if !d.ignoredID.IsZero() && time.Since(d.ignoredID) < retestTime {
+	if !d.receipts.ignoredID.IsZero() && time.Since(d.receipts.ignoredID) < retestTime {
 		return unsupported
 	}
 	if err := p.finishImage(ctx); err != nil {
@@ -62,20 +62,20 @@ func (p *receiptPrinter) checkConfirms(ctx context.Context) error {
 			return p.stalled(ctx)
 		}
 	}
-	d.ignoredID = time.Now()
+	d.receipts.ignoredID = time.Now()
 	return unsupported
 }
 
 // checkInOrder finds out whether a printer with confirm=off answers GS r. One that has ignored it with the question for its model
 // might print it. One that has ignored it lately is not waited for.
 func (p *receiptPrinter) checkInOrder(ctx context.Context) error {
-	if !p.d.model.asked || p.inOrders > 0 {
+	if !p.d.receipts.model.asked || p.inOrders > 0 {
 		return nil
 	}
-	ignored := !p.d.ignoredID.IsZero() && time.Since(p.d.ignoredID) < retestTime
+	ignored := !p.d.receipts.ignoredID.IsZero() && time.Since(p.d.receipts.ignoredID) < retestTime
 	err := p.exchange(ctx, []byte(selectAndAsk), func() bool { return ignored || p.inOrders > 0 })
 	if errors.Is(err, errNoAnswer) {
-		p.d.ignoredID, err = time.Now(), nil
+		p.d.receipts.ignoredID, err = time.Now(), nil
 	}
 	return p.explain(err)
 }
@@ -106,7 +106,7 @@ func (p *receiptPrinter) cutOff(ctx context.Context, allAnswered func() bool) er
 	err := p.exchange(ctx, nil, allAnswered)
 	if errors.Is(err, errNoAnswer) {
 		err = p.exchange(ctx, []byte(escpos.Reset+escpos.Cut), func() bool { return true })
-		p.d.cut = err == nil
+		p.d.receipts.cut = err == nil
 	}
 	return err
 }

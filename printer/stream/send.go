@@ -59,6 +59,8 @@ type sending struct {
 	passed       bool        // the job has made way for the next one
 	stopped      time.Time   // when Stop was seen closed; zero: it was not
 
+	named    int           // a monitor sets it for Sent.Reported
+	risk     risk.Level    // a monitor sets it for Sent.Risk
 	shortage risk.Shortage // a monitor sets it for Sent.Shortage
 	progress progress
 	pulse    pulse
@@ -71,7 +73,7 @@ func (d *Device) Send(ctx context.Context, w device.Window) (device.Sent, error)
 		return s.sent, nil
 	}
 	if err := d.checkConnection(&w); err != nil {
-		s.sent.Risk, d.hangUp = d.hangUp.Of(w.Job.Attempt), risk.Note{}
+		s.sent.Risk, d.inside.risk = d.inside.risk.Of(w.Job.Attempt), risk.Note{}
 		return s.sent, err
 	}
 	s.connection, s.pulse.last = d.conn, time.Now()
@@ -91,9 +93,8 @@ func (d *Device) Send(ctx context.Context, w device.Window) (device.Sent, error)
 // another one: whoever opened the printer since then has waited only for this one to end.
 func (d *Device) checkConnection(w *device.Window) error {
 	if c := d.conn; c != nil {
-		c.stopAsking()
 		ours := w.Job.Follows == (len(c.ahead) > 0) && (w.Job.Follows || c.job.attempt == w.Job.Attempt)
-		if d.noteHangUp(); !ours || c.asked && c.readError() != nil || d.hangUp.Of(w.Job.Attempt) != risk.None {
+		if d.inside.checkConnection(); !ours || c.asked && c.readError() != nil || d.inside.risk.Of(w.Job.Attempt) != risk.None {
 			d.abort()
 		}
 	}
@@ -119,9 +120,7 @@ func (s *sending) run() error {
 		} else if !wanted {
 			break
 		}
-		s.keepAsking()
 		piece, err := s.w.Next(s.ctx)
-		s.stopAsking()
 		if errors.Is(err, device.ErrLate) {
 			break
 		} else if err != nil {
@@ -165,7 +164,7 @@ func (s *sending) check() error {
 		return readErr
 	case s.stopping() && (len(s.ahead) > 0 || s.awaitsRefill()): // the jobs ahead are still wanted
 		s.stopped = time.Now()
-	case s.stopping() && time.Since(s.stopped) > stopTimeout && time.Since(s.progress.advanced) > stopTimeout && !s.mayStillPrint():
+	case s.stopping() && time.Since(s.stopped) > stopTimeout && time.Since(s.progress.advanced) > stopTimeout && (!s.answers() || !s.laser.mayStillPrint()):
 		return errStopped
 	}
 	return s.ctx.Err()
@@ -175,15 +174,7 @@ func (s *sending) check() error {
 func (s *sending) awaitsRefill() bool {
 	reason := s.progress.reason
 	full := !s.dropsLabels() && s.monitor.isFull(s)
-	return s.holding() && (s.begun > s.sent.Out || s.d.hasUncounted(s.connection)) && queue.Blocking(reason) && (reason != timedOut || full)
-}
-
-// mayStillPrint reports whether a laser is probably working on units in flight, as during its warm-up. A person who counted now would
-// find too few.
-func (s *sending) mayStillPrint() bool {
-	status := s.d.status
-	return s.answers && s.begun > s.sent.Out && !status.Stopped() && (status.Busy() || s.holding() && s.acknowledged > s.sent.Out) &&
-		time.Since(s.progress.advanced) < s.job.busyLimit()
+	return s.holding() && (s.begun > s.sent.Out || s.d.inside.watched()) && queue.Blocking(reason) && (reason != timedOut || full)
 }
 
 func (s *sending) backedUp() bool { return s.blocked || s.progress.inFlight > 0 }
@@ -232,12 +223,12 @@ func (s *sending) mayHaveArrived() int {
 // report tells the caller how far the printer is, if that has changed.
 func (s *sending) report() {
 	s.reportAhead()
-	now := device.Sent{Whole: max(s.acknowledged, s.sent.Whole), Out: s.sent.Out, Room: s.room(), Risk: max(s.sent.Risk, s.risk())}
+	now := device.Sent{Whole: max(s.acknowledged, s.sent.Whole), Out: s.sent.Out, Room: s.room()}
 	if len(s.ahead) == 0 {
 		now.Out = max(s.monitor.out(s), now.Out)
 	}
 	now.Whole, now.NoPaper, now.Sides, now.Slides = max(now.Whole, now.Out), s.noPaper, s.sides, s.sliding
-	now.Reported, now.Shortage = min(s.unitsReported(), now.Out), s.shortage
+	now.Reported, now.Risk, now.Shortage = min(s.named, now.Out), max(s.sent.Risk, s.risk), s.shortage
 	if now.Part = s.part; now.Out == s.sent.Out && time.Since(s.reported) < partInterval {
 		now.Part = s.sent.Part
 	}
@@ -303,23 +294,22 @@ func (s *sending) finish(err error) (device.Sent, error) {
 	if s.job.canceled && s.begun > s.w.From {
 		s.monitor.carryOver()
 	}
-	if err != nil && s.d.hasUncounted(s.connection) && s.losesPackets() { // a printer without power resets nothing
-		s.noteBreak(risk.Dropped)
+	if s.answers() {
+		s.laser.endWindow(err)
 	}
 	var document documentError
 	stopped, unread := errors.Is(err, errStopped), errors.As(err, &document)
 	lost := errors.As(err, new(device.Lost))
 	settled := s.begun <= s.sent.Out && len(s.ahead) == 0 && !lost // nothing is in doubt
 	if s.begun > s.w.From || s.w.Job.Follows {
-		s.unconfirmed, s.job.done = !settled || !s.monitor.confirms(), s.sent.Out == s.w.Job.Total()
-		s.d.endedBusy = s.job.done && s.d.status.Busy()
+		s.unconfirmed = !settled || !s.monitor.confirms()
 	}
 	switch {
 	case errors.Is(context.Cause(s.ctx), device.ErrCalledOff):
 		s.d.abort() // or the system would deliver what it still has, whenever the printer takes it
 	case s.passed:
-	case settled && s.begun < s.w.Job.Total() && (err == nil || stopped || unread && s.stopping()) && s.d.hasUncounted(s.connection): // see Watches
-		s.keepAsking()
+	case settled && s.begun < s.w.Job.Total() && (err == nil || stopped || unread && s.stopping()) && s.d.inside.watched(): // see Watches
+		s.d.inside.watcher.keepAsking()
 	case err == nil && !s.w.Job.Follows && s.begun < s.w.Job.Total() && !s.stopping() && !s.job.single(s.w.Job): // the next window uses the connection
 	case err == nil, settled && (unread || stopped), lost && !s.partial, s.discarded && !s.unsent(), errors.Is(err, device.ErrFormat):
 		s.d.finishJob(s.ctx)
@@ -327,7 +317,7 @@ func (s *sending) finish(err error) (device.Sent, error) {
 		// Only whole units are on their way. Close gently, so that the printer receives them: to reset the connection
 		// would tear one. If they do not get through, only a reset frees the printer for the next leader.
 		s.delivery.orphaned = s.begun > s.acknowledged
-		s.d.noteStranded(s.connection)
+		s.d.inside.leave(true)
 		s.d.close(s.connection)
 		s.d.conn = nil
 	default:
@@ -341,7 +331,7 @@ func (s *sending) finish(err error) (device.Sent, error) {
 		return s.sent, nil
 	case errors.Is(err, device.ErrFormat), settled && (unread || s.ctx.Err() != nil):
 		return s.sent, err
-	case lost && !s.d.counting.lose(lostUnit{s.w.Job.ID, s.sent.Out + 1}) && !s.w.Job.Limited:
+	case lost && !s.d.losses.add(lostUnit{s.w.Job.ID, s.sent.Out + 1}) && !s.w.Job.Limited:
 		return s.sent, fmt.Errorf("%w: %s has stopped at the same place %d times: %w", device.ErrFormat, s.d.name, maxLosses, err)
 	case s.begun == s.w.From && !lost:
 		s.noteBreak(s.monitor.breakRisk())
@@ -349,12 +339,12 @@ func (s *sending) finish(err error) (device.Sent, error) {
 	}
 	s.sent.Unclear, s.sent.Part = !settled, s.part
 	// With start=on the counter is trusted to the page, so a lost connection takes nothing back.
-	s.sent.Broken = s.d.counts && s.ctx.Err() == nil && !stopped && !(s.d.o.Start && jobPerUnit(s.w.Job))
-	s.d.counting.withheld = lost || s.d.counts && (s.d.counting.inexact || s.progress.jammed)
+	s.sent.Broken = s.d.pjl.counts && s.ctx.Err() == nil && !stopped && !(s.d.o.Start && jobPerUnit(s.w.Job))
+	s.d.losses.hideCounter = lost || s.d.pjl.counts && (s.d.counting.inexact || s.progress.jammed)
 	if stopped {
 		return s.sent, nil
 	}
-	if s.noteBreak(risk.Disconnected); lost || s.answers {
+	if s.noteBreak(risk.Disconnected); lost || s.answers() {
 		s.noteBreak(risk.Dropped)
 	}
 	return s.sent, fmt.Errorf("%w: %s: %w", device.ErrUnclear, s.d.name, readable(err))

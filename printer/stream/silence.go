@@ -62,10 +62,10 @@ func (p *silence) receive(m pjl.Message) {
 		p.advance()
 	}
 	if status, ok := m.Status(); ok {
-		if p.d.status.Stopped() != status.Stopped() {
+		if p.d.pjl.status.Stopped() != status.Stopped() {
 			p.advance()
 		}
-		p.d.updateStatus(status)
+		p.d.pjl.update(status)
 	}
 }
 

@@ -27,15 +27,15 @@ func (c *counting) try(counter uint64) {
 }
 
 // slides reports whether the printer is known to report each page without being asked, and all is well so far.
-func (p *pjlPrinter) slides(s *sending) bool {
+func (p *countedLaser) slides(s *sending) bool {
 	j, patience := s.w.Job, pollReporting
 	if s.sent.Out == s.w.From {
 		patience = firstPageTime
 	}
 	oneStream := joined(j) && !jobPerUnit(j) && j.Format != document.URF // URF begins with the number of its pages
-	well := !p.jammed && !p.d.status.Stopped() && p.inactive() < patience && p.blanks.all == 0
+	well := !p.jammed && !p.d.pjl.status.Stopped() && p.inactive() < patience && p.blanks.all == 0
 	c := &p.d.counting
-	known := p.d.counts && c.reportsAll && c.triedSides >= sheetSides(j) && !p.d.awaitsEnd
+	known := c.reportsAll && c.triedSides >= sheetSides(j) && !c.awaitsEnd
 	return known && !s.job.early && oneStream && well
 }
 
@@ -50,8 +50,8 @@ func (s *sending) awaitUnit(number int) (bool, error) {
 		}
 		if s.sliding = !s.stopping() && s.monitor.slides(s); !s.sliding {
 			if s.sent.Out == s.w.From && s.progress.inactive() >= firstPageTime {
-				s.job.lateStarts++
-				s.d.awaitsEnd = s.job.lateStarts >= maxLateStarts
+				s.d.counting.lateStarts++
+				s.d.counting.awaitsEnd = s.d.counting.lateStarts >= maxLateStarts
 			}
 			break
 		}

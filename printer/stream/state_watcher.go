@@ -43,7 +43,7 @@ func (p *stateWatcher) read() error {
 func (p *stateWatcher) open(ctx context.Context, _ device.Opening, state *device.State) error {
 	state.About = p.dialect.Words("a {sheet} printer that tells its state in " + language.Named(p.dialect.Name).Title +
 		": a {sheet} is sent when it is ready, but not confirmed")
-	if state.Drain.First = uint32(p.d.drain.first); !p.idle.busy || p.lost {
+	if state.Drain.First = uint32(p.d.labels.drain.first); !p.idle.busy || p.lost {
 		state.Drain.Last = state.Drain.First
 	}
 	return p.probe(ctx)
@@ -132,7 +132,7 @@ func (p *stateWatcher) backlog(ctx context.Context) (backlog, error) {
 		return noLabels, err
 	}
 	if p.status.Busy { // it does not say how many it has left
-		p.d.drain.first = 1
+		p.d.labels.drain.first = 1
 	}
 	return manyLabels, p.trouble()
 }

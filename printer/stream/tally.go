@@ -4,7 +4,6 @@ import (
 	"bytes"
 	"fmt"
 	"math"
-	"strings"
 	"time"
 
 	"printq/printer/device"
@@ -49,11 +48,18 @@ type counting struct {
 	staysBusy bool // a job that began early has met no other pages
 	shared    bool // the printer has shown pages that printq did not send
 
-	// withheld means that the last window lost pages, or broke off after a jam or while the counter is inexact. The counter cannot tell
-	// which pages are missing then, so Open does not report it.
-	withheld bool
-	lost     lostUnit
-	losses   int // of that unit, in a row
+	lateStarts   int  // windows of this connection that stopped sliding before their first page was out
+	awaitsEnd    bool // the printer prints only when the data has ended, so no window slides
+	stopReported bool // the caller knows that the printer stopped before it was idle
+}
+
+// losses records the windows that have ended with a device.Lost, at any kind of printer.
+type losses struct {
+	// hideCounter means that the last window lost pages, or broke off after a jam or while the counter is inexact. The counter cannot
+	// tell which pages are missing then, so Open does not report it.
+	hideCounter bool
+	last        lostUnit
+	inARow      int // how often that unit was lost
 }
 
 type lostUnit struct {
@@ -70,14 +76,14 @@ func (c *counting) base(counter uint64) uint64 {
 	return counter
 }
 
-// lose records that a window has ended with a device.Lost, and reports whether its job may be tried again.
-func (c *counting) lose(unit lostUnit) bool {
-	if unit != c.lost {
-		c.lost, c.losses = unit, 0
+// add records a loss, and reports whether its job may be tried again.
+func (l *losses) add(unit lostUnit) bool {
+	if unit != l.last {
+		l.last, l.inARow = unit, 0
 	}
-	c.withheld = true
-	c.losses++
-	return c.losses < maxLosses
+	l.hideCounter = true
+	l.inARow++
+	return l.inARow < maxLosses
 }
 
 // blanks are the pages of a window that a printer may skip, or print without counting them.
@@ -109,8 +115,8 @@ func (b *blanks) add(j device.Job, number int, body []byte) {
 	}
 }
 
-// unitsCounted returns how many units are out at a counted printer.
-func (p *pjlPrinter) unitsCounted() int {
+// unitsCounted returns how many units are out.
+func (p *countedLaser) unitsCounted() int {
 	s, job := p.s, &p.s.job
 	units, perUnit := s.w.From, s.w.Job.PagesPerUnit()
 	s.noPaper = s.noPaper || p.pagesReported() < p.pagesOut() && (p.hasHung() || p.needsDoubtfulCounter()) || p.misread()
@@ -141,43 +147,19 @@ func (p *pjlPrinter) unitsCounted() int {
 
 // needsDoubtfulCounter reports whether the printer's reports leave pages to a counter that may show another host's instead.
 // A counter shows its lag only with a page that does come out, so no job ends on one that is untried.
-func (p *pjlPrinter) needsDoubtfulCounter() bool {
+func (p *countedLaser) needsDoubtfulCounter() bool {
 	untried := p.d.traits&queue.CountsPromptly == 0 && p.s.w.Last()
 	return p.pagesReported() < p.pagesSent() && (p.d.traits.MayCountOthers() || untried)
 }
 
 // misread reports whether the printer has made more pages of rendered ones than a separator sheet explains. It may have printed their
 // data as text.
-func (p *pjlPrinter) misread() bool {
+func (p *countedLaser) misread() bool {
 	return p.s.w.Job.Frame != nil && p.pagesReported() > p.pagesSent()+separatorSides
 }
 
-// pagesSent returns how many pages of the window were sent, at least.
-func (p *pjlPrinter) pagesSent() int {
-	return (p.s.begun - p.s.w.From) * max(p.s.w.Job.PagesPerUnit(), 1)
-}
-
-// sheetSides returns how many pages of a job go on a sheet.
-func sheetSides(j device.Job) int {
-	if j.Sides == 2 || strings.HasPrefix(sides(j), "two-sided") {
-		return 2
-	}
-	return 1
-}
-
-// sheetsSent returns how many sheets these pages take.
-func (p *pjlPrinter) sheetsSent() int {
-	switch j := p.s.w.Job; {
-	case sheetSides(j) == 1:
-		return p.pagesSent()
-	case jobPerUnit(j):
-		return (p.s.begun - p.s.w.From) * max((j.PagesPerUnit()+1)/2, 1)
-	}
-	return (p.pagesSent() + 1) / 2
-}
-
 // pagesOut returns how many pages of the window are out, including those that the printer was told to skip.
-func (p *pjlPrinter) pagesOut() int {
+func (p *countedLaser) pagesOut() int {
 	if pages, ok := p.pagesNamed(); ok {
 		return pages
 	}
@@ -185,7 +167,7 @@ func (p *pjlPrinter) pagesOut() int {
 }
 
 // pagesSeen is like pagesOut, but may include pages of another host.
-func (p *pjlPrinter) pagesSeen() int {
+func (p *countedLaser) pagesSeen() int {
 	pages := p.pagesReported()
 	if p.counterAtRest > p.counterBefore && !p.deniesPages() {
 		pages = max(pages, int(min(p.counterAtRest-p.counterBefore, math.MaxInt32/2))+p.s.w.Pages)
@@ -195,7 +177,7 @@ func (p *pjlPrinter) pagesSeen() int {
 
 // deniesPages reports whether the end of the job outweighs the counter: it has 0 pages, although the printer reports those of
 // other jobs, or the number of a one-sided job whose pages were also reported one by one, or whose counter may show others.
-func (p *pjlPrinter) deniesPages() bool {
+func (p *countedLaser) deniesPages() bool {
 	job := &p.s.job
 	none := (p.d.counting.namesPages || p.d.counting.reports) && job.named == 0
 	believed := job.reportsPages || job.named > 0 && p.d.traits.MayCountOthers()
@@ -204,8 +186,8 @@ func (p *pjlPrinter) deniesPages() bool {
 }
 
 // atRest reports whether every sheet that the printer has just counted is out.
-func (p *pjlPrinter) atRest() bool {
-	switch status, job := p.d.status, &p.s.job; {
+func (p *countedLaser) atRest() bool {
+	switch status, job := p.d.pjl.status, &p.s.job; {
 	case p.jammed:
 		return false
 	case status.Stopped(): // an empty tray lets the sheets before it run out
@@ -218,22 +200,9 @@ func (p *pjlPrinter) atRest() bool {
 	return true
 }
 
-// pagesReported is like pagesOut, but without the counter.
-func (p *pjlPrinter) pagesReported() int {
-	job := &p.s.job
-	ended := 0
-	for _, pages := range job.unitPages {
-		ended += pages
-	}
-	if ended > 0 {
-		ended += p.s.w.Pages
-	}
-	return max(job.pages-job.pagesBefore, ended+job.copies.later())
-}
-
 // addsUp reports whether a printer that has finished the window has printed all of it. Fewer pages than were sent need
 // an explanation that fits their number exactly.
-func (p *pjlPrinter) addsUp() bool {
+func (p *countedLaser) addsUp() bool {
 	out, sent, job := p.pagesOut(), p.pagesSent(), &p.s.job
 	switch {
 	case p.copyIsShort():
@@ -248,13 +217,13 @@ func (p *pjlPrinter) addsUp() bool {
 
 // bySheet reports whether the printer seems to count sheets instead of sides: its count is too low for the pages that were sent,
 // but equals their sheets, and it has never been seen to count sides.
-func (p *pjlPrinter) bySheet() bool {
+func (p *countedLaser) bySheet() bool {
 	out := p.pagesOut()
 	return out < p.pagesSent()-p.blanks.trailing && out == p.sheetsSent() && p.d.traits&queue.CountsSides == 0
 }
 
 // copyIsShort reports whether a copy has ended with too few pages and another with more. The sum may hide that.
-func (p *pjlPrinter) copyIsShort() bool {
+func (p *countedLaser) copyIsShort() bool {
 	fewest, most := math.MaxInt, 0
 	for number, pages := range p.s.job.unitPages {
 		if p.blanks.units[number] {
@@ -269,14 +238,11 @@ func (p *pjlPrinter) copyIsShort() bool {
 }
 
 // carryOver is called when a window is out or canceled. It keeps late reports of its pages from counting for the next one.
-func (p *pjlPrinter) carryOver() {
+func (p *countedLaser) carryOver() {
 	if p.run.joined { // see carryRunOver
 		return
 	}
 	c, out := &p.d.counting, p.pagesOut()
-	if !p.d.counts {
-		p.carryUncountedOver()
-	}
 	if j := p.run.own; j != nil && j.started && !j.out && !j.blank && !p.s.job.canceled {
 		c.unnamed = true
 	}
@@ -290,22 +256,20 @@ func (p *pjlPrinter) carryOver() {
 	c.reportsAll = p.s.job.reportsPages && p.pagesReported() >= p.pagesSent()
 	p.noteRest()
 	p.s.job.pagesBefore += out // from here on, the reports no longer add up
-	if sheets := p.sheetsSent(); p.d.counts && sheets < p.pagesSent() && out > sheets {
+	if sheets := p.sheetsSent(); sheets < p.pagesSent() && out > sheets {
 		p.d.traits |= queue.CountsSides
 	}
 }
 
 // shortfall returns an error if the printer has finished the window, its counter has had time to catch up, and the pages
 // do not add up. It is device.ErrFormat if the printer has shown no sign of understanding the attempt.
-func (p *pjlPrinter) shortfall() error {
+func (p *countedLaser) shortfall() error {
 	s := p.s
 	switch pages, named := p.pagesNamed(); {
 	case p.run.joined:
 		return p.runShortfall()
-	case p.lacksCopies() && p.restsAfterCopies() && p.idleFor >= lagTime:
+	case p.hasLostCopies():
 		return p.lostCopies()
-	case !s.d.counts:
-		return p.uncountedShortfall()
 	case named && s.begun > s.w.From && !p.addsUp(): // the printer may say "printing" for minutes more
 		return device.Lost(fmt.Sprintf("the printer has ended the job with %d of the last %d pages", pages, p.pagesSent()))
 	case !p.idleEnough() || p.idleFor < lagTime || p.addsUp():
@@ -314,7 +278,7 @@ func (p *pjlPrinter) shortfall() error {
 		return device.Lost(fmt.Sprintf("paper was stuck, and the printer has confirmed %d of the last %d pages", p.pagesOut(), p.pagesSent()))
 	case p.counted && p.count == p.counterAtStart && !s.job.reportsPages && !s.job.ended() && s.w.From == s.w.Job.Start && s.w.Pages == 0:
 		return fmt.Errorf("%w: %s has received the whole document, is idle (%v) and has printed nothing: it may not support %s",
-			device.ErrFormat, s.d.name, s.d.status, s.w.Job.Format)
+			device.ErrFormat, s.d.name, s.d.pjl.status, s.w.Job.Format)
 	}
 	return device.Lost(fmt.Sprintf("the printer is idle and has counted %d of the last %d pages", p.pagesOut(), p.pagesSent()))
 }

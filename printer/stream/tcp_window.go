@@ -35,7 +35,7 @@ func (s *sending) awaitWindow(n int) error {
 		if s.stopping() {
 			return errStopped
 		}
-		if s.progress.inactive() > windowTimeout && !s.d.status.Stopped() {
+		if s.progress.inactive() > windowTimeout && !s.d.pjl.status.Stopped() {
 			s.resetMaxWindow()
 			return nil
 		}

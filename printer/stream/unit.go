@@ -153,7 +153,7 @@ func (s *sending) header(number int, head []byte) (header []byte, used int) {
 	}
 	rawLines := s.d.o.RawLines || setting.Raw(s.w.Job.Options)
 	lead := slices.Concat(s.monitor.preamble(), s.cutTorn(number))
-	return slices.Concat(lead, s.job.begin(s.w, number, head, rawLines, s.answers), head[:used], s.track(before), s.beginLabel()), used
+	return slices.Concat(lead, s.job.begin(s.w, number, head, rawLines, s.answers()), head[:used], s.track(before), s.beginLabel()), used
 }
 
 // trailer returns the commands after a unit. After the last of a window they make the printer eject the page without waiting

@@ -1,0 +1,100 @@
+package stream
+
+import (
+	"printq/printer/pjl"
+	"printq/queue"
+)
+
+// A countedLaser is the monitor of a PJL printer with a page counter. It begins anew with each window, unless that follows other
+// jobs (pjl_ahead.go). tally.go adds up the pages.
+type countedLaser struct {
+	pjlPrinter
+	counted               bool // the printer has reported its counter
+	count, counterAtStart uint64
+	counterBefore         uint64 // what counterAtStart would be without lag
+	counterAtRest         uint64 // the last value that no sheet on its way had raised
+	pagesBeforeJam        int
+	warm                  bool // the printer has shown that it prints, so a warm-up may come after pages of this window
+	rested                bool // its last message has shown it at rest, and not stopped
+	run                   pageRun
+}
+
+func (p *countedLaser) confirms() bool        { return true }
+func (p *countedLaser) receiveAll()           { takeAll(p.messages, p.receive) }
+func (p *countedLaser) poll(s *sending) error { return p.pollIfQuiet(s.job.reportsPages) }
+func (p *countedLaser) pagesCopied() int      { return p.pagesOut() }
+func (p *countedLaser) endWindow(error)       {}
+
+func (p *countedLaser) awaitReady(s *sending) error {
+	*p = countedLaser{pjlPrinter: p.pjlPrinter}
+	if err := p.awaitPrintable(s, func() error { return s.query(s.ctx, p.d.answerTimeout(), p.d.question(), p.receive) }); err != nil {
+		return err
+	}
+	p.counterAtStart, p.counterBefore = p.count, p.d.counting.base(p.count)
+	if p.counted && p.counterAtStart < p.counterBefore {
+		p.d.traits |= queue.CountsShort
+	}
+	p.d.counting.left, s.job.copies = rest{}, ownCopies{}
+	if p.d.counting.try(p.count); p.d.counting.triedSides > 0 {
+		p.d.traits |= queue.CountsPromptly
+	}
+	return nil
+}
+
+func (p *countedLaser) receive(m pjl.Message) {
+	if p.enterRun(); p.run.joined {
+		p.receiveInRun(m)
+		return
+	}
+	p.run.jobStatus(m)
+	p.receiveInWindow(m)
+}
+
+func (p *countedLaser) receiveInWindow(m pjl.Message) {
+	n, isCount := m.PageCount()
+	if isCount && p.counted && n != p.count {
+		p.notePace()
+	}
+	wasJammed := p.jammed
+	if !p.hear(m, p.run.joined) {
+		return
+	}
+	p.rested, p.warm = false, p.warm || processing(p.d.pjl.status) || p.s.job.pages > p.s.job.pagesBefore
+	switch {
+	case p.jammed && !wasJammed:
+		p.pagesBeforeJam = p.pagesOut()
+	case isCount && (!p.counted || n != p.count):
+		if p.d.pjl.status.Code == warmingUp && !p.warm && p.counted && n > p.counterBefore && p.echo != "" {
+			p.d.traits |= queue.Shared
+		}
+		if !p.idleSince.IsZero() {
+			p.d.traits |= queue.CountsLate | queue.CountsShort
+		}
+		p.count, p.counted, p.s.job.copies.halted = n, true, false
+		p.advance()
+	case p.takeAnswer(m):
+		if p.atRest() {
+			p.counterAtRest, p.rested = p.count, !p.d.pjl.status.Stopped()
+		}
+		if p.count == p.counterAtStart {
+			p.noteSilentPrinting()
+		}
+	}
+}
+
+func (p *countedLaser) out(s *sending) int {
+	switch r := &p.run; {
+	case r.joined && r.own != nil && r.own.out:
+		s.noPaper = s.noPaper || r.own.onlySent || s.job.copies.asked // in a run, the printer is not awaited
+		return s.mayHaveArrived()
+	case r.joined, p.makesCopies():
+		return s.w.From
+	case s.job.early:
+		return min(p.earlyUnitsCounted(), s.mayHaveArrived())
+	}
+	return min(p.unitsCounted(), s.mayHaveArrived()) // a torn page is reported like any other
+}
+
+func (p *countedLaser) totalIsFinal() bool {
+	return !p.jammed && p.s.w.Pages == 0 && p.d.traits&queue.CountsLate == 0
+}
