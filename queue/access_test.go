@@ -188,7 +188,7 @@ func TestAccessRefusals(t *testing.T) {
 
 // A job belongs to whoever submitted it, and so does what is printed from its document.
 func TestOwner(t *testing.T) {
-	w := setUp(t, nil)
+	w := setUpAt(t, firstVersion, nil)
 	c := by("ann", submit("p", 1, 1))
 	c.GetSubmit().Key = "k"
 	a := w.send(c)

@@ -96,7 +96,7 @@ func TestScopeOfActionKeys(t *testing.T) {
 }
 
 func TestOldDoubtGetsAnID(t *testing.T) {
-	w := newWorld(t)
+	w := newWorldAt(t, firstVersion)
 	w.blindPrinter(&queuepb.PrinterSettings{}, 1)
 	a := w.submit("p", 4, 1)
 	attempt := w.Drive(1).Work.Attempt

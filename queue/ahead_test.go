@@ -19,7 +19,6 @@ type pipeline struct {
 
 func newPipeline(t *testing.T, class Class, settings *queuepb.PrinterSettings, devices uint64) pipeline {
 	p := pipeline{world: newWorld(t), class: class}
-	p.raise(PaperVersion)
 	p.blindPrinter(settings, devices)
 	for i := range devices {
 		p.answers(i+1, &queuepb.Resume{Class: uint32(class)})
@@ -436,8 +435,7 @@ func TestRestoreHoldsJobsAhead(t *testing.T) {
 }
 
 func TestNoJobFollowsInVersion12(t *testing.T) {
-	p := pipeline{world: newWorld(t), class: Blind}
-	p.raise(PaperVersion - 1)
+	p := pipeline{world: newWorldAt(t, PaperVersion-1), class: Blind}
 	p.blindPrinter(&queuepb.PrinterSettings{}, 1)
 	p.send(oneSheet())
 	p.send(oneSheet())

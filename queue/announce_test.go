@@ -101,7 +101,10 @@ func TestRemoteJob(t *testing.T) {
 		}
 	})
 	t.Run("a stopping job gets no id", func(t *testing.T) {
-		w, id := spooler(t, "")
+		w := newWorldAt(t, firstVersion) // newer versions end an unsent job at once
+		w.must(setPrinter("p", &queuepb.PrinterSettings{Devices: []string{"ipp://a"}}))
+		w.answers(1, &queuepb.Resume{Class: uint32(WholeJob)})
+		id := w.submit("p", 1, 1)
 		w.must(cancelJob(id))
 		if err := w.remoteIs(1, "17"); !errors.Is(err, ErrVoid) {
 			t.Errorf("an id for a stopping job: %v", err)
@@ -196,8 +199,7 @@ func TestYieldInTheMiddle(t *testing.T) {
 // The printer's job holds the first of three copies of two pages.
 func TestRemoteJobOfOneCopy(t *testing.T) {
 	begin := func(policy string) (*world, uint64) {
-		w := newWorld(t)
-		w.raise(ClientVersion)
+		w := newWorldAt(t, ClientVersion)
 		w.must(setPrinter("p", &queuepb.PrinterSettings{Devices: []string{"ipp://a"}, InDoubt: policy}))
 		w.answers(1, &queuepb.Resume{Class: uint32(WholeJob)})
 		id := w.send(submitPages("p", 2, 3, 2))

@@ -16,7 +16,7 @@ import (
 // answers must be equal.
 func TestPure(t *testing.T) {
 	rapid.Check(t, func(r *rapid.T) {
-		a, b := newWorld(t), newWorld(t)
+		a, b := newWorldAt(t, firstVersion), newWorldAt(t, firstVersion)
 		g := &gibberish{rnd: rand.New(rand.NewPCG(rapid.Uint64().Draw(r, "seed"), 0)), w: a}
 		raiseAt := rapid.IntRange(0, 200).Draw(r, "raise")
 		for i := range rapid.IntRange(1, 200).Draw(r, "entries") {
@@ -164,16 +164,16 @@ func checkOpen(r interface{ Fatalf(string, ...any) }, s *State) {
 
 // FuzzApply checks that no command breaks the state's invariants, and that its records load.
 func FuzzApply(f *testing.F) {
-	w := newWorld(f)
+	w := newWorldAt(f, firstVersion)
 	saga(w)
 	clericalSaga(w)
-	waited := newWorld(f)
+	waited := newWorldAt(f, firstVersion)
 	waitSaga(waited)
 	for _, e := range slices.Concat(w.log, waited.log) {
 		f.Add(e.Data, uint8(0))
 	}
 	f.Fuzz(func(t *testing.T, data []byte, term uint8) {
-		w := setUp(t, nil)
+		w := setUpAt(t, firstVersion, nil)
 		if term&2 == 0 {
 			w.raise(Version)
 			w.must(setPrinter("p", &queuepb.PrinterSettings{Devices: []string{"tray:/a"}, InDoubt: "wait"}))

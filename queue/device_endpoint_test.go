@@ -81,7 +81,7 @@ func TestEncodedAndNumericSpellings(t *testing.T) {
 		set := func(name, policy string, devices ...string) *queuepb.Command {
 			return setPrinter(name, &queuepb.PrinterSettings{Devices: devices, InDoubt: policy})
 		}
-		w := newWorld(t)
+		w := newWorldAt(t, firstVersion)
 		w.version = OutageVersion
 		_, pool := w.ask(set("p", "", c.a, c.b))
 		w.must(set("p", "", c.a))
@@ -90,7 +90,7 @@ func TestEncodedAndNumericSpellings(t *testing.T) {
 			t.Errorf("%s and %s: in a pool %v, in another printer %v", c.a, c.b, pool, other)
 		}
 
-		w = newWorld(t)
+		w = newWorldAt(t, firstVersion)
 		w.version = PeopleVersion
 		w.must(set("p", "", c.a))
 		w.must(set("q", "", c.b))

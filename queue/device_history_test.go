@@ -23,7 +23,7 @@ func (w *world) staleClaim(device uint64, seen Token, epoch string) *queuepb.Com
 func TestHistoryLostMark(t *testing.T) {
 	for _, busy := range []bool{false, true} {
 		t.Run(fmt.Sprintf("busy=%v", busy), func(t *testing.T) {
-			w := setUp(t, nil)
+			w := setUpAt(t, firstVersion, nil)
 			if busy {
 				w.submit("p", 2, 1)
 			}

@@ -9,8 +9,7 @@ import (
 // The jam is cleared before the next leader sees the printer, whose counter shows all four sheets.
 func TestCounterAfterJam(t *testing.T) {
 	for version, out := range map[uint32]uint32{PaperVersion - 1: 4, PaperVersion: 1} {
-		w := newWorld(t)
-		w.raise(version)
+		w := newWorldAt(t, version)
 		id := w.announceCounted(5, false)
 		must(t, w.sent(1, 1, 4))
 		w.must(w.tag(&queuepb.Command{Body: &queuepb.Command_Report{Report: &queuepb.Report{Device: 1, Token: w.job(id).Attempts[0].Token, Reason: Jammed}}}))

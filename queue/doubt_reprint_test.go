@@ -25,8 +25,7 @@ func TestReprintNeedsNoPersonForABatch(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			interrupted := func(version uint32) *world {
-				w := newWorld(t)
-				w.raise(version)
+				w := newWorldAt(t, version)
 				w.blindPrinter(&queuepb.PrinterSettings{InDoubt: "reprint"}, 1)
 				doc := document(c.format, 1, 1, 0)
 				intake := doc.GetSubmit().Intake

@@ -52,10 +52,16 @@ type world struct {
 
 var dawn = time.Date(2026, 1, 2, 3, 4, 5, 0, time.UTC)
 
-// newWorld returns a world with member 1.
-func newWorld(tb testing.TB) *world {
+// newWorld returns a world with member 1, at the newest cluster version.
+func newWorld(tb testing.TB) *world { return newWorldAt(tb, Version) }
+
+// newWorldAt is newWorld for a test of an older rule, or of an upgrade.
+func newWorldAt(tb testing.TB, version uint32) *world {
 	w := &world{TB: tb, State: New("c1"), store: store{}, at: 1, epoch: 1, now: dawn}
 	w.Found([]*Member{{Id: 1}})
+	if version > firstVersion {
+		w.raise(version)
+	}
 	return w
 }
 
@@ -130,7 +136,12 @@ func (w *world) must(cmd *queuepb.Command) uint64 {
 // setUp returns a world with a printer p, whose device 1 is claimed and ready.
 func setUp(tb testing.TB, settings *queuepb.PrinterSettings) *world {
 	tb.Helper()
-	w := newWorld(tb)
+	return setUpAt(tb, Version, settings)
+}
+
+func setUpAt(tb testing.TB, version uint32, settings *queuepb.PrinterSettings) *world {
+	tb.Helper()
+	w := newWorldAt(tb, version)
 	if settings == nil {
 		settings = &queuepb.PrinterSettings{}
 	}
@@ -258,6 +269,9 @@ func stepAside(id, doubt uint64) *queuepb.Command {
 
 func (w *world) raise(version uint32) {
 	w.Helper()
+	if version < w.version {
+		w.Fatalf("the cluster version is already %d: use newWorldAt to test version %d", w.version, version)
+	}
 	w.entry(w.tag(&queuepb.Command{Body: &queuepb.Command_RaiseVersion{RaiseVersion: &queuepb.RaiseVersion{Version: version}}}))
 }
 

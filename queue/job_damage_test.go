@@ -12,7 +12,6 @@ import (
 func TestDamagedJobIsNotUsed(t *testing.T) {
 	for at, size := 0, 1; at < size; at++ {
 		w := setUp(t, nil)
-		w.raise(Version)
 		id := w.submitAs("ann", "x").Job
 		w.done(1, 1, false, "")
 		w.store.write(w.Drain())

@@ -33,7 +33,7 @@ func (w *world) warns(attempt uint64, warnings ...*queuepb.Warning) error {
 
 // TestGoldenV3 fixes what cluster version 3 added. The checkpoint covers its records.
 func TestGoldenV3(t *testing.T) {
-	w := setUp(t, nil)
+	w := setUpAt(t, firstVersion, nil)
 	w.raise(3)
 	w.must(setPrinter("p", &queuepb.PrinterSettings{Devices: []string{"tray:/a"}, Defaults: []*queuepb.Option{{Name: "charset", Value: "ibm850"}}}))
 	id := w.send(takenIn("k", asLabels()))
@@ -51,8 +51,7 @@ func TestGoldenV3(t *testing.T) {
 }
 
 func TestIntake(t *testing.T) {
-	w := setUp(t, nil)
-	w.raise(2)
+	w := setUpAt(t, 2, nil)
 	before := w.send(takenIn("before", asLabels()))
 	if j := w.job(before); j.Edition != 0 || j.Format != "text/plain" || j.Warnings != nil {
 		t.Errorf("version 2 has used the intake: %v", j)
@@ -73,8 +72,7 @@ func TestIntake(t *testing.T) {
 }
 
 func TestWarnIsChecked(t *testing.T) {
-	w := setUp(t, nil)
-	w.raise(3)
+	w := setUpAt(t, 3, nil)
 	id := w.send(takenIn("", asLabels()))
 	attempt := w.Device(1).Attempt
 	if err := w.warns(attempt - 1); !errors.Is(err, ErrVoid) {
@@ -92,7 +90,7 @@ func TestWarnIsChecked(t *testing.T) {
 func TestJobOutlivesItsDocument(t *testing.T) {
 	const week = 7 * 24 * time.Hour
 	for version, want := range map[uint32]time.Duration{2: DefaultRetain, 3: week} {
-		w := setUp(t, &queuepb.PrinterSettings{Keep: int64(week)})
+		w := setUpAt(t, firstVersion, &queuepb.PrinterSettings{Keep: int64(week)})
 		w.raise(version)
 		id := w.submit("p", 1, 1)
 		w.done(1, 1, false, "")
@@ -107,7 +105,7 @@ func TestJobOutlivesItsDocument(t *testing.T) {
 
 // Servers cache what they know of a printer for as long as the Access stays.
 func TestAccessFollowsPrinters(t *testing.T) {
-	w := setUp(t, nil)
+	w := setUpAt(t, firstVersion, nil)
 	answer := func() {
 		w.answers(1, &queuepb.Resume{Mark: &queuepb.Mark{Closed: true}, Epoch: "e1", Identity: w.Device(1).Identity, Formats: []string{"a/b"}})
 	}

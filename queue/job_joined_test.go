@@ -86,7 +86,6 @@ func (w *world) losesTrack(device uint64) {
 // twoTrays returns a world whose printer p has the devices 1 and 2.
 func twoTrays(t *testing.T, pool string) *world {
 	w := newWorld(t)
-	w.raise(Version)
 	w.must(setPrinter("p", &queuepb.PrinterSettings{Devices: []string{"tray:/a", "tray:/b"}, Pool: pool}))
 	w.takeOver(1, &queuepb.Mark{Closed: true}, "e1")
 	w.takeOver(2, &queuepb.Mark{Closed: true}, "e1")
@@ -535,8 +534,7 @@ func TestRestoredDocumentsAreReleasedOneByOne(t *testing.T) {
 }
 
 func TestDocumentsFromAnOlderVersionStayApart(t *testing.T) {
-	w := setUp(t, nil)
-	w.raise(PeopleVersion)
+	w := setUpAt(t, PeopleVersion, nil)
 	w.must(pauseP())
 	a := w.begun("p")
 	w.raise(Version)
@@ -561,7 +559,7 @@ func TestGoldenV7Parts(t *testing.T) {
 // TestRandomDocuments adds documents among random entries, and replays them into a state that is reloaded now and then.
 func TestRandomDocuments(t *testing.T) {
 	rapid.Check(t, func(r *rapid.T) {
-		a, b := newWorld(t), newWorld(t)
+		a, b := newWorldAt(t, firstVersion), newWorldAt(t, firstVersion)
 		g := &gibberish{rnd: rand.New(rand.NewPCG(rapid.Uint64().Draw(r, "seed"), 0)), w: a}
 		a.raise(Version)
 		for _, p := range []string{"p0", "p1"} {

@@ -12,7 +12,6 @@ func TestDamagedKeyStopsTheMember(t *testing.T) {
 	for _, restarted := range []bool{false, true} {
 		for at, size := 0, 1; at < size; at++ {
 			w := setUp(t, nil)
-			w.raise(Version)
 			w.submitAs("ann", "x")
 			w.done(1, 1, false, "")
 			if w.store.write(w.Drain()); restarted {

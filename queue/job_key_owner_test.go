@@ -32,8 +32,7 @@ func (w *world) wantKey(user string, job uint64) {
 // The first user's key is from before the version was raised, and the others' are from after.
 func TestKeysOfOwners(t *testing.T) {
 	for _, users := range [][]string{{"ann", "bob", ""}, {"bob", "", "ann"}} {
-		w := setUp(t, nil)
-		w.raise(BackupVersion)
+		w := setUpAt(t, BackupVersion, nil)
 		w.submitAs(users[0], users[0])
 		if o := w.submitAs(users[1], users[1]); !errors.Is(o.Err, ErrKeyReused) {
 			t.Errorf("version 4 has keys for each user: %+v", o)
@@ -69,8 +68,7 @@ func TestKeysOfOwners(t *testing.T) {
 // A reprint belongs to the first job's owner, but its key to whoever asked for it.
 func TestKeyOfReprint(t *testing.T) {
 	for _, version := range []uint32{BackupVersion, FleetVersion} {
-		w := setUp(t, nil)
-		w.raise(version)
+		w := setUpAt(t, version, nil)
 		first := w.submitAs("ann", "ann").Job
 		w.done(1, 1, false, "")
 		reprint := func() *queuepb.Command {
@@ -92,7 +90,7 @@ func TestKeyOfReprint(t *testing.T) {
 
 // Nobody knows whose a shared key is once its job is gone, so it must not print again.
 func TestSharedKeyOutlivesItsJob(t *testing.T) {
-	w := setUp(t, &queuepb.PrinterSettings{Keep: 1, Retention: 1})
+	w := setUpAt(t, firstVersion, &queuepb.PrinterSettings{Keep: 1, Retention: 1})
 	w.raise(BackupVersion)
 	id := w.submitAs("ann", "ann").Job
 	w.done(1, 1, false, "")
@@ -108,7 +106,7 @@ func TestSharedKeyOutlivesItsJob(t *testing.T) {
 
 // TestGoldenV5Keys fixes the records of owned keys, which the checkpoint covers.
 func TestGoldenV5Keys(t *testing.T) {
-	w := setUp(t, nil)
+	w := setUpAt(t, firstVersion, nil)
 	w.raise(BackupVersion)
 	w.submitAs("ann", "ann")
 	w.raise(FleetVersion)
@@ -122,7 +120,7 @@ func TestGoldenV5Keys(t *testing.T) {
 
 // Jobs of the first release have no owner, though their senders have tokens by now.
 func TestSharedKeyWithoutOwner(t *testing.T) {
-	w := setUp(t, nil)
+	w := setUpAt(t, firstVersion, nil)
 	id := w.submitAs("", "").Job
 	w.raise(FleetVersion)
 	if o := w.submitAs("ann", ""); !errors.Is(o.Err, ErrKeyReused) {

@@ -26,8 +26,7 @@ func (w *world) gives(want string) {
 
 // printingWith returns a world in which a device with that feedback has begun a job of four pages.
 func printingWith(t *testing.T, version uint32, uri string, class Class, f Feedback) *world {
-	w := newWorld(t)
-	w.raise(version)
+	w := newWorldAt(t, version)
 	w.must(setPrinter("p", &queuepb.PrinterSettings{Devices: []string{uri}}))
 	w.answers(1, &queuepb.Resume{Class: uint32(class), Feedback: uint32(f), Mark: &queuepb.Mark{Closed: true}})
 	w.send(submitPages("p", 4, 1, 4))

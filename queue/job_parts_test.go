@@ -36,7 +36,7 @@ func TestParts(t *testing.T) {
 		"a repeat says that it is the last": {[]string{"a", "a!", "b"}, []string{"a"}, 1},
 	} {
 		t.Run(name, func(t *testing.T) {
-			w := setUp(t, nil)
+			w := setUpAt(t, firstVersion, nil)
 			id := w.must(createJob("p"))
 			var printed []string
 			errs := 0

@@ -310,7 +310,7 @@ func TestGoldenV6Release(t *testing.T) {
 // TestRandomRelease checks among random entries that a job which waits for its owner goes on only by a release at a printer.
 func TestRandomRelease(t *testing.T) {
 	rapid.Check(t, func(r *rapid.T) {
-		a, b := newWorld(t), newWorld(t)
+		a, b := newWorldAt(t, firstVersion), newWorldAt(t, firstVersion)
 		g := &gibberish{rnd: rand.New(rand.NewPCG(rapid.Uint64().Draw(r, "seed"), 0)), w: a}
 		name := func() string { return fmt.Sprint("p", g.n(2)) }
 		a.raise(Version)

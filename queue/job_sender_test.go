@@ -20,7 +20,7 @@ func setHeld(id uint64, hold bool) *queuepb.Command {
 
 // withSenders returns a world whose printer p is paused.
 func withSenders(t *testing.T) *world {
-	w := setUp(t, nil)
+	w := setUpAt(t, firstVersion, nil)
 	w.raise(ClientVersion)
 	w.must(pauseP())
 	return w
@@ -39,8 +39,7 @@ func (w *world) canOnlyCancel(id uint64) {
 }
 
 func TestSenderIsRecorded(t *testing.T) {
-	w := setUp(t, nil)
-	w.raise(OutageVersion)
+	w := setUpAt(t, OutageVersion, nil)
 	old := w.sendsAnonymously()
 	w.raise(ClientVersion)
 	sent, owned, created := w.sendsAnonymously(), w.send(by("ann", submit("p", 1, 1))), w.must(by("", createJob("p")))
@@ -82,7 +81,6 @@ func TestSenderUndoesOnlyItsOwnHold(t *testing.T) {
 
 func TestSenderLeavesFailuresAlone(t *testing.T) {
 	w := trays(t)
-	w.raise(ClientVersion)
 	id := w.sendsAnonymously()
 	w.done(1, 0, false, "document-format-error")
 	w.is(id, Held, "document-format-error")
@@ -97,7 +95,6 @@ func TestSenderLeavesFailuresAlone(t *testing.T) {
 // An operator's hold also counts for documents that arrive later, and whichever document the sender names.
 func TestSenderOfSeveralDocuments(t *testing.T) {
 	w := trays(t)
-	w.raise(ClientVersion)
 	first := w.addDocument(w.must(by("", createJob("p"))), false)
 	w.output(1, first)
 	w.must(by("olaf", holdJob(first)))
@@ -116,8 +113,7 @@ func allowPlain(printer, network string) *queuepb.Command {
 
 func TestPlainNetworks(t *testing.T) {
 	const a, b = "10.1.0.0/16", "10.2.0.0/16"
-	w := setUp(t, nil)
-	w.raise(OutageVersion)
+	w := setUpAt(t, OutageVersion, nil)
 	set := func(networks, plain *queuepb.Networks) *queuepb.Command {
 		return conditionalSet(&queuepb.SetPrinter{Networks: networks, PlainNetworks: plain}, "tray:/p")
 	}

@@ -8,7 +8,7 @@ import (
 )
 
 func TestStopping(t *testing.T) {
-	w := setUp(t, nil)
+	w := setUpAt(t, firstVersion, nil)
 	w.must(setPrinter("q", &queuepb.PrinterSettings{Devices: []string{"tray:/q"}}))
 	id := w.submit("p", 3, 1)
 	w.must(holdJob(id))

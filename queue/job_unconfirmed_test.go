@@ -54,8 +54,7 @@ func TestStopAtAPrinterThatConfirmsNothing(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			stopped := func(version uint32, feedback Feedback) *world {
-				w := newWorld(t)
-				w.raise(version)
+				w := newWorldAt(t, version)
 				w.blindPrinter(&queuepb.PrinterSettings{InDoubt: "reprint"}, 1)
 				w.answers(1, &queuepb.Resume{Class: uint32(Blind), Feedback: uint32(feedback)})
 				w.addBlind("q", 2)

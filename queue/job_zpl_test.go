@@ -9,8 +9,7 @@ import (
 // Release 0.13 took labels with a background for one batch. Every answer with came_out that it accepted still prints the same labels.
 func TestPartialWithABackground(t *testing.T) {
 	answer := func(version, out uint32, partial string) [3]uint32 {
-		w := newWorld(t)
-		w.raise(version)
+		w := newWorldAt(t, version)
 		w.blindPrinter(&queuepb.PrinterSettings{}, 1)
 		units, runs := uint32(10), []*queuepb.Quantity(nil)
 		if version == PaperVersion {

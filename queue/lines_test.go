@@ -17,7 +17,7 @@ var write = flag.Bool("write", false, "write the golden file of a cluster versio
 // TestGoldenV1 fixes the lines of cluster version 1, byte for byte. Members of different releases must write the same
 // lines, so a change needs a new cluster version.
 func TestGoldenV1(t *testing.T) {
-	w := newWorld(t)
+	w := newWorldAt(t, firstVersion)
 	saga(w)
 	golden(t, w, "testdata/golden-v1.ndjson", []string{
 		"submit", "reprint", "cancel", "hold", "release", "move", "resolve", "printer-set", "printer-removed", "printer-paused",
@@ -28,7 +28,7 @@ func TestGoldenV1(t *testing.T) {
 
 // TestGoldenV1Clerical covers lines about created jobs, changed jobs, subscriptions, access and members.
 func TestGoldenV1Clerical(t *testing.T) {
-	w := newWorld(t)
+	w := newWorldAt(t, firstVersion)
 	clericalSaga(w)
 	golden(t, w, "testdata/golden-v1-clerical.ndjson", []string{
 		"create", "attach", "part", "close", "new-jobs-held", "new-jobs-released", "job-reordered", "seen", "job-set", "printer-accepting", "printer-rejecting", "default-set", "printer-described",
@@ -40,7 +40,7 @@ func TestGoldenV1Clerical(t *testing.T) {
 
 // TestGoldenV2 fixes what cluster version 2 added. The checkpoint covers its records.
 func TestGoldenV2(t *testing.T) {
-	w := newWorld(t)
+	w := newWorldAt(t, firstVersion)
 	waitSaga(w)
 	golden(t, w, "testdata/golden-v2.ndjson", []string{"version", "step-aside", "resolve", "checkpoint"})
 }
@@ -208,7 +208,7 @@ func memberSaga(w *world) {
 }
 
 func TestLine(t *testing.T) {
-	w := setUp(t, nil)
+	w := setUpAt(t, firstVersion, nil)
 	c := submit("p", 1, 1)
 	c.GetSubmit().Name = "a \"b\" \\ \x01 é \u2028 \xff"
 	w.send(c)

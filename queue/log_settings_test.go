@@ -15,8 +15,7 @@ func setLog(m *queuepb.SetLog) *queuepb.Command {
 
 // TestGoldenV4Log fixes the lines of a log without job names.
 func TestGoldenV4Log(t *testing.T) {
-	w := newWorld(t)
-	w.raise(BackupVersion)
+	w := newWorldAt(t, BackupVersion)
 	w.must(setLog(&queuepb.SetLog{Keep: int64(365 * 24 * time.Hour), Lines: 200_000_000, Cause: &queuepb.Cause{For: "ann", Why: "auditors"}}))
 	w.must(setLog(&queuepb.SetLog{JobNames: new(false)}))
 	namingSaga(w)
@@ -33,8 +32,7 @@ func TestGoldenV4Log(t *testing.T) {
 var naming = []string{"submit", "reprint", "create", "part", "job-set", "report", "yield", "doubt"}
 
 func TestLinesNameJobsByDefault(t *testing.T) {
-	w := newWorld(t)
-	w.raise(BackupVersion)
+	w := newWorldAt(t, BackupVersion)
 	w.must(setLog(&queuepb.SetLog{JobNames: new(false)}))
 	w.must(setLog(&queuepb.SetLog{JobNames: new(true)}))
 	namingSaga(w)
@@ -83,7 +81,7 @@ func namingSaga(w *world) {
 }
 
 func TestSetLog(t *testing.T) {
-	w := newWorld(t)
+	w := newWorldAt(t, firstVersion)
 	want := LogSettings{Keep: DefaultLogKeep, Lines: DefaultLogLines, JobNames: true}
 	w.raise(TicketVersion)
 	if _, err := w.ask(setLog(&queuepb.SetLog{JobNames: new(false)})); !errors.Is(err, ErrVoid) || w.LogSettings() != want {

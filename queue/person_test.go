@@ -36,7 +36,7 @@ func changeGroupRole(group, role string, take bool) *queuepb.Command {
 }
 
 func withPeople(t *testing.T) *world {
-	w := setUp(t, nil)
+	w := setUpAt(t, firstVersion, nil)
 	w.raise(PeopleVersion)
 	return w
 }
@@ -172,8 +172,7 @@ func TestGroupRoles(t *testing.T) {
 }
 
 func TestPeopleRefusals(t *testing.T) {
-	old := setUp(t, nil)
-	old.raise(FleetVersion)
+	old := setUpAt(t, FleetVersion, nil)
 	for _, c := range []*queuepb.Command{setPerson("1", "Zoë"), changeGroupRole("g", "submit", false), addToken("a", "ann", "submit:p*")} {
 		if _, err := old.ask(c); err == nil {
 			t.Errorf("cluster version %d accepts %v", FleetVersion, c)

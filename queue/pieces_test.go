@@ -18,8 +18,11 @@ func formats(n, labels uint32, obstacle string) *queuepb.Quantity {
 
 // labelWorld returns a world whose blind device has been announced the first format of job 1.
 func labelWorld(t *testing.T, policy string, copies uint32, runs ...*queuepb.Quantity) *world {
-	w := newWorld(t)
-	w.raise(PaperVersion)
+	return labelWorldAt(t, Version, policy, copies, runs...)
+}
+
+func labelWorldAt(t *testing.T, version uint32, policy string, copies uint32, runs ...*queuepb.Quantity) *world {
+	w := newWorldAt(t, version)
 	w.blindPrinter(&queuepb.PrinterSettings{InDoubt: policy}, 1)
 	var units, labels uint32
 	for _, q := range runs {
@@ -137,7 +140,7 @@ func TestDoneClaimsNothingUnsent(t *testing.T) {
 }
 
 func TestGoldenV13Pieces(t *testing.T) {
-	w := labelWorld(t, "wait", 2, formats(1, 2, ""), formats(1, 5, "serial-numbers"))
+	w := labelWorldAt(t, PaperVersion, "wait", 2, formats(1, 2, ""), formats(1, 5, "serial-numbers"))
 	w.reaches(1, 1)
 	w.losesPower()
 	if got := w.Waits(1); !strings.Contains(got, "labels 3 to 7 print only together, because the printer numbers them") {
@@ -207,7 +210,7 @@ func TestReprintPolicyInsideQuantity(t *testing.T) {
 		"":               "processing 50/500, 50 to 500 are out, from format 1 without 50",
 		"serial-numbers": "held 50/500, 50 to 500 are out",
 	} {
-		w := labelWorld(t, "reprint", 1, formats(1, 500, obstacle))
+		w := labelWorldAt(t, PaperVersion, "reprint", 1, formats(1, 500, obstacle))
 		w.reaches(0, 50)
 		w.losesPower()
 		w.stands(want)

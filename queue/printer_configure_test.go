@@ -25,8 +25,7 @@ func TestTagIsFixed(t *testing.T) {
 }
 
 func TestConditionsInOneEntry(t *testing.T) {
-	w := newWorld(t)
-	w.raise(FleetVersion)
+	w := newWorldAt(t, FleetVersion)
 	w.must(conditionalSet(&queuepb.SetPrinter{}, "tray:/p"))
 	read := &queuepb.Precondition{Tags: []string{TagOf(w.Printer("p"))}}
 	w.entry(
@@ -40,8 +39,7 @@ func TestConditionsInOneEntry(t *testing.T) {
 }
 
 func TestConfigureChangesAllOrNothing(t *testing.T) {
-	w := newWorld(t)
-	w.raise(FleetVersion)
+	w := newWorldAt(t, FleetVersion)
 	w.must(conditionalSet(&queuepb.SetPrinter{}, "tray:/p"))
 	before := TagOf(w.Printer("p"))
 	for _, c := range []*queuepb.Command{
@@ -56,8 +54,7 @@ func TestConfigureChangesAllOrNothing(t *testing.T) {
 }
 
 func TestConditionsNeedTheirVersion(t *testing.T) {
-	w := newWorld(t)
-	w.raise(BackupVersion)
+	w := newWorldAt(t, BackupVersion)
 	c := conditionalSet(&queuepb.SetPrinter{Condition: &queuepb.Precondition{Exists: true}, Info: new("i")}, "tray:/p")
 	if VersionOf(c) != FleetVersion {
 		t.Errorf("the command needs version %d", VersionOf(c))

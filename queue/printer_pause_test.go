@@ -8,7 +8,7 @@ import (
 )
 
 func TestPauseSaysWhoAndWhy(t *testing.T) {
-	w := setUp(t, nil)
+	w := setUpAt(t, firstVersion, nil)
 	pause := func(by, claimed, why, want string) {
 		t.Helper()
 		c := pausing("p", true)

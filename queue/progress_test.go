@@ -8,7 +8,7 @@ import (
 )
 
 func TestFailure(t *testing.T) {
-	w := setUp(t, nil)
+	w := setUpAt(t, firstVersion, nil)
 	id, next := w.submit("p", 3, 1), w.submit("p", 1, 1)
 	w.done(1, 2, false, "document-damaged")
 	w.is(id, Held, "document-damaged")

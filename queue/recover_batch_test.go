@@ -1,6 +1,7 @@
 package queue
 
 import (
+	"strings"
 	"testing"
 
 	"printq/queue/queuepb"
@@ -26,17 +27,21 @@ func TestBatchThatDrainsAfterAFailover(t *testing.T) {
 		"counted as recorded":      {"reprint", 4, &queuepb.Drain{Counted: 5}, "processing 4/40, 4 to 40 are out, from format 1 without 4"},
 	} {
 		t.Run(name, func(t *testing.T) {
-			w := labelWorld(t, c.policy, 1, formats(1, 40, ""))
-			w.reaches(0, c.recorded)
-			w.answers(1, &queuepb.Resume{Class: uint32(Blind), Drain: c.seen})
-			w.stands(c.want)
+			for _, version := range []uint32{PaperVersion, Version} {
+				w := labelWorldAt(t, version, c.policy, 1, formats(1, 40, ""))
+				w.reaches(0, c.recorded)
+				w.answers(1, &queuepb.Resume{Class: uint32(Blind), Drain: c.seen})
+				if version > PaperVersion && c.policy == "reprint" && strings.HasPrefix(c.want, "held") { // only version 13 asks first
+					c.want = "processing 4/40, 4 to 40 are out, from format 1 without 4"
+				}
+				w.stands(c.want)
+			}
 		})
 	}
 }
 
 func TestRunningTSPLBatchIsNeitherRepeatedNorCompleted(t *testing.T) {
-	w := newWorld(t)
-	w.raise(PaperVersion)
+	w := newWorldAt(t, PaperVersion)
 	w.blindPrinter(&queuepb.PrinterSettings{InDoubt: "reprint"}, 1)
 	c := document(formatTSPL, 1, 1, 0)
 	c.GetSubmit().Intake.Quantities = []*queuepb.Quantity{formats(1, 40, "")}
@@ -47,18 +52,18 @@ func TestRunningTSPLBatchIsNeitherRepeatedNorCompleted(t *testing.T) {
 }
 
 func TestQuantityOfAStoredFormatIsNotRepeated(t *testing.T) {
-	w := labelWorld(t, "reprint", 1, formats(1, 1, obstacleStored))
+	w := labelWorldAt(t, PaperVersion, "reprint", 1, formats(1, 1, obstacleStored))
 	w.answers(1, &queuepb.Resume{Class: uint32(Blind), Drain: &queuepb.Drain{First: 30, Gone: 28}})
 	w.is(1, Held, reasonInDoubt)
 }
 
 func TestReprintAsksBeforeRepeatingAWholeBatch(t *testing.T) {
-	w := labelWorld(t, "reprint", 1, formats(1, 10, obstacleStored))
+	w := labelWorldAt(t, PaperVersion, "reprint", 1, formats(1, 10, obstacleStored))
 	w.reaches(0, 7)
 	w.losesPower()
 	w.stands("held 7/10, 7 to 10 are out")
 
-	w = labelWorld(t, "reprint", 1, formats(1, 1, obstacleStored))
+	w = labelWorldAt(t, PaperVersion, "reprint", 1, formats(1, 1, obstacleStored))
 	w.answers(1, &queuepb.Resume{Class: uint32(Blind), Drain: &queuepb.Drain{Orphaned: true}})
 	w.is(1, Held, reasonInDoubt)
 }
@@ -69,8 +74,7 @@ func TestReprintAsksAboutABatchWithoutProgress(t *testing.T) {
 			if format == formatZPL && labels > 0 { // its printer shows the progress
 				want = Processing
 			}
-			w := newWorld(t)
-			w.raise(PaperVersion)
+			w := newWorldAt(t, PaperVersion)
 			w.blindPrinter(&queuepb.PrinterSettings{InDoubt: "reprint"}, 1)
 			c := document(format, 1, 1, 0)
 			if c.GetSubmit().Intake.Edition = Edition(PaperVersion); labels > 0 {
@@ -87,7 +91,7 @@ func TestReprintAsksAboutABatchWithoutProgress(t *testing.T) {
 
 func TestReprintAsksOnceAStoredFormatHasShownItsQuantity(t *testing.T) {
 	for seen, want := range map[uint32]JobState{0: Processing, 1: Held} {
-		w := labelWorld(t, "reprint", 1, formats(1, 1, obstacleStored))
+		w := labelWorldAt(t, PaperVersion, "reprint", 1, formats(1, 1, obstacleStored))
 		w.reaches(0, seen)
 		if w.losesPower(); w.jobs[1].state() != want {
 			t.Errorf("after %d labels the job is %v, want %v", seen, w.jobs[1].state(), want)
@@ -100,7 +104,7 @@ func TestReprintAsksOnceAStoredFormatHasShownItsQuantity(t *testing.T) {
 
 func TestReprintAsksAboutABatchThatVanished(t *testing.T) {
 	for out, want := range map[uint32]JobState{10: Held, 40 - maxSeenAgain: Processing} {
-		w := labelWorld(t, "reprint", 1, formats(1, 40, ""))
+		w := labelWorldAt(t, PaperVersion, "reprint", 1, formats(1, 40, ""))
 		w.reaches(0, out)
 		d := w.Drive(1)
 		w.entry(w.tag(&queuepb.Command{Body: &queuepb.Command_Done{Done: &queuepb.Done{
@@ -127,8 +131,7 @@ func TestStoredFormatsShareNoWindowWithOthers(t *testing.T) {
 func TestReprintAsksAboutAWindowOfSingleLabels(t *testing.T) {
 	for format, seen := range map[string]*queuepb.Drain{formatTSPL: nil, formatZPL: {Orphaned: true}} {
 		for window, want := range map[uint32]JobState{maxSeenAgain: Processing, 20: Held} {
-			w := newWorld(t)
-			w.raise(PaperVersion)
+			w := newWorldAt(t, PaperVersion)
 			w.blindPrinter(&queuepb.PrinterSettings{InDoubt: "reprint"}, 1)
 			c := document(format, 1, 1, 0)
 			s := c.GetSubmit()

@@ -86,7 +86,8 @@ func TestTakeoverWithoutFence(t *testing.T) {
 		{"all that was announced is out", 5, 5, blind, 2, 2, &queuepb.Intent{Units: 2}, blind, Processing, 2, 0, 0},
 		{"blind: the unit in flight is in doubt", 5, 5, blind, 2, 2, &queuepb.Intent{Units: 3}, blind, Held, 2, 3, 0},
 		{"counted: none of the window came out", 5, 5, counted(100), 1, 1, from(4, 100, 0), counted(101), Processing, 1, 0, 0},
-		{"counted: two of the window did", 5, 5, counted(100), 1, 4, from(4, 100, 0), counted(103), Processing, 3, 0, 0},
+		{"counted: two of the window did", 5, 5, counted(100), 1, 3, from(4, 100, 0), counted(103), Processing, 3, 0, 0},
+		{"counted: fewer than arrived", 5, 5, counted(100), 1, 4, from(4, 100, 0), counted(103), Held, 2, 4, 0},
 		{"counted: all of the job did", 5, 5, counted(100), 1, 5, from(5, 100, 0), counted(105), Completed, 5, 0, 0},
 		{"counted: the last page may be torn", 5, 5, counted(100), 1, 2, from(4, 100, 0), counted(103), Held, 2, 3, 0},
 		{"counted: only the last one may be", 5, 5, counted(100), 1, 1, from(4, 100, 0), counted(104), Held, 3, 4, 0},
@@ -211,6 +212,7 @@ func TestBlankBackIsCounted(t *testing.T) {
 		if err := errors.Join(w.intends(1, &queuepb.Intent{Units: row.units, Counts: true, Counter: 100}), w.sent(1, 0, row.units)); err != nil {
 			t.Fatal(err)
 		}
+		w.epoch++
 		w.answers(1, counts(row.counter))
 		if j := w.job(id); JobState(j.State) != row.state || j.Printed != row.out || j.InDoubt.GetLast() != row.last {
 			t.Errorf("%+v: job is %s with %d out, in doubt: %v", row, JobState(j.State), j.Printed, j.InDoubt)
@@ -244,8 +246,7 @@ func TestCounterShowsLessThanWasTaken(t *testing.T) {
 		version, counted, out uint32
 		want                  JobState
 	}{{Version, 0, 0, Held}, {Version, 2, 1, Held}, {Version, 4, 4, Processing}, {firstVersion, 2, 2, Processing}} {
-		w := newWorld(t)
-		w.raise(c.version)
+		w := newWorldAt(t, c.version)
 		w.must(setPrinter("p", &queuepb.PrinterSettings{Devices: []string{"socket://a"}}))
 		w.answers(1, &queuepb.Resume{Class: uint32(Counted), Counts: true, Counter: 100})
 		id := w.send(submitPages("p", 8, 1, 8))
@@ -288,7 +289,6 @@ func TestResetAndThenTakeover(t *testing.T) {
 func TestTwoSheetsAreNotTakenForTwoSides(t *testing.T) {
 	for traits, want := range map[Traits]string{0: "counter-lags", CountsSides: ""} {
 		w := newWorld(t)
-		w.must(w.tag(&queuepb.Command{Body: &queuepb.Command_RaiseVersion{RaiseVersion: &queuepb.RaiseVersion{Version: Version}}}))
 		w.must(setPrinter("p", &queuepb.PrinterSettings{Devices: []string{"socket://a"}}))
 		w.answers(1, counterAt(100))
 		w.must(w.tag(&queuepb.Command{Body: &queuepb.Command_Report{Report: &queuepb.Report{Device: 1, Token: w.devices[1].Token, Traits: new(uint32(traits))}}}))

@@ -30,8 +30,7 @@ func TestCounterAfterRestart(t *testing.T) {
 		{"older members apply the old rule", OutageVersion - 1, 0, 0, 0, 0, 0, ""},
 	} {
 		t.Run(c.name, func(t *testing.T) {
-			w := newWorld(t)
-			w.raise(c.version)
+			w := newWorldAt(t, c.version)
 			id := w.announceCounted(5, false)
 			must(t, w.sent(1, 0, c.sent))
 			w.epoch++
@@ -58,7 +57,6 @@ func (w *world) announceCounted(units uint32, skips bool) (job uint64) {
 
 func TestRestartWithNothingInFlight(t *testing.T) {
 	w := newWorld(t)
-	w.raise(Version)
 	id := w.announceCounted(5, false)
 	must(t, w.sent(1, 4, 4))
 	w.answers(1, &queuepb.Resume{Class: uint32(Counted), Counts: true, Counter: 100, MayHaveRestarted: true})
@@ -69,7 +67,6 @@ func TestRestartWithNothingInFlight(t *testing.T) {
 func TestRestartInADocument(t *testing.T) {
 	for counted, want := range map[uint64]JobState{0: Held, 2: Processing} {
 		w := newWorld(t)
-		w.raise(Version)
 		id := w.announceCounted(1, true)
 		must(t, w.sent(1, 0, 1))
 		w.answers(1, &queuepb.Resume{Class: uint32(Counted), Counts: true, Counter: 100 + counted, Skips: true, MayHaveRestarted: true})
@@ -82,7 +79,6 @@ func TestRestartInADocument(t *testing.T) {
 // The next leader must not take a quick answer for proof if the connection had broken before its predecessor died.
 func TestWatcher(t *testing.T) {
 	w := newWorld(t)
-	w.raise(Version)
 	w.announceCounted(5, false)
 	term := w.Drive(1).Token.Term
 	want := func(watcher uint64, when string) {
@@ -110,7 +106,6 @@ func TestNextJobKnowsTheSizeOfATornReceipt(t *testing.T) {
 		fill            int64
 	}{{formatReceipt, "other", 0}, {formatReceipt, "document-unfinished", 1 << 20}, {"application/octet-stream", "other", 1 << 20}} {
 		w := newWorld(t)
-		w.raise(Version)
 		w.must(setPrinter("p", &queuepb.PrinterSettings{Devices: []string{"socket://a"}, InDoubt: "skip"}))
 		w.answers(1, &queuepb.Resume{Class: uint32(Blind)})
 		receipt := submitPages("p", 1, 1, 1)

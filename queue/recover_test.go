@@ -1,6 +1,7 @@
 package queue
 
 import (
+	"cmp"
 	"testing"
 
 	"printq/queue/queuepb"
@@ -11,6 +12,7 @@ func TestResumeMark(t *testing.T) {
 	const self = 1000 // stands for the current attempt
 	for _, c := range []struct {
 		name     string
+		version  uint32 // 0: the newest
 		recorded uint32
 		mark     *queuepb.Mark
 		epoch    string
@@ -38,7 +40,8 @@ func TestResumeMark(t *testing.T) {
 		{name: "that does not map: copy", mark: &queuepb.Mark{Attempt: self, Copy: 3, Page: 1}, state: Held, reason: reasonInDoubt, closing: true},
 		{name: "that does not map: page", mark: &queuepb.Mark{Attempt: self, Copy: 1, Page: 3}, state: Held, reason: reasonInDoubt, closing: true},
 		{name: "another epoch, policy reprint", policy: "reprint", recorded: 1, epoch: "e2", state: Processing, reason: reasonPrinting, printed: 1, bound: true},
-		{name: "another epoch, policy skip", policy: "skip", recorded: 1, epoch: "e2", state: Processing, reason: reasonPrinting, printed: 2, bound: true},
+		{name: "another epoch, policy skip", policy: "skip", recorded: 1, epoch: "e2", state: Completed, reason: reasonWarnings, printed: 4},
+		{name: "another epoch, policy skip, version 12", version: PaperVersion - 1, policy: "skip", recorded: 1, epoch: "e2", state: Processing, reason: reasonPrinting, printed: 2, bound: true},
 		{name: "another epoch, policy skip, last unit", policy: "skip", recorded: 3, epoch: "e2", state: Completed, reason: reasonWarnings, printed: 4},
 		{name: "closed early, stopping", stopping: cancelJob(1), mark: &queuepb.Mark{Attempt: self, Copy: 1, Page: 1, Closed: true}, state: Canceled, reason: reasonCanceled, printed: 1},
 		{name: "closed early, holding", stopping: holdJob(1), mark: &queuepb.Mark{Attempt: self, Copy: 1, Page: 1, Closed: true}, state: Held, reason: reasonHold, printed: 1},
@@ -50,7 +53,7 @@ func TestResumeMark(t *testing.T) {
 		{name: "in doubt while held", stopping: holdJob(1), policy: "reprint", epoch: "e2", state: Held, reason: reasonInDoubt},
 	} {
 		t.Run(c.name, func(t *testing.T) {
-			w := setUp(t, &queuepb.PrinterSettings{InDoubt: c.policy})
+			w := setUpAt(t, cmp.Or(c.version, Version), &queuepb.PrinterSettings{InDoubt: c.policy})
 			w.submit("p", 2, 2)
 			attempt := w.Drive(1).Work.Attempt
 			if c.recorded > 0 {
@@ -106,7 +109,6 @@ func TestUnclearMark(t *testing.T) {
 // document, except that the attempt is open.
 func TestMarkOfAForgottenPlan(t *testing.T) {
 	w := setUp(t, nil)
-	w.raise(Version)
 	id := w.send(submitPages("p", 1, 1, 2))
 	w.takeOver(1, &queuepb.Mark{Attempt: w.Drive(1).Work.Attempt, Copy: 1, Page: 1}, "e1")
 	w.is(id, Held, reasonInDoubt)

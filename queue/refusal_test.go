@@ -15,7 +15,7 @@ import (
 
 // Two members whose programs word every sentence differently agree on lines, chain, digest and records.
 func TestRewordedSentences(t *testing.T) {
-	a := newWorld(t)
+	a := newWorldAt(t, firstVersion)
 	g := &gibberish{rnd: rand.New(rand.NewPCG(5, 8)), w: a}
 	refused := map[string]bool{}
 	for range 20_000 {
@@ -39,7 +39,7 @@ func TestRewordedSentences(t *testing.T) {
 	for code, s := range sentences {
 		sentences[code] = sentence{s.kind, "reworded"}
 	}
-	b := newWorld(t)
+	b := newWorldAt(t, firstVersion)
 	for i, e := range a.log {
 		for _, o := range b.replay(e).Outcomes {
 			if o.Err != nil && !strings.HasPrefix(o.Err.Error(), "reworded") {

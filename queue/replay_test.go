@@ -18,7 +18,7 @@ func TestReplayV1(t *testing.T) {
 	must(t, err)
 	var entries []Entry
 	must(t, json.NewDecoder(z).Decode(&entries))
-	w, digests := newWorld(t), uint64(0)
+	w, digests := newWorldAt(t, firstVersion), uint64(0)
 	for _, e := range entries {
 		w.replay(e)
 		digests += w.Digest()

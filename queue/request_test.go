@@ -47,8 +47,7 @@ func TestDeadline(t *testing.T) {
 }
 
 func TestOlderVersionsIgnoreDeadlineAndRequest(t *testing.T) {
-	w := setUp(t, nil)
-	w.raise(ClientVersion)
+	w := setUpAt(t, ClientVersion, nil)
 	for _, secret := range []string{"a", "b"} {
 		c := asRequest("r", addToken(secret, "ann", "submit"))
 		c.Deadline = 1

@@ -13,7 +13,6 @@ import (
 // blindWorld returns a world of the newest version whose printer p has so many blind devices.
 func blindWorld(t *testing.T, settings *queuepb.PrinterSettings, devices uint64) *world {
 	w := newWorld(t)
-	w.raise(Version)
 	w.blindPrinter(settings, devices)
 	return w
 }
@@ -228,7 +227,7 @@ func TestDefaultPolicy(t *testing.T) {
 		"-": "hold", "- raise -": "hold", "reprint raise -": "hold", "- raise wait -": "wait",
 		"raise -": "wait", "raise - -": "wait", "raise hold -": "hold", "raise skip -": "wait",
 	} {
-		w := newWorld(t)
+		w := newWorldAt(t, firstVersion)
 		for step := range strings.FieldsSeq(steps) {
 			if step == "raise" {
 				w.raise(Version)

@@ -38,8 +38,7 @@ func (w *world) restoreAs(r Restoration) Result {
 func trays(t *testing.T) *world { return traysAt(t, Version) }
 
 func traysAt(t *testing.T, version uint32) *world {
-	w := newWorld(t)
-	w.raise(version)
+	w := newWorldAt(t, version)
 	for i, name := range []string{"p", "q"} {
 		w.must(setPrinter(name, &queuepb.PrinterSettings{Devices: []string{"tray:/" + name}}))
 		w.takeOver(uint64(i+1), &queuepb.Mark{Closed: true}, "e1")
@@ -293,7 +292,7 @@ func TestLastBackup(t *testing.T) {
 
 // TestGoldenV4 fixes what cluster version 4 added. The checkpoint covers its records.
 func TestGoldenV4(t *testing.T) {
-	w := newWorld(t)
+	w := newWorldAt(t, firstVersion)
 	w.Found([]*Member{{Id: 2}})
 	w.raise(4)
 	w.must(setPrinter("p", &queuepb.PrinterSettings{Devices: []string{"tray:/a"}}))

@@ -33,8 +33,7 @@ func withoutPrinter(name string) *queuepb.Command {
 
 // routed returns a world with the printers p and q, whose blind devices are 1 and 2, and the alias a of p.
 func routed(t *testing.T) *world {
-	w := newWorld(t)
-	w.raise(FleetVersion)
+	w := newWorldAt(t, FleetVersion)
 	w.blindPrinter(&queuepb.PrinterSettings{}, 1)
 	w.must(setPrinter("q", &queuepb.PrinterSettings{Devices: []string{"socket://q"}, InDoubt: "reprint"}))
 	w.answers(2, &queuepb.Resume{Class: uint32(Blind)})
@@ -184,7 +183,7 @@ func TestGoldenV5Routes(t *testing.T) {
 // TestRandomRoutes changes routes among random entries, and replays them into a state that is reloaded now and then.
 func TestRandomRoutes(t *testing.T) {
 	rapid.Check(t, func(r *rapid.T) {
-		a, b := newWorld(t), newWorld(t)
+		a, b := newWorldAt(t, firstVersion), newWorldAt(t, firstVersion)
 		g := &gibberish{rnd: rand.New(rand.NewPCG(rapid.Uint64().Draw(r, "seed"), 0)), w: a}
 		name := func() string { return fmt.Sprint("p", g.n(2)) }
 		a.raise(Version)

@@ -19,7 +19,7 @@ func signOut(user string, s *queuepb.SignOut) *queuepb.Command {
 }
 
 func withSessions(t *testing.T) *world {
-	w := setUp(t, nil)
+	w := setUpAt(t, firstVersion, nil)
 	w.raise(SessionVersion)
 	return w
 }
@@ -110,8 +110,7 @@ func TestSignOutRefusals(t *testing.T) {
 			t.Errorf("%v: %v", c, err)
 		}
 	}
-	old := setUp(t, nil)
-	old.raise(ClientVersion)
+	old := setUpAt(t, ClientVersion, nil)
 	if _, err := old.ask(signOut("ann", browserSession(1, w.now))); err == nil {
 		t.Errorf("cluster version %d accepts a sign-out", ClientVersion)
 	}

@@ -53,8 +53,7 @@ func TestSiteIsPartOfAddress(t *testing.T) {
 }
 
 func TestSiteCountsFromItsVersion(t *testing.T) {
-	w := newWorld(t)
-	w.raise(ConfirmVersion)
+	w := newWorldAt(t, ConfirmVersion)
 	w.must(withDevices("p", till))
 	w.takeOver(1, &queuepb.Mark{Closed: true}, "e1")
 	w.drain()

@@ -27,8 +27,7 @@ func notified(m *queuepb.Notified) *queuepb.Command {
 
 // TestGoldenV5Targets fixes the lines of targets. The checkpoint covers their records.
 func TestGoldenV5Targets(t *testing.T) {
-	w := newWorld(t)
-	w.raise(FleetVersion)
+	w := newWorldAt(t, FleetVersion)
 	w.must(addTarget("hook", "ward3-*"))
 	mail := addTarget("desk")
 	mail.GetAddTarget().Settings.Mail = &queuepb.MailSettings{From: "printq@example.org", To: []string{"desk@example.org"}, Delay: 30e9}
@@ -43,7 +42,7 @@ func TestGoldenV5Targets(t *testing.T) {
 }
 
 func TestTargetsAreChecked(t *testing.T) {
-	w := newWorld(t)
+	w := newWorldAt(t, firstVersion)
 	refused := func(c *queuepb.Command, want error) {
 		t.Helper()
 		if _, err := w.ask(c); !errors.Is(err, want) {
@@ -66,8 +65,7 @@ func TestTargetsAreChecked(t *testing.T) {
 }
 
 func TestNotified(t *testing.T) {
-	w := newWorld(t)
-	w.raise(FleetVersion)
+	w := newWorldAt(t, FleetVersion)
 	w.must(addTarget("a"))
 	first := w.Targets()[0].Id
 	w.must(removeTarget("a"))
@@ -109,8 +107,7 @@ func TestNotified(t *testing.T) {
 }
 
 func TestTroubles(t *testing.T) {
-	w := newWorld(t)
-	w.raise(FleetVersion)
+	w := newWorldAt(t, FleetVersion)
 	w.must(setPrinter("p", &queuepb.PrinterSettings{Devices: []string{"tray:/a"}}))
 	w.takeOver(1, &queuepb.Mark{Closed: true}, "e1")
 	id := w.submit("p", 3, 1)
@@ -163,8 +160,7 @@ func TestTargetsInVersion9(t *testing.T) {
 	resume := func(name string) *queuepb.Command {
 		return &queuepb.Command{Body: &queuepb.Command_ResumeTarget{ResumeTarget: &queuepb.ResumeTarget{Name: name}}}
 	}
-	w := newWorld(t)
-	w.raise(ClientVersion)
+	w := newWorldAt(t, ClientVersion)
 	w.must(slack("a"))
 	if _, err := w.ask(resume("a")); !errors.Is(err, ErrVoid) || w.Targets()[0].Settings.Slack {
 		t.Errorf("version 8 has %v: %v", w.Targets()[0], err)

@@ -17,7 +17,7 @@ import (
 // without their variable parts, and the changed drives.
 func TestTranscripts(t *testing.T) {
 	datadriven.Walk(t, "testdata/transcripts", func(t *testing.T, path string) {
-		p := &play{world: newWorld(t)}
+		p := &play{world: newWorldAt(t, firstVersion)}
 		datadriven.RunTest(t, path, func(t *testing.T, d *datadriven.TestData) string {
 			p.TB, p.out = t, strings.Builder{}
 			p.run(d)

@@ -135,7 +135,6 @@ func TestAddedDeviceTakesUnsentJob(t *testing.T) {
 
 func TestStandbyTakesOverFromStoppedDevice(t *testing.T) {
 	w := newWorld(t)
-	w.raise(Version)
 	w.must(setPrinter("p", &queuepb.PrinterSettings{Devices: []string{"tray:/a", "tray:/b"}, Pool: poolStandby}))
 	w.takeOver(1, &queuepb.Mark{Closed: true}, "e1")
 	first, second := w.submit("p", 3, 1), w.submit("p", 1, 1)
@@ -149,8 +148,7 @@ func TestStandbyTakesOverFromStoppedDevice(t *testing.T) {
 
 // Before PaperVersion, the rest of a job has to step aside. It follows a redirect whether it is resolved before that, or after.
 func TestResolvedJobStepsAsideToTarget(t *testing.T) {
-	w := newWorld(t)
-	w.raise(SiteVersion)
+	w := newWorldAt(t, SiteVersion)
 	w.blindPrinter(&queuepb.PrinterSettings{}, 1)
 	w.must(replacing("q", "socket://q"))
 	w.answers(2, &queuepb.Resume{Class: uint32(Blind)})
@@ -185,7 +183,6 @@ func TestAttemptsOfAJobHaveDifferentNumbers(t *testing.T) {
 // Pages of a document may be out although no unit is.
 func TestPartOfUnitCountsAsSent(t *testing.T) {
 	w := newWorld(t)
-	w.raise(Version)
 	w.must(replacing("p", "socket://a"))
 	w.answers(1, &queuepb.Resume{Class: uint32(Counted), Counts: true, Skips: true})
 	id := w.send(submitPages("p", 1, 1, 5))
@@ -314,8 +311,7 @@ func TestUnsentJobCanBeChanged(t *testing.T) {
 	w.reports(1, "media-empty")
 	w.refusesWith("job-printing", setJob(id, twice))
 
-	w = newWorld(t)
-	w.raise(ClientVersion - 1)
+	w = newWorldAt(t, ClientVersion-1)
 	w.blindPrinter(&queuepb.PrinterSettings{}, 1)
 	id = w.submit("p", 3, 1)
 	w.reports(1, Offline)

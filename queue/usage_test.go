@@ -13,8 +13,7 @@ import (
 
 // counting returns a world in the first version that counts paper.
 func counting(t *testing.T) *world {
-	w := newWorld(t)
-	w.raise(UsageVersion)
+	w := newWorldAt(t, UsageVersion)
 	return w
 }
 
@@ -119,8 +118,7 @@ func TestUsageByThePrintersReport(t *testing.T) {
 		"sides=10 sheets=5":  document(pcl, 1, 1, 0, "sides=two-sided-long-edge"),
 		"sides=3 sheets=3":   document(pcl, 1, 1, 3), // the pages are known
 	} {
-		w := newWorld(t)
-		w.raise(PaperVersion)
+		w := newWorldAt(t, PaperVersion)
 		w.fencedAt("p", 1)
 		w.send(submit)
 		d := w.Drive(1)
@@ -340,8 +338,7 @@ func TestUsageByDevice(t *testing.T) {
 		w.uses("p labels=2 sent completed")
 	})
 	t.Run("a tray ignores sides", func(t *testing.T) {
-		w := setUp(t, nil)
-		w.raise(UsageVersion)
+		w := setUpAt(t, UsageVersion, nil)
 		w.send(document(pdf, 1, 1, 5, twoSided))
 		must(t, w.warns(w.Drive(1).Work.Attempt, &queuepb.Warning{Option: "sides", Code: warningUnsupported}))
 		w.planPages(1, 5, "")
@@ -365,8 +362,7 @@ func TestUsageOfSeveralDocuments(t *testing.T) {
 
 // An attempt that is under way counts from its first page. One that ended before the upgrade is outside the counted time.
 func TestUsageAcrossUpgrade(t *testing.T) {
-	w := newWorld(t)
-	w.raise(UsageVersion - 1)
+	w := newWorldAt(t, UsageVersion-1)
 	w.blindPrinter(&queuepb.PrinterSettings{InDoubt: "hold"}, 1)
 	doubted, running := w.send(submitPages("p", 6, 1, 6)), w.send(submitPages("p", 4, 1, 4))
 	w.breakAt(1, 4)

@@ -93,7 +93,7 @@ func schema(version uint32) map[string]bool {
 }
 
 func TestVersionIsHeld(t *testing.T) {
-	w := newWorld(t)
+	w := newWorldAt(t, firstVersion)
 	hold := func(hold bool) {
 		w.must(&queuepb.Command{Body: &queuepb.Command_HoldVersion{HoldVersion: &queuepb.HoldVersion{Hold: hold}}})
 	}

@@ -10,7 +10,7 @@ import (
 )
 
 func TestWaits(t *testing.T) {
-	w := setUp(t, nil)
+	w := setUpAt(t, firstVersion, nil)
 	a, b, c := w.submit("p", 2, 1), w.submit("p", 1, 1), w.submit("p", 1, 1)
 	w.must(holdJob(c))
 	d := w.submit("p", 1, 1)
@@ -129,7 +129,7 @@ func TestNoPageNamesOptions(t *testing.T) {
 
 // A release starts over, so a job that was held while it printed says how to print only the rest.
 func TestHeldJobSaysHowToContinue(t *testing.T) {
-	w := setUp(t, nil)
+	w := setUpAt(t, firstVersion, nil)
 	id := w.submit("p", 4, 1)
 	w.printed(1, 1)
 	w.must(holdJob(id))
@@ -180,7 +180,6 @@ func TestCausesAndRemedies(t *testing.T) {
 		{func(w *world) { w.printed(1, 1); w.deviceSays(1, Offline); w.must(cancelJob(1)) }, 1, "stopping [force] cannot-stop: check its power and cable"},
 	} {
 		w := setUp(t, nil)
-		w.raise(Version)
 		w.submit("p", 3, 1)
 		w.submit("p", 1, 1)
 		c.event(w)
@@ -195,7 +194,6 @@ func TestCausesAndRemedies(t *testing.T) {
 // Every answer to a submit explains its job.
 func TestWaitAllocatesLittle(t *testing.T) {
 	w := setUp(t, nil)
-	w.raise(Version)
 	var id uint64
 	for range 3 * manyBefore {
 		id = w.submit("p", 1, 1)
