@@ -2,8 +2,8 @@ package queue
 
 import (
 	"slices"
-	"time"
 
+	"printq/internal/device/evidence"
 	"printq/queue/queuepb"
 )
 
@@ -42,16 +42,14 @@ func (t *transition) recoverAhead(d *device, m *queuepb.Resume, replaced bool, b
 		t.recoverAtHead(d, m.Mark, same)
 		return
 	}
-	addsUp := same && t.addsUp(d, m)
+	counter, due := t.counterFacts(d, m, d.ahead[0], !same), d.Due // the first doubt resets d.Due
+	counter.Labels = d.Ahead[0].Batch != nil
 	for len(d.ahead) > 0 {
 		a, j := d.Ahead[0], d.ahead[0]
 		printer, restore := j.Printer, d.focus(a.Attempt)
-		switch {
-		case !addsUp || m.Counter <= a.Counter:
-			t.inDoubt(d, 1, "jobs-together")
-		case a.MayBeTorn:
-			t.inDoubt(d, 1, "page-torn")
-		default:
+		if e := evidence.Judge(factsAhead(counter, a, due)); e.Doubt != 0 {
+			t.inDoubt(d, 1, e.Why)
+		} else {
 			t.noteUnwatched(j, m.Unwatched)
 			j.Printed = 1
 			t.complete(d)
@@ -95,14 +93,14 @@ func (t *transition) recoverAtHead(d *device, mark *queuepb.Mark, same bool) {
 	}
 }
 
-// addsUp reports whether the counter shows that no sheet is missing. A label count may be lower than what was announced, because
-// the driver has already compared it with the labels that arrived (Batch.Due).
-func (t *transition) addsUp(d *device, m *queuepb.Resume) bool {
-	restarted := m.MayHaveRestarted && !OnSince(time.Duration(m.UptimeSeconds)*time.Second, time.Duration(t.time-d.ahead[0].Began))
-	if d.class() != Counted || !m.Counts || d.Due == 0 || restarted || d.has(NoReprint) {
-		return false
+// factsAhead completes the facts about the counter for a job ahead. due is the count once all jobs in the printer are out; 0: unknown.
+func factsAhead(f evidence.Facts, a *queuepb.JobAhead, due uint64) evidence.Facts {
+	f.Ahead, f.Announced, f.PerUnit = true, 1, 1
+	f.Before, f.Total = evidence.Reading{Known: due != 0, Count: a.Counter}, due
+	if !a.MayBeTorn {
+		f.Arrived = 1
 	}
-	return m.Counter == d.Due || d.Ahead[0].Batch != nil && m.Counter < d.Due
+	return f
 }
 
 // together returns the jobs that were in the printer with one that is now in doubt, itself included; nil: it was alone. The device

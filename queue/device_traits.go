@@ -1,6 +1,9 @@
 package queue
 
-import "printq/queue/queuepb"
+import (
+	"printq/internal/device/evidence"
+	"printq/queue/queuepb"
+)
 
 // Traits is a set of facts about a printer that it cannot be asked for, and that show only while it prints. They say how far
 // its counter can be trusted, so they must outlast the leader that has seen them.
@@ -30,7 +33,7 @@ func (t Traits) MayCountOthers() bool { return t&(Shared|CountsLate) != 0 }
 
 // MayBeSheets reports whether a page counter that has risen while so many two-sided sheets were sent may have counted sheets.
 func (t Traits) MayBeSheets(rise uint64, sheets int) bool {
-	return t&CountsSides == 0 && rise > 0 && rise <= uint64(sheets)
+	return t&CountsSides == 0 && evidence.FitsSheets(rise, uint64(sheets))
 }
 
 func (d *device) has(trait Traits) bool { return Traits(d.Traits)&trait != 0 }

@@ -73,7 +73,7 @@ func (d *device) lastInFlight() uint32 {
 func (t *transition) endUnclear(d *device, m *queuepb.Done) {
 	j, p, last := d.job, d.job.pieces(), d.lastInFlight()
 	if d.class() == Fenced {
-		last = j.cutOff(m.Further).doubt
+		last = j.cutOff(m.Further).Doubt
 	}
 	sent := p.in(cmp.Or(last, j.total()))
 	most := sent

@@ -3,6 +3,7 @@ package queue
 import (
 	"math"
 
+	"printq/internal/device/evidence"
 	"printq/queue/queuepb"
 )
 
@@ -97,10 +98,10 @@ func (t *transition) recoverFenced(d *device, m *queuepb.Resume, amnesia bool) (
 }
 
 // cutOff returns a doubt about the next unit and that many further ones (R37).
-func (j *job) cutOff(further uint32) evidence {
-	e := evidence{doubt: j.Printed + 1 + min(further, j.total()-j.Printed-1), why: "cut-off"}
+func (j *job) cutOff(further uint32) evidence.Verdict {
+	e := evidence.Verdict{Doubt: j.Printed + 1 + min(further, j.total()-j.Printed-1), Why: "cut-off"}
 	if further > 0 && isLabelFormat(j.Format) {
-		e.why = "labels-gap"
+		e.Why = "labels-gap"
 	}
 	return e
 }

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"math"
 
+	"printq/internal/device/evidence"
 	"printq/queue/queuepb"
 )
 
@@ -24,26 +25,26 @@ const (
 
 // doubtUnits ends the attempt in doubt as the evidence says, less the labels that were seen to print. It does nothing, and
 // reports false, if those are all.
-func (t *transition) doubtUnits(d *device, seen *queuepb.Drain, e evidence) bool {
+func (t *transition) doubtUnits(d *device, seen *queuepb.Drain, e evidence.Verdict) bool {
 	j := d.job
 	if seen == nil || !isLabelFormat(j.Format) {
-		t.inDoubt(d, e.doubt, e.why, e.values...)
+		t.inDoubt(d, e.Doubt, e.Why, e.Values...)
 		return true
 	}
 	d.notePart(j.Printed, seen.Part)
 	reprints := j.Stopping == notStopping && j.printer.Settings.GetInDoubt() == "reprint"
-	from, end := j.piecesOut(), j.pieces().in(e.doubt)
-	left, likely := end-from, j.likelyOut(seen, e.doubt)
+	from, end := j.piecesOut(), j.pieces().in(e.Doubt)
+	left, likely := end-from, j.likelyOut(seen, e.Doubt)
 	switch {
-	case t.reprintsUnattended(j) && d.sawBatchFinish(seen, e.doubt):
+	case t.reprintsUnattended(j) && d.sawBatchFinish(seen, e.Doubt):
 		return false
-	case likely == unknownLabels, seen.First == 0, seen.First > left, e.doubt != j.Printed+1, !d.batchIsWhole():
+	case likely == unknownLabels, seen.First == 0, seen.First > left, e.Doubt != j.Printed+1, !d.batchIsWhole():
 	case seen.Last == 0 && reprints: // the other policies allow for a batch of another host
 		return false
 	case seen.Last < left-1 && (reprints || j.insideUnit()):
 		j.PrintedPiece = end - seen.Last - 1 // Last may leave out the label that was printing
 	}
-	t.inDoubtNear(d, likely, e.doubt, e.why, e.values...)
+	t.inDoubtNear(d, likely, e.Doubt, e.Why, e.Values...)
 	return true
 }
 

@@ -1,6 +1,11 @@
 package device
 
-import "errors"
+import (
+	"errors"
+
+	"printq/internal/device/evidence"
+	"printq/queue"
+)
 
 // ErrLate is an error of Window.Next: the unit has not arrived. The window ends before it, and the next one may use the connection.
 var ErrLate = errors.New("the next unit has not arrived")
@@ -56,12 +61,21 @@ func (f Flight) Further(out int) int { return max(0, f.Sent-out-1) }
 // the units that arrived whole: with fewer pages any of them may be missing, and a further page may be torn.
 func (f Flight) Pages(out int, rise uint64, perUnit int) (units int, certain bool) {
 	units = max(f.Whole, out)
-	return units, perUnit > 0 && rise == uint64((units-f.From)*perUnit)
+	return units, perUnit > 0 && f.proves(units, out, rise, evidence.Facts{PerUnit: uint32(perUnit), Announced: uint32(units + 1)})
 }
 
 // Labels returns how many single labels are out if the label count has risen by that much, and whether that leaves no doubt.
 // The caller must have ruled out a gap among them (queue.Batch.Due).
 func (f Flight) Labels(out int, rise uint64) (units int, certain bool) {
 	units = f.From + int(rise)
-	return units, rise <= uint64(f.Sent-f.From) && units >= max(f.Whole, out)
+	return units, f.proves(units, out, rise, evidence.Facts{Labels: true, PerUnit: 1, Announced: uint32(f.Sent)})
+}
+
+// proves reports whether a rise of a sound counter shows that exactly so many units are out. e describes the units.
+func (f Flight) proves(units, out int, rise uint64, e evidence.Facts) bool {
+	e.Version, e.Agent, e.HasCounter = queue.Version, true, true
+	e.Base, e.Recorded, e.Arrived = uint32(f.From), uint32(f.From), uint32(max(f.Whole, out))
+	e.Before.Known, e.Now = true, evidence.Reading{Known: true, Count: rise}
+	v := evidence.Judge(e)
+	return v.Doubt == 0 && int(v.Out) == units
 }

@@ -3,10 +3,12 @@ package head
 import (
 	"context"
 	"io"
+	"math"
 	"os"
 	"strings"
 	"time"
 
+	"printq/internal/device/evidence"
 	"printq/printer/device"
 	"printq/printer/document"
 	"printq/printer/internal/risk"
@@ -77,36 +79,30 @@ func (b *begun) since(boot string) time.Time {
 
 // counted returns how many units are out by the printer's answer about the window that was begun, and whether that leaves no doubt.
 func (r *record) counted(s device.State, now time.Time) (out int, certain bool) {
-	b, rise := r.Begun, s.Counter-r.Begun.Counter
-	switch several := b.Flight.Several(); {
-	case r.Traits&queue.CountsShort != 0, b.Follows:
-	case !several && b.Flight.Whole == b.Flight.From && b.disproved(s, now):
-		return r.out(), true
-	case b.Labels && r.Traits&queue.NoReprint != 0:
-	case b.proved(s, now):
-		return b.Unit.number(), true
-	case !b.Unit.inRun(), b.Spoiled, b.Lost, s.Counter < b.Counter, !b.roseBy(rise, s, now):
-	case b.Labels && several:
-		return b.Flight.Labels(r.out(), rise)
-	case b.Unit.Run.Pages > 1 && r.Traits.MayBeSheets(rise, (b.Flight.Sent-b.Flight.From)*((b.Unit.Run.Pages+1)/2)):
-	case !b.Labels && !b.Broken: // a printer that ends its connection may lose what it has acknowledged
-		return b.Flight.Pages(r.out(), rise, b.Unit.Run.Pages)
+	v := evidence.Judge(r.facts(s, now))
+	return int(v.Out), v.Doubt == 0
+}
+
+// facts returns what is known about the window that was begun.
+func (r *record) facts(s device.State, now time.Time) evidence.Facts {
+	b, first := r.Begun, r.Begun.Unit.number()
+	stayedOn := !b.At.IsZero() && queue.OnSince(s.Uptime, now.Sub(b.At))
+	f := evidence.Facts{
+		Version: queue.Version, Agent: true, HasCounter: true, Labels: b.Labels,
+		Base: uint32(first - 1), Recorded: uint32(r.out()), Arrived: uint32(max(b.Flight.Whole, r.out())), Announced: uint32(max(b.Flight.Sent, first)),
+		Before: evidence.Reading{Known: b.Counts, Count: b.Counter}, Now: evidence.Reading{Known: s.Counts, Count: s.Counter},
+		CountsSides: r.Traits&queue.CountsSides != 0, CountsShort: r.Traits&queue.CountsShort != 0, NoReprint: r.Traits&queue.NoReprint != 0,
+		Restarted: s.MayHaveRestarted && !stayedOn, Follows: b.Follows, Disturbed: b.Spoiled || b.Lost, Broken: b.Broken,
 	}
-	return 0, false
-}
-
-// disproved reports whether the printer's answer shows that the unit did not come out.
-func (b *begun) disproved(s device.State, now time.Time) bool { return b.roseBy(0, s, now) }
-
-// proved reports whether it shows that all labels of the unit came out.
-func (b *begun) proved(s device.State, now time.Time) bool {
-	return b.Due > 0 && b.roseBy(b.Due, s, now)
-}
-
-// roseBy reports whether the printer's counter has risen by exactly n, and it has not restarted, which may lose counts (rule R20).
-func (b *begun) roseBy(n uint64, s device.State, now time.Time) bool {
-	stayedOn := !s.MayHaveRestarted || !b.At.IsZero() && queue.OnSince(s.Uptime, now.Sub(b.At))
-	return b.Counts && s.Counts && s.Counter == b.Counter+n && stayedOn
+	switch {
+	case b.Labels && b.Flight.Several():
+		f.PerUnit = 1
+	case b.Labels && b.Due <= math.MaxUint32:
+		f.PerUnit = uint32(b.Due)
+	case !b.Labels && b.Unit.inRun(): // an agent does not know the sides, so any unit of several pages may be two-sided
+		f.PerUnit, f.TwoSided = uint32(b.Unit.Run.Pages), b.Unit.Run.Pages > 1
+	}
+	return f
 }
 
 // labelsIn returns by how much a unit raises the label count, or 0 if that would not show that it is out.

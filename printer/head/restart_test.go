@@ -39,7 +39,8 @@ func TestBegunAtAnUnknownTime(t *testing.T) {
 	}
 	answer := device.State{Counts: true, MayHaveRestarted: true, Uptime: 24 * time.Hour}
 	for name, at := range map[string]time.Time{"an older head's record": {}, "a clock that went back": now.Add(time.Hour)} {
-		if b := (&begun{Counts: true, At: at}); b.disproved(answer, now) {
+		r := record{Begun: &begun{Unit: Unit{Attempt: 7, Copy: 1, Page: 1, PerCopy: 1}, Counts: true, At: at}}
+		if _, certain := r.counted(answer, now); certain {
 			t.Errorf("%s: the unit is said not to be out", name)
 		}
 	}
