@@ -28,6 +28,7 @@ var walls = []wall{
 	{of: "printq/queue", never: []string{"printq"}, allowed: []string{"printq/queue", "printq/internal/device/evidence", "printq/internal/device/decision"}},
 	// Without the package time, a decision table cannot read a clock.
 	{of: "printq/internal/device/evidence", never: []string{"printq", "time"}, allowed: []string{"printq/internal/device/decision"}},
+	{of: "printq/printer/internal/risk", never: []string{"printq", "time"}, allowed: []string{"printq/internal/device/decision"}},
 	{of: "printq/log", never: []string{"printq/queue", "printq/node", "printq/http", "printq/printer"}},
 	{of: "printq/printer", never: []string{"printq/node", "printq/http"}},
 	{of: "printq/node", never: []string{"printq/http", "printq/printer"}},

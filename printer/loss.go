@@ -26,16 +26,15 @@ var riskWarnings = [...]ticket.Warning{
 		"all pages that it had received: check that no page is missing"},
 }
 
-func (c *Core) confirmsNothing() bool {
-	s := &c.session.state
-	return (s.Class == queue.Blind || s.Relays) && !s.Confirms
-}
+func (c *Core) uncountedLaser() bool { return c.session.state.RiskKind().UncountedLaser() }
+func (c *Core) watchedLaser() bool   { return c.session.state.RiskKind() == risk.ReportingLaser }
 
-func (c *Core) uncountedLaser() bool { return c.confirmsNothing() && c.session.state.Options.PJL }
-
-// watchedLaser reports whether the device is an uncounted laser that answers. A print head does not say whether its printer does.
-func (c *Core) watchedLaser() bool {
-	return c.uncountedLaser() && (c.session.state.Reports || c.session.state.Relays)
+// noteRisk records the risk of an event to the units of an attempt, and returns it.
+func (c *Core) noteRisk(w *queue.Work, f risk.Facts) risk.Level {
+	f.Printer, f.OldCluster = c.session.state.RiskKind(), !w.Watched
+	level := risk.After(f)
+	c.risk.Raise(w.Attempt, level)
+	return level
 }
 
 // dropped reports whether the current attempt has to end in doubt. An older cluster only gets the warning.
@@ -64,14 +63,13 @@ func (c *Core) noteFault(now time.Time, op *Operation, err error) {
 	switch {
 	case w != nil && op.Kind == OpenDevice && (c.seemsOff(err) || w.Moving && needsAttention(err)):
 		c.foundOff = w.Attempt // only its answer tells a new leader what kind of printer it is
-	case w == nil || op.Work == nil || op.Work.Attempt != w.Attempt || !c.confirmsNothing() || c.unitsOut() == lastRest(w):
+	case w == nil || op.Work == nil || op.Work.Attempt != w.Attempt || c.unitsOut() == lastRest(w):
 	case reasonOf(err) == queue.Jammed:
-		c.risk.Raise(w.Attempt, risk.Jammed)
-	case c.seemsOff(err) && c.watchedLaser() && w.Watched:
-		c.risk.Raise(w.Attempt, risk.Dropped)
-		c.breakSession(now, op) // the next Resume tells the log
-	case offBehindAgent(err):
-		c.risk.Raise(w.Attempt, risk.Disconnected)
+		c.noteRisk(w, risk.Facts{Event: risk.Jam})
+	case c.seemsOff(err):
+		if c.noteRisk(w, risk.Facts{Event: risk.Off, ByAgent: offBehindAgent(err)}) == risk.Dropped {
+			c.breakSession(now, op) // the next Resume tells the log
+		}
 	}
 }
 
@@ -91,11 +89,11 @@ func (c *Core) inheritRisk(o device.Opening) {
 	switch {
 	case !c.watchedLaser() || out <= lastRest(w) || marked && out >= lastUnit(w):
 	case off == w.Attempt:
-		c.risk.Raise(w.Attempt, risk.Dropped)
+		c.noteRisk(w, risk.Facts{Event: risk.Returned})
 	case s.Reports && w.Watched && o.AwaitsPages() && !c.dropped():
 		c.session.rested = true
 	case s.Reports, marked && (s.Mark.Unclear || w.Holding || w.Moving):
-		c.risk.Raise(w.Attempt, risk.Unwatched)
+		c.noteRisk(w, risk.Facts{Event: risk.Left})
 	}
 }
 
@@ -124,7 +122,7 @@ func (p *planner) leaveLastUnit(w *queue.Work) {
 		return
 	}
 	if !p.allOut() && !queue.Blocking(p.trouble.reason) {
-		p.risk.Raise(w.Attempt, risk.Unwatched)
+		p.noteRisk(w, risk.Facts{Event: risk.Left})
 		p.session.printed.raise(w.Attempt, lastUnit(w))
 	}
 }
@@ -132,12 +130,9 @@ func (p *planner) leaveLastUnit(w *queue.Work) {
 // noteAbandoned warns if a job ends at an uncounted laser that has stopped. Not all of the units that count as out are on paper then,
 // so a cancel leaves them in doubt.
 func (p *planner) noteAbandoned(w *queue.Work, units int) {
-	if !p.watchedLaser() || units <= lastRest(w) || units >= lastUnit(w) || !queue.Blocking(p.drive.Reason) {
-		return
-	}
-	p.risk.Raise(w.Attempt, risk.Unwatched)
-	if w.Watched && w.Stopping && !w.Withdrawn && !w.Holding && !w.Moving {
-		p.risk.Raise(w.Attempt, risk.Dropped)
+	if lastRest(w) < units && units < lastUnit(w) && queue.Blocking(p.drive.Reason) {
+		canceled := w.Stopping && !w.Withdrawn && !w.Holding && !w.Moving
+		p.noteRisk(w, risk.Facts{Event: risk.Abandoned, Unwanted: canceled})
 	}
 }
 
@@ -155,7 +150,7 @@ func (p *planner) awaitsPages(w *queue.Work, units int) bool {
 		p.awaitRest(w, units)
 		return true
 	}
-	p.risk.Raise(w.Attempt, risk.Unwatched)
+	p.noteRisk(w, risk.Facts{Event: risk.Left})
 	return false
 }
 

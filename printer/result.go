@@ -215,7 +215,7 @@ func (c *Core) interrupt(now time.Time, op *Operation, r Result) {
 			i.sent = i.units
 		}
 		if c.drive.Class == queue.Blind && op.From > c.session.ready.base && errors.Is(r.Err, device.ErrUnreachable) && !needsAttention(r.Err) {
-			c.risk.Raise(i.attempt, risk.Disconnected)
+			c.noteRisk(w, risk.Facts{Event: risk.Broke})
 		}
 	}
 	c.interruption = i

@@ -51,6 +51,7 @@ var decided = []string{
 	"./printer/device.Choices.NeedsCRLF",
 	"./printer/device.Sent.Reported",
 	"./printer/device.Sent.Shortage",
+	"./printer/device.(*State).RiskKind",
 	"./printer/document.CountOneCopy",
 	"./printer/document.Found.CutsGroups",
 	"./printer/document.Found.Layered",

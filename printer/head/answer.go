@@ -4,6 +4,7 @@ import (
 	"encoding/json"
 
 	"printq/printer/device"
+	"printq/printer/internal/risk"
 	"printq/queue"
 )
 
@@ -34,20 +35,20 @@ func (r *record) answer() (a answer, ok bool) {
 	return a, err == nil
 }
 
-// uncountedLaser reports whether the answer is that of a PJL printer which confirms nothing.
-func (a answer) uncountedLaser() bool { return a.PJL && a.Class == queue.Blind && !a.Confirms }
+// riskKind returns the kind of printer that has answered last.
+func (r *record) riskKind() risk.Printer {
+	a, ok := r.answer()
+	s := device.State{Class: a.Class, Confirms: a.Confirms, Reports: a.Reports, Options: device.Choices{PJL: ok && a.PJL}}
+	return s.RiskKind()
+}
 
 // watchesLaser reports whether the printer is an uncounted laser that reports its state.
-func (r *record) watchesLaser() bool {
-	a, ok := r.answer()
-	return ok && a.uncountedLaser() && a.Reports
-}
+func (r *record) watchesLaser() bool { return r.riskKind() == risk.ReportingLaser }
 
 func (s *Server) hasUncountedLaser() bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	a, ok := s.store.record.answer()
-	return ok && a.uncountedLaser()
+	return s.store.record.riskKind().UncountedLaser()
 }
 
 // recordSuffices reports whether a request needs nothing of the printer, whose last answer then stands in. The next unit opens it.

@@ -76,8 +76,10 @@ func (s *Server) noteStranded(r record, wanted bool) {
 	if !ok || !r.midwayAtLaser(s.awaitsPages) {
 		return
 	}
-	if unreported, endangered := w.LeftBehind(r.Mark.Attempt); endangered || unreported && wanted {
-		s.noteLabels(r.Mark.Attempt, device.Sent{Risk: risk.Dropped})
+	f := risk.Facts{Event: risk.Released, Unwanted: !wanted}
+	f.Unreported, f.Endangered = w.LeftBehind(r.Mark.Attempt)
+	if level := risk.After(f); level != risk.None {
+		s.noteLabels(r.Mark.Attempt, device.Sent{Risk: level})
 	}
 }
 

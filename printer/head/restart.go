@@ -54,7 +54,7 @@ func (s *store) noteReturn() error {
 
 // doubtMissed puts the pages in doubt that may have been inside while the head was away. It reports whether the record has changed.
 func (r *record) doubtMissed(awaitsPages bool) bool {
-	return r.Missed == r.Mark.Attempt && r.midwayAtLaser(awaitsPages) && r.Risk.Raise(r.Missed, risk.Dropped)
+	return r.Missed == r.Mark.Attempt && r.midwayAtLaser(awaitsPages) && r.Risk.Raise(r.Missed, risk.After(risk.Facts{Event: risk.Absent}))
 }
 
 // markDropped reports whether the printer has probably lost pages of the mark's attempt.

@@ -217,7 +217,7 @@ func (s *Server) run(ctx context.Context, t *task) {
 func (s *Server) recordWindow(t *task, out int, err error) error {
 	s.reason, s.detail = "", ""
 	if errors.As(err, new(offError)) && !errors.Is(err, context.Canceled) && s.watchesPages(t) { // no request may be waiting to hear it
-		s.noteLabels(t.unit.Attempt, device.Sent{Risk: risk.Dropped})
+		s.noteLabels(t.unit.Attempt, device.Sent{Risk: risk.After(risk.Facts{Event: risk.Off})})
 	}
 	r := s.store.record
 	if t.dropped != nil && r.Risk.Of(t.unit.Attempt) != risk.Dropped { // a loss of earlier units ends the attempt all the same

@@ -8,7 +8,6 @@ import (
 	"printq/internal/device/dialect"
 	"printq/internal/wait"
 	"printq/printer/device"
-	"printq/printer/internal/risk"
 	"printq/printer/pjl"
 )
 
@@ -79,8 +78,6 @@ type monitor interface {
 	poll(*sending) error
 	// shortfall returns an error if the rest of the window will not come out.
 	shortfall() error
-	// breakRisk returns the risk to earlier units when the connection has ended between two of them.
-	breakRisk() risk.Level
 	// carryOver is called when a window is out or canceled.
 	carryOver()
 
@@ -119,7 +116,6 @@ func (basics) stopInside(s *sending) error              { return s.stopInside() 
 func (basics) slides(*sending) bool                     { return false }
 func (basics) poll(*sending) error                      { return nil }
 func (basics) shortfall() error                         { return nil }
-func (basics) breakRisk() risk.Level                    { return risk.Disconnected }
 func (basics) carryOver()                               {}
 func (basics) confirms() bool                           { return false }
 func (basics) counter() uint64                          { return 0 }

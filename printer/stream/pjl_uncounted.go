@@ -83,7 +83,7 @@ func (p *uncountedLaser) receive(m pjl.Message) {
 
 func (p *uncountedLaser) out(s *sending) int {
 	if s.named = p.unitsReported(); p.jammed {
-		s.risk = risk.Jammed
+		s.risk = risk.After(risk.Facts{Event: risk.Jam})
 	}
 	out := p.silence.out(s)
 	if out == p.s.w.Job.Total() && (!p.finished() && !p.neverRests() || p.lacksPages() || p.lacksCopies()) {
@@ -160,7 +160,7 @@ func (p *uncountedLaser) tellsPages() bool {
 func (p *uncountedLaser) carryOver() {
 	job := &p.s.job
 	job.pagesBefore += p.pagesReported()
-	p.unsized = p.unsized || p.s.w.Job.PagesPerUnit() == 0 && p.s.begun > p.s.w.From
+	p.unsized = p.unsized || p.s.w.Job.PagesPerUnit() == 0
 	if p.earlier = p.carried(); job.allPages() > 0 {
 		p.d.traits |= queue.ReportsPages
 	}

@@ -107,9 +107,12 @@ func (p *uncountedLaser) awaitEarlierPages(ctx context.Context) error {
 }
 
 // noteBreak records the risk of a window that has failed, if earlier units count as out because they have arrived.
-func (s *sending) noteBreak(level risk.Level) {
+func (s *sending) noteBreak(f risk.Facts) {
+	if !s.answers() {
+		f.Printer = risk.Blind
+	}
 	if s.listener != nil && !s.d.pjl.counts && s.ctx.Err() == nil && s.sent.Out > s.w.Job.Start {
-		s.sent.Risk = max(s.sent.Risk, level)
+		s.sent.Risk = max(s.sent.Risk, risk.After(f))
 	}
 }
 
@@ -121,21 +124,23 @@ func (p *uncountedLaser) allReported() bool {
 	return p.done || !job.copies.asked && (job.ended() || counted)
 }
 
-// breakRisk assumes that a broken connection has lost its unreported pages.
-func (p *uncountedLaser) breakRisk() risk.Level {
-	if job := &p.c.job; (!p.c.unconfirmed || p.allReported()) && !job.canceled {
-		return risk.Disconnected
-	}
-	return risk.Dropped
+// betweenUnits returns the facts of a connection that has ended between two units.
+func (c *connection) betweenUnits(e risk.Event) risk.Facts {
+	p, ok := c.monitor.(*uncountedLaser)
+	return risk.Facts{Event: e, Missing: ok && c.job.canceled, Unreported: ok && c.unconfirmed && !p.allReported()}
+}
+
+// noteRisk records the risk of an event outside of a window.
+func (p *uncountedLaser) noteRisk(f risk.Facts) {
+	p.d.inside.risk.Raise(p.c.job.attempt, risk.After(f))
 }
 
 // checkConnection ends the pause after a window. If the printer has hung up meanwhile and lost pages, the next Open or Send reports that.
 func (in *pagesInside) checkConnection() {
 	if p := in.watcher; p != nil {
 		if p.stopAsking(); p.c.readError() != nil {
-			if p.receiveAll(); p.breakRisk() == risk.Dropped {
-				in.risk.Raise(p.c.job.attempt, risk.Dropped)
-			}
+			p.receiveAll()
+			p.noteRisk(p.c.betweenUnits(risk.HungUp))
 		}
 	}
 }
@@ -143,7 +148,7 @@ func (in *pagesInside) checkConnection() {
 // doubtStranded is called before the next connection, which cannot tell what became of the pages that the last one has left unreported.
 func (in *pagesInside) doubtStranded() {
 	if in.stranded != 0 {
-		in.risk.Raise(in.stranded, risk.Dropped)
+		in.risk.Raise(in.stranded, risk.After(risk.Facts{Event: risk.Absent}))
 	}
 }
 

@@ -22,7 +22,7 @@ func (d *Device) Watches(attempt uint64) bool {
 func (p *uncountedLaser) endWindow(err error) {
 	s, in := p.s, &p.d.inside
 	if err != nil && in.watched() && s.losesPackets() { // a printer without power resets nothing
-		s.noteBreak(risk.Dropped)
+		s.noteBreak(risk.Facts{Event: risk.FellSilent})
 	}
 	if s.begun > s.w.From {
 		p.done = s.sent.Out == s.w.Job.Total()
@@ -57,9 +57,8 @@ func (in *pagesInside) checkReports() {
 	if p := in.watcher; p != nil {
 		in.checkConnection()
 		p.receiveAll()
-		if job := &p.c.job; !p.done && (job.canceled || (job.ended() || p.hadJam) && p.lacks(p.earlier)) {
-			in.risk.Raise(job.attempt, risk.Dropped)
-		}
+		missing := p.c.job.canceled || (p.c.job.ended() || p.hadJam) && p.lacks(p.earlier)
+		p.noteRisk(risk.Facts{Event: risk.Reported, Missing: missing && !p.done})
 	}
 }
 
@@ -81,7 +80,7 @@ func (p *uncountedLaser) awaitReports(ctx context.Context) error {
 	err := p.endEarly(ctx)
 	for ; err == nil && !p.finished() && !p.neverRests(); err = p.hearNext(ctx) {
 		if p.inactive() >= earlierPagesTime && !d.pjl.status.Stopped() || c.losesPackets() {
-			d.inside.risk.Raise(c.job.attempt, risk.Dropped)
+			p.noteRisk(risk.Facts{Event: risk.FellSilent})
 			return nil
 		}
 	}
@@ -92,10 +91,10 @@ func (p *uncountedLaser) awaitReports(ctx context.Context) error {
 		p.keepAsking()
 		return d.unreachable(ctx.Err())
 	}
-	if p.done = err == nil; c.job.canceled || err == nil && p.lacksPages() || p.lacksCopies() {
-		d.inside.risk.Raise(c.job.attempt, risk.Dropped)
-	} else if p.hadJam {
-		d.inside.risk.Raise(c.job.attempt, risk.Jammed)
+	p.done = err == nil
+	p.noteRisk(risk.Facts{Event: risk.Reported, Missing: c.job.canceled || p.done && p.lacksPages() || p.lacksCopies()})
+	if p.hadJam {
+		p.noteRisk(risk.Facts{Event: risk.Jam})
 	}
 	return nil
 }

@@ -334,7 +334,7 @@ func (s *sending) finish(err error) (device.Sent, error) {
 	case lost && !s.d.losses.add(lostUnit{s.w.Job.ID, s.sent.Out + 1}) && !s.w.Job.Limited:
 		return s.sent, fmt.Errorf("%w: %s has stopped at the same place %d times: %w", device.ErrFormat, s.d.name, maxLosses, err)
 	case s.begun == s.w.From && !lost:
-		s.noteBreak(s.monitor.breakRisk())
+		s.noteBreak(s.betweenUnits(risk.Broke))
 		return s.sent, s.d.unreachable(readable(err))
 	}
 	s.sent.Unclear, s.sent.Part = !settled, s.part
@@ -344,8 +344,6 @@ func (s *sending) finish(err error) (device.Sent, error) {
 	if stopped {
 		return s.sent, nil
 	}
-	if s.noteBreak(risk.Disconnected); lost || s.answers() {
-		s.noteBreak(risk.Dropped)
-	}
+	s.noteBreak(risk.Facts{Event: risk.Broke, Missing: lost, Unreported: true})
 	return s.sent, fmt.Errorf("%w: %s: %w", device.ErrUnclear, s.d.name, readable(err))
 }

@@ -1,4 +1,5 @@
-// Package risk names the reasons why a printer that confirms nothing may have lost units that count as out.
+// Package risk decides when a printer that confirms nothing may have lost units that count as out because they have arrived.
+// The driver, the print agent and package stream report what has happened to such units, and [After] returns the level.
 package risk
 
 import "cmp"
