@@ -47,6 +47,8 @@ type fakePrinter struct {
 	got     strings.Builder
 	running sync.WaitGroup
 	conns   []net.Conn
+
+	noCounter bool
 }
 
 func (p *fakePrinter) dial(context.Context) (Conn, error) {
@@ -89,7 +91,7 @@ func (p *fakePrinter) answer(line string, n *int) (answer string) {
 		return answer + "@PJL " + command + "\r\n\f"
 	case command == "INFO STATUS" && p.status != "":
 		return answer + "@PJL INFO STATUS\r\n" + p.status + "\r\n\f"
-	case command == "INFO PAGECOUNT":
+	case command == "INFO PAGECOUNT" && !p.noCounter:
 		return answer + fmt.Sprintf("@PJL INFO PAGECOUNT\r\n%d\r\n\f", p.count)
 	case command == "INFO CONFIG" && p.knows != "":
 		return answer + "@PJL INFO CONFIG\r\nLANGUAGES [1 ENUMERATED]\r\n\t" + p.knows + "\r\n\f"

@@ -47,7 +47,7 @@ func (c *counting) mayBeginEarly(counter uint64) bool {
 // earlyUnitsCounted is unitsCounted for the first window of an early job.
 func (p *countedLaser) earlyUnitsCounted() int {
 	s, job, c := p.s, &p.s.job, &p.d.counting
-	endIsDue := (job.reportsJobs || c.reportsJobs) && job.endsDue > 0
+	endIsDue := job.reportsJobs || c.reportsJobs
 	finished := job.ended() || p.idleEnough() || p.rested && !endIsDue && p.addsUp()
 	if s.begun == s.w.From || !finished {
 		return s.w.From
