@@ -36,7 +36,8 @@ func (a accident) String() string {
 	return strings.ReplaceAll(strings.Join([]string{a.printer, a.mishap, a.moment, a.way}, "/"), " ", "_")
 }
 
-// accidentMishaps are those of a shift, and two that are too short for a printer to restart.
+// accidentMishaps are those of a shift, a short failover and a connection reset. A new leader is not told how long its predecessor has
+// been gone, so it cannot rule out that a laser has restarted.
 func (s *shift) accidentMishaps() []mishap {
 	return append(s.mishaps(1),
 		mishap{"failover", "leader", func() { s.lose(); time.Sleep(time.Second); s.lead() }, func() {}},

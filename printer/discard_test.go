@@ -58,7 +58,6 @@ func withBatch(t *testing.T, model emulator.Options, kind, doc string, test func
 		for _, r := range found.Runs {
 			intake.Quantities = append(intake.Quantities, &queuepb.Quantity{Units: r.Units, Pieces: r.Pieces, Obstacle: r.Obstacle})
 		}
-		x.fact(&queuepb.Command{Term: 1, Body: &queuepb.Command_RaiseVersion{RaiseVersion: &queuepb.RaiseVersion{Version: queue.Version}}})
 		x.printer("p", uri)
 		x.submitDocument(&queuepb.Submit{Printer: "p", Format: found.Format, Units: found.Units, Pages: found.Pages, Copies: 1, Intake: intake}, doc)
 		test(x)

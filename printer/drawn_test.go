@@ -49,7 +49,13 @@ func print(t *testing.T, d device.Device, o Options) *fakeLog {
 // printAs is print for a device that the log knows by that URI.
 func printAs(t *testing.T, uri string, d device.Device, o Options) *fakeLog {
 	t.Helper()
-	l := newFakeLog(t)
+	return printAt(t, queue.Version, uri, d, o)
+}
+
+// printAt is printAs in a cluster of the given version.
+func printAt(t *testing.T, version uint32, uri string, d device.Device, o Options) *fakeLog {
+	t.Helper()
+	l := newFakeLogAt(t, version)
 	o.Member, o.Open = 1, func(string) (device.Device, error) { return d, nil }
 	l.driver = New(l, o)
 	ctx, cancel := context.WithCancel(t.Context())
@@ -124,7 +130,8 @@ func TestDrawnSheets(t *testing.T) {
 		t.Run(c.name, func(t *testing.T) {
 			t.Parallel()
 			d := &plainDevice{state: counted(), drawnPaper: drawnPaper{t: t, renderer: r, perSide: c.perSide}}
-			l := print(t, d, Options{Renderer: r, Dir: t.TempDir()})
+			// Later versions doubt a two-sided job after a failover, until the counter is known to count sides.
+			l := printAt(t, queue.PaperVersion-1, "tray:/p", d, Options{Renderer: r, Dir: t.TempDir()})
 			var again sync.Once
 			d.before = func(unit int) error {
 				if unit == 2 {
@@ -207,12 +214,20 @@ func TestRestOfCopies(t *testing.T) {
 	}
 }
 
+// passFailedJobs gives the printer a URI, and lets other jobs pass one that is partly printed and has failed.
+func (l *fakeLog) passFailedJobs(uri string) {
+	l.fact(&queuepb.Command{Body: &queuepb.Command_SetPrinter{SetPrinter: &queuepb.SetPrinter{
+		Name: "p", Settings: &queuepb.PrinterSettings{Devices: []string{uri}, InDoubt: "hold"},
+	}}})
+}
+
 func TestUndrawable(t *testing.T) {
 	testsize.SkipQuick(t, "it waits for renderers that fail")
 	t.Parallel()
 	r := rendertest.New(t, render.Options{PageTimeout: 3 * time.Second})
 	d := &plainDevice{state: counted(), drawnPaper: drawnPaper{t: t, renderer: r}}
 	l := print(t, d, Options{Renderer: r, Dir: t.TempDir()})
+	l.passFailedJobs("tray:/p")
 	l.submitPDF(rendertest.Locked(), 1)
 	l.submitPDF([]byte("%PDF-1.7\nhello"), 1)
 	l.submitPDF(rendertest.Coded(1, 2), 1, "page-ranges=3-4")
@@ -246,7 +261,7 @@ func TestRenderFirst(t *testing.T) {
 			t.Parallel()
 			d := &plainDevice{state: counted(), drawnPaper: drawnPaper{t: t, renderer: r}}
 			l := print(t, d, Options{Renderer: r, Dir: t.TempDir()})
-			l.printer("p", c.uri)
+			l.passFailedJobs(c.uri)
 			l.submitPDF(rendertest.PDF("", "", rendertest.Slow), 1)
 			l.submitPDF(rendertest.Coded(1, 2, 3), 2, "page-ranges=2-3")
 			l.awaitUnits(2, 4)

@@ -50,7 +50,6 @@ func (d *earlyDevice) prints(t *testing.T, test func(*fakeLog)) {
 	driveWith(t, 1, func(_ *fakeLog, o *Options) {
 		o.Open = func(string) (device.Device, error) { return d, nil }
 	}, func(l *fakeLog, _ []*fakeDevice) {
-		l.fact(&queuepb.Command{Term: l.term, Body: &queuepb.Command_RaiseVersion{RaiseVersion: &queuepb.RaiseVersion{Version: queue.Version}}})
 		l.submitDocument(&queuepb.Submit{Printer: "p0", Format: "text/plain", Units: 3, Pages: 3, Copies: 1}, "a\fb\fc\f")
 		test(l)
 	})

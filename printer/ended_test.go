@@ -13,7 +13,6 @@ import (
 func TestForcedCancelOutlastsTheLeader(t *testing.T) {
 	t.Parallel()
 	x := newIPPRig(t, nil, emulator.IPPOptions{Pages: func(data []byte) [][]byte { return [][]byte{data} }})
-	x.fact(&queuepb.Command{Term: 1, Body: &queuepb.Command_RaiseVersion{RaiseVersion: &queuepb.RaiseVersion{Version: queue.Version}}})
 	until := func(holds func(queue.Drive) bool) {
 		await(t, func() string {
 			x.mu.Lock()

@@ -31,15 +31,19 @@ type fakeLog struct {
 	term      uint64
 	leads     bool
 	cancel    context.CancelFunc
-	documents map[uint64]string // by job
+	ledUntil  map[uint64]time.Time // by term, if a test lets the next leader know it
+	documents map[uint64]string    // by job
 	damaged   bool
 	opened    int // documents that were not closed
 	decided   []*queuepb.Command
 	latest    chan struct{} // closed when the last of them has had its turn
 }
 
-func newFakeLog(t *testing.T) *fakeLog {
-	return &fakeLog{t: t, state: queue.New("c"), records: records{}, index: 1, documents: map[uint64]string{}, cancel: func() {}}
+func newFakeLog(t *testing.T) *fakeLog { return newFakeLogAt(t, queue.Version) }
+
+// newFakeLogAt returns a log with an older cluster version.
+func newFakeLogAt(t *testing.T, version uint32) *fakeLog {
+	return &fakeLog{t: t, state: queue.NewAt("c", version), records: records{}, index: 1, documents: map[uint64]string{}, cancel: func() {}}
 }
 
 // commit applies an entry; l.mu is held.
@@ -98,7 +102,13 @@ func (l *fakeLog) lead() {
 	var ctx context.Context
 	ctx, l.cancel = context.WithCancel(context.Background())
 	l.leads = true
-	l.driver.Lead(ctx, l.term, l.state.Drives())
+	drives := l.state.Drives()
+	for _, d := range drives {
+		if w := d.Oldest(); w != nil && !l.ledUntil[w.Watcher].IsZero() {
+			w.Unwatched = time.Since(l.ledUntil[w.Watcher])
+		}
+	}
+	l.driver.Lead(ctx, l.term, drives)
 }
 
 func (l *fakeLog) lose() {
@@ -257,8 +267,13 @@ func drive(t *testing.T, printers int, test func(*fakeLog, []*fakeDevice)) {
 
 // driveWith is drive with options that adjust has changed.
 func driveWith(t *testing.T, printers int, adjust func(*fakeLog, *Options), test func(*fakeLog, []*fakeDevice)) {
+	driveAt(t, queue.Version, printers, adjust, test)
+}
+
+// driveAt is driveWith in a cluster of the given version.
+func driveAt(t *testing.T, version uint32, printers int, adjust func(*fakeLog, *Options), test func(*fakeLog, []*fakeDevice)) {
 	synctest.Test(t, func(t *testing.T) {
-		l := newFakeLog(t)
+		l := newFakeLogAt(t, version)
 		devices := make([]*fakeDevice, printers)
 		l.driver = New(l, Options{Member: 1, Logger: slog.New(slog.NewTextHandler(&l.warned, nil)), Open: func(uri string) (device.Device, error) {
 			var n int

@@ -46,7 +46,6 @@ func (r labelRun) print(t *testing.T, fault func(*zebraRig)) (got runResult) {
 	}
 	o := stream.Options{PJL: stream.Off, HostStatus: true, CountLabels: r.counted, AutoWindow: !r.counted, Window: r.window}
 	driveZebra(t, model, func(x *zebraRig) device.Device { return stream.New("zebra", x.dial, o) }, func(x *zebraRig) {
-		x.fact(&queuepb.Command{Term: 1, Body: &queuepb.Command_RaiseVersion{RaiseVersion: &queuepb.RaiseVersion{Version: queue.Version}}})
 		x.printer("p", "socket://zebra?status=zpl")
 		fault(x)
 		doc := ""

@@ -131,7 +131,6 @@ func withZebra(t *testing.T, o emulator.Options, doc, option string, before func
 	}, func(x *zebraRig) {
 		before(x)
 		units, _ := document.CountUnits(queue.Edition(queue.Version), document.ZPL, strings.NewReader(doc))
-		x.fact(&queuepb.Command{Term: 1, Body: &queuepb.Command_RaiseVersion{RaiseVersion: &queuepb.RaiseVersion{Version: queue.Version}}})
 		x.printer("p", "socket://zebra?status=zpl&count=on")
 		m := &queuepb.Submit{Printer: "p", Format: document.ZPL, Units: uint32(units), Copies: 1, Intake: &queuepb.Intake{Edition: queue.Edition(queue.Version)}}
 		if name, value, ok := strings.Cut(option, "="); ok {

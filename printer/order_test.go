@@ -196,7 +196,6 @@ func TestUncollatedAtIPPPrinters(t *testing.T) {
 			}
 		}
 		x := newIPPRig(t, nil, emulator.IPPOptions{Formats: []string{document.Text}, Describe: saying("copies-supported=1"), NoCreateJob: blind})
-		x.fact(&queuepb.Command{Term: 1, Body: &queuepb.Command_RaiseVersion{RaiseVersion: &queuepb.RaiseVersion{Version: queue.Version}}})
 		x.submitDocument(&queuepb.Submit{
 			Printer: "p", Format: document.Text, Units: 3, Pages: 3, Copies: 2, Options: ticket.Options{ticket.Collate: ticket.Uncollated}.List(),
 			Intake: &queuepb.Intake{Edition: setsEdition, Selects: true},

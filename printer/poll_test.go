@@ -82,7 +82,7 @@ func watch(t *testing.T, printers int, version uint32, test func(*fakeLog, *pane
 
 // watchDevices is watch with the devices that wrap returns.
 func watchDevices(t *testing.T, printers int, version uint32, wrap func(uri string, d *fakeDevice) device.Device, test func(*fakeLog)) {
-	driveWith(t, printers, func(_ *fakeLog, o *Options) {
+	driveAt(t, version, printers, func(_ *fakeLog, o *Options) {
 		open := o.Open
 		o.Poll, o.Version = pollEvery, func() uint32 { return version }
 		o.Open = func(uri string) (device.Device, error) {
@@ -90,7 +90,6 @@ func watchDevices(t *testing.T, printers int, version uint32, wrap func(uri stri
 			return wrap(uri, d.(*fakeDevice)), err
 		}
 	}, func(l *fakeLog, _ []*fakeDevice) {
-		l.Decide(1, &queuepb.Command{Term: 1, Body: &queuepb.Command_RaiseVersion{RaiseVersion: &queuepb.RaiseVersion{Version: version}}})
 		test(l)
 	})
 }
@@ -237,7 +236,6 @@ func TestNoPolls(t *testing.T) {
 
 func TestLeaderThatDoesNotPollWithdrawsConditions(t *testing.T) {
 	drive(t, 1, func(l *fakeLog, _ []*fakeDevice) {
-		l.fact(&queuepb.Command{Term: 1, Body: &queuepb.Command_RaiseVersion{RaiseVersion: &queuepb.RaiseVersion{Version: queue.FleetVersion}}})
 		l.fact(&queuepb.Command{Term: 1, Body: &queuepb.Command_Observe{Observe: &queuepb.Observe{
 			Device: 1, Condition: &queue.Condition{Reasons: []string{queue.Offline}},
 		}}})

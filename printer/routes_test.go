@@ -154,9 +154,10 @@ func (x *route) connect(ctx context.Context) (stream.Conn, error) {
 
 const routeURI, spareURI = "socket://printer", "socket://spare"
 
-func (x *route) startAgent() {
-	p := stream.New("printer", x.connect, x.options)
-	o := head.Options{Dir: x.dir, Printer: p, URI: routeURI, Secret: "secret"}
+func (x *route) startAgent() { x.startAgentFor(routeURI, stream.New("printer", x.connect, x.options)) }
+
+func (x *route) startAgentFor(uri string, p device.Stream) {
+	o := head.Options{Dir: x.dir, Printer: p, URI: uri, Secret: "secret"}
 	if x.way == atShop {
 		o.Secret, o.Open = "", func(string) (device.Stream, error) { return p, nil }
 	}
@@ -228,7 +229,6 @@ func onWay(t *testing.T, way string, model emulator.Options, o stream.Options, t
 		x.zebraRig, x.spare = l.plugIn(model), l.plugIn(model)
 		defer x.zebra.Close()
 		defer x.spare.zebra.Close()
-		x.fact(&queuepb.Command{Term: 1, Body: &queuepb.Command_RaiseVersion{RaiseVersion: &queuepb.RaiseVersion{Version: queue.Version}}})
 		p := stream.New("printer", x.connect, o)
 		if opened = p; way != direct {
 			x.startAgent()

@@ -31,7 +31,6 @@ func TestSecondNameWaitsForAJobInDoubt(t *testing.T) {
 	}, func(l *fakeLog, _ []*fakeDevice) {
 		x.zebraRig = l.plugIn(emulator.Options{})
 		defer x.zebra.Close()
-		x.fact(&queuepb.Command{Term: 1, Body: &queuepb.Command_RaiseVersion{RaiseVersion: &queuepb.RaiseVersion{Version: queue.Version}}})
 		x.fact(&queuepb.Command{Body: &queuepb.Command_SetPrinter{SetPrinter: &queuepb.SetPrinter{
 			Name: "p", Settings: &queuepb.PrinterSettings{Devices: []string{routeURI}, InDoubt: "wait"},
 		}}})

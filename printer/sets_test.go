@@ -21,7 +21,6 @@ import (
 
 // submitNew submits a document as the members of a cluster with that edition do. Options are written as in "a=1 b=2".
 func (l *fakeLog) submitNew(edition uint32, format string, data []byte, units, copies int, options string) {
-	l.fact(&queuepb.Command{Term: 1, Body: &queuepb.Command_RaiseVersion{RaiseVersion: &queuepb.RaiseVersion{Version: queue.Version}}})
 	m := &queuepb.Submit{Printer: "p", Format: format, Units: uint32(units), Copies: uint32(copies), Intake: &queuepb.Intake{Edition: edition}}
 	if units > 1 {
 		m.Pages = m.Units

@@ -69,7 +69,6 @@ func driveAtSite(t *testing.T, test func(*fakeLog, *fakeSites, *fakeDevice, *pan
 		o.Sites, o.Poll, o.Version = sites, pollEvery, func() uint32 { return queue.Version }
 		o.Open = func(string) (device.Device, error) { return distantDevice{polledDevice{d, p, t}, sites}, nil }
 	}, func(l *fakeLog, _ []*fakeDevice) {
-		l.Decide(1, &queuepb.Command{Term: 1, Body: &queuepb.Command_RaiseVersion{RaiseVersion: &queuepb.RaiseVersion{Version: queue.Version}}})
 		settle()
 		l.joinShop()
 		l.printer("till", "socket://192.0.2.1?site=shop")

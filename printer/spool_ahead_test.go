@@ -19,7 +19,6 @@ import (
 	"printq/printer/internal/testrenderer"
 	"printq/printer/reach"
 	"printq/printer/render/rendertest"
-	"printq/queue"
 	"printq/queue/queuepb"
 )
 
@@ -86,7 +85,6 @@ func withSpooler(t *testing.T, query string, o emulator.IPPOptions, test func(*s
 			t.Fatal(err)
 		}
 		x.fakeLog = printAs(t, uri, d, Options{})
-		x.fact(&queuepb.Command{Term: 1, Body: &queuepb.Command_RaiseVersion{RaiseVersion: &queuepb.RaiseVersion{Version: queue.Version}}})
 		test(x)
 	})
 }
@@ -351,7 +349,6 @@ func TestSpoolerRejectsJobsAhead(t *testing.T) {
 	t.Parallel()
 	o := emulator.IPPOptions{Formats: []string{document.PDF, document.PWG}, Unreadable: []string{document.PDF}, ReadsLate: true, Describe: saying("")}
 	x := newIPPRig(t, testrenderer.Borrow(t), o)
-	x.fact(&queuepb.Command{Term: 1, Body: &queuepb.Command_RaiseVersion{RaiseVersion: &queuepb.RaiseVersion{Version: queue.Version}}})
 	for range 3 {
 		x.submit(document.PDF, rendertest.Coded(1), 1)
 	}

@@ -33,7 +33,6 @@ func (d *stayedOn) Open(ctx context.Context, o device.Opening) (device.State, er
 // afterEarlierJob prints a document, changes the leader, and runs the test.
 func afterEarlierJob(t *testing.T, model emulator.Options, o stream.Options, submit func(*zebraRig), test func(*zebraRig)) {
 	driveZebra(t, model, func(x *zebraRig) device.Device { return &stayedOn{stream.New("jet", x.dial, o), x.dial, o} }, func(x *zebraRig) {
-		x.fact(&queuepb.Command{Term: 1, Body: &queuepb.Command_RaiseVersion{RaiseVersion: &queuepb.RaiseVersion{Version: queue.Version}}})
 		x.printer("p", "socket://jet")
 		submit(x)
 		time.Sleep(3 * time.Minute)

@@ -38,7 +38,6 @@ func TestJobThatIsCreatedAfterItsCancel(t *testing.T) {
 		synctest.Test(t, func(t *testing.T) {
 			s := lateSpooler{canceled: make(chan string, 9)}
 			l := print(t, s, Options{})
-			l.fact(&queuepb.Command{Term: 1, Body: &queuepb.Command_RaiseVersion{RaiseVersion: &queuepb.RaiseVersion{Version: queue.Version}}})
 			l.submit("p", "a\f")
 			time.Sleep(time.Second)
 			l.fact(&queuepb.Command{Body: &queuepb.Command_Cancel{Cancel: &queuepb.Cancel{Job: 1, Force: force}}})

@@ -9,7 +9,6 @@ import (
 	"printq/printer/device"
 	"printq/printer/internal/motion"
 	"printq/queue"
-	"printq/queue/queuepb"
 )
 
 // A slowDevice is a stream or a spooler that takes as long over a job as its work does. If that returns false, nothing came out.
@@ -70,7 +69,6 @@ func watchJob(t *testing.T, d slowDevice, minutes, failover int) (seen string) {
 	driveWith(t, 1, func(_ *fakeLog, o *Options) {
 		o.Open = func(string) (device.Device, error) { return d, nil }
 	}, func(l *fakeLog, _ []*fakeDevice) {
-		l.fact(&queuepb.Command{Term: l.term, Body: &queuepb.Command_RaiseVersion{RaiseVersion: &queuepb.RaiseVersion{Version: queue.Version}}})
 		l.submit("p0", "a\f")
 		time.Sleep(10 * time.Second)
 		for minute := range minutes {
