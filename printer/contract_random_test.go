@@ -58,12 +58,17 @@ func (s *shift) mishaps(job uint64) []mishap {
 	)
 }
 
-// killAgent lets a claim end first. Close would wait for its mutex, and that stops virtual time.
-func (s *shift) killAgent() {
-	wasCut := s.cut.Swap(true)
+// cutLine prepares for closing the agent, and lets a claim end first. Close would wait for its mutex, and that stops virtual time.
+func (s *shift) cutLine() (wasCut bool) {
+	wasCut = s.cut.Swap(true)
 	for synctest.Wait(); s.claims.Load() > 0; {
 		time.Sleep(50 * time.Millisecond)
 	}
+	return wasCut
+}
+
+func (s *shift) killAgent() {
+	wasCut := s.cutLine()
 	s.route.killAgent()
 	s.cut.Store(wasCut)
 }

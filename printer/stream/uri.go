@@ -46,13 +46,7 @@ func Socket(address string, options url.Values, policy *reach.Policy) (*Device, 
 	if err := policy.CheckHost(hostPort); err != nil {
 		return nil, err
 	}
-	dial := func(ctx context.Context) (Conn, error) {
-		conn, err := policy.Dial(ctx, hostPort, 0)
-		if err != nil {
-			return nil, err
-		}
-		return conn.(*net.TCPConn), nil
-	}
+	dial := func(ctx context.Context) (Conn, error) { return policy.Dial(ctx, hostPort, 0) }
 	d := New("socket://"+hostPort, dial, o)
 	d.socket, d.agent, d.policy = true, agent, policy
 	return d, nil

@@ -1,0 +1,281 @@
+package printer
+
+import (
+	"context"
+	"fmt"
+	"io"
+	"math/rand/v2"
+	"net"
+	"os"
+	"slices"
+	"strings"
+	"sync"
+	"syscall"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"printq/integration/emulator"
+	"printq/internal/site/tunnel"
+	"printq/printer/device"
+	"printq/printer/document"
+	"printq/printer/head"
+	"printq/printer/reach"
+	"printq/printer/stream"
+	"printq/queue"
+	"printq/queue/queuepb"
+)
+
+// A defaultPrinter has the URI that printer add proposes for it (see TestEmulators in internal/device/detect).
+// SNMP is off for a loopback address.
+type defaultPrinter struct {
+	name, uri     string
+	model         emulator.Options
+	format        string
+	sheet, batch  string // patterns for one sheet, and for a quantity of identical ones
+	oneSheet      bool   // in each job
+	asksAfterKill bool   // it reports only on the leader's connection, and has no counter
+}
+
+const stationSocket = "socket://127.0.0.1?"
+
+var defaultPrinters = []defaultPrinter{
+	{
+		name: "zebra", uri: stationSocket + "status=zpl&dpi=203&window=auto&count=on", model: movingZebra(),
+		format: document.ZPL, sheet: "^XA^FDsheet%d^FS^XZ", batch: "^XA^FDsheet%d^FS^PQ%d^XZ",
+	},
+	{
+		name: "laser", uri: stationSocket + "speaks=pclxl,pcl,ps&media=A4&pjl=on", model: contractPrinters["laser"].model,
+		format: document.Text, sheet: "sheet%d\n\f",
+	},
+	{
+		name: "uncounted", uri: stationSocket + "speaks=pcl&media=A4&pjl=on",
+		model:  emulator.Options{NoPageCount: true, PageTime: time.Second, Mechanics: contractPrinters["laser"].model.Mechanics},
+		format: document.Text, sheet: "sheet%d\n\f", asksAfterKill: true,
+	},
+	{name: "ipp", uri: "ipp://127.0.0.1/ipp/print", model: contractPrinters["laser"].model, format: document.Text, sheet: "sheet%d\n\f"},
+	{
+		name: "receipts", uri: stationSocket + "status=escpos&dpi=180", model: emulator.EpsonTMT88V,
+		format: document.ESCPOS, sheet: "\x1b@sheet%d\n\x1dVB\x00", oneSheet: true, asksAfterKill: true,
+	},
+}
+
+// A station is a shift at a defaultPrinter. Each leader has a new Driver, so it knows only what the log says.
+// At a site, a socket printer is behind a real print head. For an IPP printer, the agent only forwards connections, so it is left out.
+type station struct {
+	shift
+	printer    defaultPrinter
+	pageTime   time.Duration
+	engine     *emulator.Engine
+	line       *line // of the leader
+	stopDriver func()
+
+	ordered, printed []uint64 // sheets, numbered as in a shift
+	sizes            []int    // the number of sheets of each job
+	ended, checked   int      // jobs and sheets
+	questions        []string
+}
+
+// A line holds the connections of one process to the printer. They are pipes: no address is dialed.
+type line struct {
+	port *zebraRig
+	idle *os.File
+
+	mu    sync.Mutex // guards what follows
+	down  bool
+	conns []net.Conn
+}
+
+func (s *station) newLine() *line {
+	fd, err := syscall.Socket(syscall.AF_UNIX, syscall.SOCK_STREAM|syscall.SOCK_CLOEXEC, 0)
+	if err != nil {
+		s.t.Fatal(err)
+	}
+	l := &line{port: s.zebraRig, idle: os.NewFile(uintptr(fd), "idle")}
+	s.t.Cleanup(func() { l.idle.Close() })
+	return l
+}
+
+func (l *line) open(uri string) (device.Device, error) {
+	return Opener{Policy: reach.Unlimited().At("pipes", l.dial)}.Open(uri)
+}
+
+func (l *line) dial(context.Context, reach.Ports, string, time.Duration) (net.Conn, error) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	if l.down {
+		return nil, tunnel.ErrNotConnected
+	}
+	here, there := net.Pipe()
+	l.port.conns <- there
+	l.conns = append(l.conns, here)
+	return acknowledgedConn{here, l.idle}, nil
+}
+
+// An acknowledgedConn is a pipe that tells the driver that all data has arrived, as TCP would. A write to a pipe returns only then.
+// The driver asks the kernel, so the answer comes from the empty queue of an unconnected socket.
+type acknowledgedConn struct {
+	net.Conn
+	idle *os.File
+}
+
+func (c acknowledgedConn) SyscallConn() (syscall.RawConn, error) { return c.idle.SyscallConn() }
+
+func (l *line) setDown(down bool) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	for _, c := range l.conns {
+		c.Close()
+	}
+	l.down, l.conns = down, nil
+}
+
+func atStation(t *testing.T, p defaultPrinter, way string, version uint32, seed uint64, test func(*station)) {
+	synctest.Test(t, func(t *testing.T) {
+		s := &station{printer: p}
+		s.route = &route{zebraRig: newFakeLogAt(t, version).listen(), way: way, uri: p.uri, dir: t.TempDir()}
+		s.random, s.ledUntil = rand.New(rand.NewPCG(seed, 0)), map[uint64]time.Time{}
+		defer s.switchOn().Close()
+		s.startLeader()
+		defer s.killLeader()
+		if s.hasHead() {
+			s.joinShop()
+			s.uri += "&site=shop"
+			s.startHead()
+			defer func() { s.server.Load().Close() }()
+		}
+		s.fakeLog.printer("p", s.uri)
+		time.Sleep(time.Minute)
+		test(s)
+	})
+}
+
+func (s *station) speaksIPP() bool { return strings.HasPrefix(s.printer.uri, "ipp:") }
+func (s *station) hasHead() bool   { return s.way == atShop && !s.speaksIPP() }
+
+// switchOn starts the printer, at a random speed.
+func (s *station) switchOn() io.Closer {
+	model := s.printer.model
+	s.pageTime = s.between(max(model.PageTime, 200*time.Millisecond), 2*time.Second)
+	if s.speaksIPP() {
+		p := emulator.NewIPP(emulator.IPPOptions{PageTime: s.pageTime, Mechanics: model.Mechanics})
+		s.engine = &p.Engine
+		go p.Serve(&spoolerRig{conns: s.conns, closed: s.closed, close: s.close})
+		return p
+	}
+	model.PageTime, model.Thermal.Count = s.pageTime, 1000
+	s.zebra = emulator.NewJetDirect(model)
+	s.engine = &s.zebra.Engine
+	go s.zebra.Serve(s.zebraRig)
+	return s.zebra
+}
+
+func (s *station) version() uint32 {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return s.state.Version()
+}
+
+func (s *station) startLeader() {
+	own := s.newLine()
+	driver := New(s.fakeLog, Options{Member: 1, Version: s.version, Open: func(string) (device.Device, error) {
+		d, err := own.open(s.printer.uri)
+		if err == nil && s.hasHead() {
+			d = head.AtSite(head.Site{Name: "shop", Agent: s.route, URI: s.printer.uri, Describe: d.(*stream.Device).Describe})
+		}
+		return d, err
+	}})
+	ctx, cancel := context.WithCancel(s.t.Context())
+	var running sync.WaitGroup
+	running.Go(func() { _ = driver.Run(ctx) })
+	s.t.Cleanup(running.Wait)
+	s.line, s.driver, s.stopDriver = own, driver, cancel
+	s.lead()
+}
+
+// killLeader lets the leader send nothing more. Its decisions that are not committed are lost.
+func (s *station) killLeader() {
+	s.mu.Lock()
+	s.ledUntil[s.term] = time.Now().Add(-100 * time.Millisecond) // its last heartbeat
+	s.term++
+	s.mu.Unlock()
+	s.line.setDown(true)
+	s.lose()
+	s.stopDriver()
+}
+
+func (s *station) replaceLeader(after time.Duration) {
+	s.killLeader()
+	time.Sleep(after)
+	s.startLeader()
+}
+
+func (s *station) restartLeader() {
+	s.handOver()
+	s.lose()
+	time.Sleep(10 * time.Millisecond) // the driver closes its connections
+	s.replaceLeader(0)
+}
+
+func (s *station) startHead() {
+	d, err := s.newLine().open(s.printer.uri)
+	if err != nil {
+		s.t.Fatal(err)
+	}
+	s.startAgentFor(s.printer.uri, d.(device.Stream))
+}
+
+// restartAgent stops the agent in an orderly way, and starts it again a few seconds later.
+func (s *station) restartAgent() {
+	if s.hasHead() {
+		ctx, cancel := context.WithTimeout(s.t.Context(), head.FinishTime)
+		defer cancel()
+		s.server.Load().Drain(ctx)
+		s.cutLine()
+		s.server.Load().Close()
+	}
+	s.line.setDown(true)
+	if time.Sleep(s.between(time.Second, 5*time.Second)); s.hasHead() {
+		s.startHead()
+	}
+	s.line.setDown(false)
+	s.cut.Store(false)
+	s.driver.SiteArrived("shop")
+}
+
+// order submits a job of so many sheets, which are identical in a batch.
+func (s *station) order(sheets int, batch bool) {
+	s.sizes = append(s.sizes, sheets)
+	first, data := uint64(100*len(s.sizes)+1), ""
+	if batch {
+		data, s.ordered = fmt.Sprintf(s.printer.batch, first, sheets), append(s.ordered, slices.Repeat([]uint64{first}, sheets)...)
+	} else {
+		for n := range uint64(sheets) {
+			data, s.ordered = data+fmt.Sprintf(s.printer.sheet, first+n), append(s.ordered, first+n)
+		}
+	}
+	intake := &queuepb.Intake{Edition: queue.Edition(s.version())}
+	_, found, err := document.Read(strings.NewReader(data), document.Hints{Edition: intake.Edition, Speaks: []string{s.printer.format}}, io.ReadAll)
+	if err != nil {
+		s.t.Fatal(err)
+	}
+	for _, r := range found.Runs {
+		intake.Quantities = append(intake.Quantities, &queuepb.Quantity{Units: r.Units, Pieces: r.Pieces, Obstacle: r.Obstacle})
+	}
+	s.submitDocument(&queuepb.Submit{Printer: "p", Format: found.Format, Units: found.Units, Pages: found.Pages, Copies: 1, Intake: intake}, data)
+}
+
+// paper returns the numbers of the whole sheets.
+func (s *station) paper() []uint64 {
+	for _, p := range s.engine.Pages()[s.taken[0]:] {
+		if s.taken[0]++; p.Torn {
+			continue
+		}
+		var n uint64
+		if _, err := fmt.Sscanf(string(sheetNumber.Find(p.Data)), "sheet%d", &n); err != nil || len(sheetNumber.FindAll(p.Data, 2)) > 1 {
+			s.t.Fatalf("a sheet is blank or mixed: %q", p.Data)
+		}
+		s.printed = append(s.printed, n)
+	}
+	return slices.Clone(s.printed)
+}
