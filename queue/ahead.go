@@ -79,7 +79,7 @@ func (t *transition) chooseFollowers(p *printer) {
 
 // makeWay moves the current attempt to the end of the list.
 func (d *device) makeWay() {
-	if d.Due = 0; d.Counts && d.Base == 0 && (d.Batch.GetLabels() == 1 || d.Batch == nil && d.job.pagesPerUnit() == 1) {
+	if d.Due = 0; d.Counts && (d.Batch.GetLabels() == 1 || d.Batch == nil && d.job.pagesPerUnit() == 1) {
 		d.Due = d.Counter + 1
 	}
 	d.Ahead = append(d.Ahead, &queuepb.JobAhead{
