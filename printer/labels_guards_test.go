@@ -1,0 +1,51 @@
+package printer
+
+import (
+	"testing"
+
+	"printq/printer/device"
+	"printq/printer/document"
+	"printq/queue"
+)
+
+// A page of text may take several labels, so it must not join a window of single labels.
+func TestGuardsOfTextOnLabels(t *testing.T) {
+	var c Core
+	c.session.state = device.State{Class: queue.Counted, Formats: []string{document.ZPL}}
+	c.session.state.Drawing.Format = document.ZPL
+	c.session.ready.SingleLabels = 5
+	for format, want := range map[string]int{document.PDF: 3, document.Text: 0} {
+		w := &queue.Work{Format: format, Units: 3, Pages: 3, Copies: 1, Edition: 4}
+		if got := c.lastSingleLabel(w, 0, 3); got != want {
+			t.Errorf("%s: the window ends at %d, want %d", format, got, want)
+		}
+	}
+}
+
+func TestGuardsOfAnUnwatchedBatch(t *testing.T) {
+	var c Core
+	c.session.state.Class, c.drive.Work = queue.Blind, &queue.Work{Attempt: 7, CountsLabels: true, Intended: 1}
+	for attempt, want := range map[uint64]bool{6: true, 7: false} {
+		if c.interruption = (&interruption{attempt: attempt}); c.drained().GetOrphaned() != want {
+			t.Errorf("after an interruption of attempt %d, orphaned is %v", attempt, !want)
+		}
+	}
+}
+
+// The quantities in a document say nothing about units that are rendered from it.
+func TestGuardsOfRenderedQuantities(t *testing.T) {
+	op := &Operation{Work: &queue.Work{Format: document.ZPL, Edition: 4}, Drawing: &device.Drawing{}}
+	if quantity, _, err := new(documentReader).quantities(t.Context(), nil, op); quantity != nil || err != nil {
+		t.Errorf("the document was read: %v", err)
+	}
+}
+
+func TestGuardsOfAnEarlyImmediateCommand(t *testing.T) {
+	var s immediateScanner
+	for _, chunk := range []string{"~JA^XA", "^FDa^FS^XZ"} {
+		_, _ = s.Write([]byte(chunk))
+	}
+	if !s.found {
+		t.Error("a command in the first chunk is forgotten")
+	}
+}
