@@ -185,6 +185,7 @@ func (s *Server) settle(ctx context.Context, o Open, uri string) error {
 			r.NoPaper, r.Unwatched = b.Unit.Attempt, b.Unit.Attempt
 		}
 	}
+	r.noteMissing(out, s.about.Counter)
 	r.Begun = nil
 	return s.save(r)
 }

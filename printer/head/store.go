@@ -35,6 +35,8 @@ type record struct {
 	Mark    Mark   `json:"mark"`
 	// Begun is the unit that was begun and has not ended, or nil.
 	Begun *begun `json:"begun,omitempty"`
+	// Missing are the last labels that a count has shown not to be out. They may still arrive.
+	Missing missingLabels `json:"missing,omitzero"`
 	// NoPaper is as in State.
 	NoPaper uint64 `json:"no_paper,omitempty"`
 	// Unwatched is as in State.

@@ -60,6 +60,9 @@ func (s *Server) send(ctx context.Context, t *task, first heldUnit) (out int, er
 		return 0, err
 	}
 	begun, err := s.prepare(ctx, u, job, u.number())
+	if err == nil {
+		err = s.checkLateLabel(begun)
+	}
 	if err != nil {
 		return 0, err
 	}
