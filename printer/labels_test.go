@@ -187,7 +187,7 @@ func TestCountedLabels(t *testing.T) {
 		"lost answer":              {fault: func(x *zebraRig) { x.zebra.AfterPages(1, x.zebra.LoseAnswer) }, want: allLabels},
 		"a count that lags":        {model: func(m *model) { m.CounterLag = 4 * time.Second }, fault: failover(1), want: allLabels},
 		"a count that lags too far": {
-			model: func(m *model) { m.CounterLag = 8 * time.Second }, fault: nothing, want: "a = held 0, doubt 1: .*counted 0 of 1 labels",
+			model: func(m *model) { m.CounterLag = 8 * time.Second }, fault: nothing, want: allLabels,
 		},
 		"a late label on a second connection": {
 			model: func(m *model) { m.ServesTwo = true },
@@ -200,19 +200,27 @@ func TestCountedLabels(t *testing.T) {
 		"a late label after the new leader has given up on it": {
 			model: func(m *model) { m.ServesTwo = true },
 			fault: func(x *zebraRig) {
-				x.cutAt("a", 0)
+				x.cutAt("c", 0)
 				late := func() {
-					x.otherHost("^XA^FDa^FS^XZ")
+					x.otherHost("^XA^FDc^FS^XZ")
 					time.Sleep(time.Millisecond) // so that the printer has parsed the label before the leader's first query
 				}
-				time.AfterFunc(5*time.Second, func() { x.onDial.Store(&late) }) // while the new leader waits for the count
+				time.AfterFunc(7*time.Second, func() { x.onDial.Store(&late) }) // while the new leader waits for the count
 			},
-			want: "a = held 0, doubt 1: .*counted a label late.*",
+			want: "a b b b c = held 2, doubt 3: .*counted a label late.*",
 		},
 		"another host's label": {
 			model: func(m *model) { m.ServesTwo = true },
 			fault: func(x *zebraRig) { x.zebra.DuringPage(1, func() { go x.otherHost("^XA^FDx^FS^XZ") }) },
-			want:  "a x = held 0, doubt 1: .*counted 2 labels instead of 1.*",
+			want:  "a x b b b c = completed 3", // only sent: it looks like a count of two for each label
+		},
+		"a late label after it was sent again": {
+			model: func(m *model) { m.ServesTwo = true },
+			fault: func(x *zebraRig) {
+				x.cutAt("c", 0)
+				x.zebra.DuringPage(5, func() { go x.otherHost("^XA^FDc^FS^XZ") })
+			},
+			want: "a b b b c c = held 2, doubt 3: .*counted 2 labels instead of 1.*",
 		},
 		"batch canceled": {
 			model: func(m *model) { m.ServesTwo = true },
@@ -257,9 +265,9 @@ func TestCountedLabels(t *testing.T) {
 		"failover in a stored quantity": {doc: recall, fault: failover(1), want: "a( a)? = held 0, doubt 1: .*does not say by how much.*"},
 		"no count": {
 			model: func(m *model) { m.Thermal.NoCount = true }, fault: nothing,
-			want: ` = pending 0, zebra: .*answers "\?" for odometer.total_label_count: remove count=on.*`,
+			want: allLabels,
 		},
-		"no variables": {model: func(m *model) { m.Thermal.Old = true }, fault: nothing, want: " = pending 0, zebra: no answer to getvar.*remove count=on.*"},
+		"no variables": {model: func(m *model) { m.Thermal.Old = true }, fault: nothing, want: allLabels},
 	} {
 		t.Run(name, func(t *testing.T) {
 			m := emulator.ZebraZT410

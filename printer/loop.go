@@ -4,9 +4,11 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"strings"
 	"sync"
 	"time"
 
+	"printq/internal/device/promise"
 	"printq/printer/device"
 	"printq/printer/internal/motion"
 	"printq/printer/internal/unsent"
@@ -69,6 +71,13 @@ func (l *loop) revoke(leadership int) {
 	}
 }
 
+// warnOfDistrust warns when the log first says that a label count is not trusted. A later leader sees no change, and stays silent.
+func (l *loop) warnOfDistrust(before, now queue.Drive) {
+	if strings.HasSuffix(now.About, promise.CountDistrusted) && !strings.HasSuffix(before.About, promise.CountDistrusted) {
+		l.options.Logger.Warn("label count is not trusted", "printer", now.Printer, "device", now.URI, "detail", promise.CountDistrusted)
+	}
+}
+
 func (l *loop) changed(drives []queue.Drive) {
 	if l.term == 0 {
 		return
@@ -76,6 +85,7 @@ func (l *loop) changed(drives []queue.Drive) {
 	for _, drive := range drives {
 		w, known := l.workers[drive.Device]
 		if known {
+			l.warnOfDistrust(w.core.drive, drive)
 			w.core.Change(drive)
 		} else {
 			w = l.worker(drive.Device)

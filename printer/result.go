@@ -242,7 +242,7 @@ func (c *Core) succeeded(now time.Time, op *Operation, r Result) {
 	switch op.Kind {
 	case OpenDevice:
 		c.session = session{token: op.Token, state: r.State, adopt: op.Opening.Adopt, noPaper: cmp.Or(r.State.NoPaper, c.session.noPaper)}
-		c.forced, c.traits = false, op.Opening.Traits
+		c.forced, c.traits = false, *cmp.Or(r.traits, &op.Opening.Traits)
 		c.awaitLabel(op.Opening)
 		c.inheritRisk(op.Opening)
 	case PrintUnit:

@@ -126,7 +126,8 @@ func (p *planner) sendsOneUnit() bool {
 // handed over. A printer that runs empty is owed all announced units.
 func (c *Core) owesUnit() bool {
 	w := c.drive.Work
-	canAskLater := c.drive.Class != queue.Blind && !c.session.ready.Follows && !c.runsEmpty
+	untried := c.session.ready.Labels && c.traits&queue.LabelsAddUp == 0
+	canAskLater := c.drive.Class != queue.Blind && !untried && !c.session.ready.Follows && !c.runsEmpty
 	if !c.drain || !c.leads || w == nil || w.Stopping || canAskLater || c.session.ready.attempt != w.Attempt ||
 		c.session.token != c.drive.Token || c.session.broken || c.session.failed.attempt == w.Attempt || c.session.unclear == w.Attempt {
 		return false

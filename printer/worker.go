@@ -72,6 +72,9 @@ func (w *worker) run(ctx context.Context, d *Driver, uri string, op *Operation) 
 			opening.Discard = op.discard
 		}
 		r.State, r.Err = w.device.Open(ctx, opening)
+		if stream, ok := w.device.(device.Stream); ok && r.Err == nil {
+			r.traits = new(device.TraitsOf(stream))
+		}
 		return r
 	case PrintUnit, CloseAttempt, AwaitJob:
 		w.runFenced(ctx, op, unit, &r)

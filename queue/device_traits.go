@@ -25,6 +25,15 @@ const (
 	CountsLate
 	// ReportsPages means that a printer without a counter has reported the pages of a job.
 	ReportsPages
+	// LabelsAddUp means that the label count matched the labels when they were last compared, and LabelsDiffer that it did not.
+	LabelsAddUp
+	LabelsDiffer
+	// CountsPrinted means that the label count has lacked a label that the printer had received, so it does not count on receipt.
+	CountsPrinted
+	// CountsFeeds means that the label count has risen without a label from printq, as for a blank one that somebody has fed.
+	CountsFeeds
+	// CountDistrusted means that the printer is driven without its label count, which is missing or wrong.
+	CountDistrusted
 )
 
 // MayCountOthers reports whether a rise of the counter may be another host's paper, so that it confirms nothing. A counter that

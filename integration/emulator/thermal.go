@@ -39,6 +39,9 @@ type Thermal struct {
 	CountsAtStart, CountsBatches bool
 	// CountsFeeds counts the blank labels of [JetDirect.Feed], and CountsSpoiled those that an error interrupts.
 	CountsFeeds, CountsSpoiled bool
+	// CountsTwice counts each label twice, and CountsNothing reports a count that never moves. CountsOnReceipt counts all labels of
+	// a format when it arrives, whether or not they print.
+	CountsTwice, CountsNothing, CountsOnReceipt bool
 }
 
 // A reader interprets the bytes of a thermal printer as they arrive. The engine's mu is held.
@@ -108,7 +111,21 @@ func (t *thermal) printing(data []byte, copies int) *task {
 	return k
 }
 
+// count adds labels that have moved through the printer to its count.
+func (t *thermal) count(labels int) {
+	switch o := t.p.options.Thermal; {
+	case o.CountsNothing, o.CountsOnReceipt:
+	case o.CountsTwice:
+		t.p.addCount(2 * labels)
+	default:
+		t.p.addCount(labels)
+	}
+}
+
 func (t *thermal) add(k *task) {
+	if t.p.options.Thermal.CountsOnReceipt {
+		t.p.addCount(k.left)
+	}
 	t.tasks, t.unseen = append(t.tasks, k), true
 	if !t.working {
 		t.working = true
@@ -215,7 +232,7 @@ func (t *thermal) print(k *task) {
 	k.begun, t.faulted, p.sheet = true, false, []Page{page}
 	p.cond.Broadcast()
 	if o.CountsAtStart {
-		p.addCount(1)
+		t.count(1)
 	}
 	boot := p.boot
 	p.run(p.due(true, p.printed+1))
@@ -237,9 +254,9 @@ func (t *thermal) print(k *task) {
 	switch {
 	case o.CountsAtStart, spoiled && !o.CountsSpoiled:
 	case spoiled, !o.CountsBatches:
-		p.addCount(1)
+		t.count(1)
 	case k.left == 0:
-		p.addCount(k.done)
+		t.count(k.done)
 	}
 	if !spoiled {
 		p.printed++
@@ -283,10 +300,10 @@ const endless = -1
 // An earlier PaperIn has no effect, so wait until Status shows that the printer has stopped.
 func (p *JetDirect) LoadRoll(n int) { p.change(func() { p.roll, p.noPaper = n, false }) }
 
-// Feed presses the feed button of a thermal printer. The blank label is not one of the pages.
+// Feed presses the feed button of a thermal printer, which may be paused. The blank label is not one of the pages.
 func (p *JetDirect) Feed() {
 	p.change(func() {
-		if p.thermal != nil && !p.off && !p.stopped() && p.thermal.takePaper() && p.options.Thermal.CountsFeeds {
+		if p.thermal != nil && !p.off && !p.noPaper && !p.coverOpen && p.thermal.takePaper() && p.options.Thermal.CountsFeeds {
 			p.addCount(1)
 		}
 	})

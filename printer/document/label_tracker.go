@@ -14,6 +14,8 @@ type LabelTracker struct {
 	Formats int
 	// Foreign, after Close, means that a document that is not known to be ZPL has a print command of EPL, TSPL or CPCL.
 	Foreign bool
+	// Feeds, after Close, means that a command of ZPL may feed blank labels or print a report, which Batches leaves out. The caller may reset it.
+	Feeds bool
 	// LineLabels, after Close, is the sum of the quantities in EPL or TSPL.
 	LineLabels int64
 	// LineInches, after Close, is the length of those of them whose size is given in TSPL.
@@ -36,13 +38,23 @@ func NewLabelTracker(format string) *LabelTracker {
 	}).scan
 	observe := t.zpl.observe
 	t.zpl.observe = func(name string, parameters []byte) {
-		if observe(name, parameters); name == "XA" {
+		switch observe(name, parameters); name {
+		case "XA":
 			t.Formats++
-		} else if name == "JZ" {
+		case "JZ":
 			t.NoReprint = noReprint(t.NoReprint, parameters)
+		default:
+			t.noteFeed(name)
 		}
 	}
 	return t
+}
+
+func (t *LabelTracker) noteFeed(command string) {
+	switch command {
+	case "JC", "JG", "JL", "PF", "PH", "WC", "WD", "WL", "WQ":
+		t.Feeds = true
+	}
 }
 
 // Write never fails.
@@ -63,6 +75,9 @@ func (t *LabelTracker) Close() (end []byte) {
 	case lineSyntaxes[t.format] != nil:
 		end = t.lines.close()
 	case t.format == ZPL:
+		if len(z.command) >= 3 { // the scanner reports a command only when the next one begins
+			t.noteFeed(string([]byte{upper(z.command[1]), upper(z.command[2])}))
+		}
 		if !z.unfinished() {
 			z.skip, z.inFormat = 0, false
 		}

@@ -62,15 +62,15 @@ func (s *Server) openPrinter(ctx context.Context, o device.Opening) error {
 			return err
 		}
 	}
-	said := encodeAnswer(s.uri, about)
-	if about.Learned == o.Learned && s.store.record.Traits == o.Traits && s.store.record.Answer == said {
+	said, traits := encodeAnswer(s.uri, about), device.TraitsOf(s.printer)
+	if about.Learned == o.Learned && s.store.record.Traits == traits && s.store.record.Answer == said {
 		return nil
 	}
 	if about.Learned != o.Learned && about.Learned != quirk.Learned && strings.HasPrefix(about.Learned, quirk.Learned) {
 		s.newModel.Store(true)
 	}
 	r := s.store.record
-	r.URI, r.Learned, r.Traits, r.Answer = s.uri, about.Learned, o.Traits, said
+	r.URI, r.Learned, r.Traits, r.Answer = s.uri, about.Learned, traits, said
 	return s.save(r)
 }
 

@@ -279,7 +279,7 @@ func (s *Server) prepare(ctx context.Context, u Unit, job device.Job, to int) (*
 	}
 	if s.ready.attempt != u.Attempt || s.ready.Single || s.hungUp() {
 		ready, err := s.printer.Ready(ctx, job)
-		if err != nil {
+		if s.saveTraits(); err != nil {
 			return nil, asTrouble(err)
 		}
 		s.ready = readiness{attempt: u.Attempt, base: to - 1, Readiness: ready}

@@ -10,6 +10,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"printq/internal/device/promise"
 	"printq/internal/device/snmp"
 	"printq/internal/wait"
 	"printq/printer/device"
@@ -132,6 +133,7 @@ func (d *Device) Open(ctx context.Context, o device.Opening) (device.State, erro
 		o.Learned = answersPJL
 	}
 	d.pjl.answers, d.traits = o.Learned == answersPJL, o.Traits
+	d.odometer.ignored = d.has(queue.CountDistrusted)
 	if d.term != o.Token.Term || o.InFlight { // the printer may have pages from after that rest
 		d.counting.left = rest{}
 	}
@@ -162,7 +164,7 @@ func (d *Device) Open(ctx context.Context, o device.Opening) (device.State, erro
 		return d.Open(ctx, o)
 	}
 	state.Address, state.Risk = d.resolved, d.inside.riskAt(c)
-	state.Unwatched = o.InFlight && state.Counts && (d.hearing.gapEnd.After(o.Since) || d.traits.MayCountOthers())
+	state.Unwatched = o.InFlight && state.Counts && (state.Unwatched || d.hearing.gapEnd.After(o.Since) || d.traits.MayCountOthers())
 	if o.InFlight && d.pjl.counts && state.Counts && (!d.watch.OnSince(o.Since) || d.hearing.broke.After(o.Since)) {
 		// After the counter, so that the uptime covers the time until it was read.
 		state.MayHaveRestarted, state.Uptime = true, d.agent.Uptime(ctx)
@@ -172,6 +174,8 @@ func (d *Device) Open(ctx context.Context, o device.Opening) (device.State, erro
 
 // Traits serves device.TraitsOf.
 func (d *Device) Traits() queue.Traits { return d.traits }
+
+func (d *Device) has(trait queue.Traits) bool { return d.traits&trait != 0 }
 
 // identify finds out what the printer can tell, and reads its counter if it has one.
 func (d *Device) identify(ctx context.Context, c *connection, o device.Opening) (device.State, error) {
@@ -191,6 +195,9 @@ func (d *Device) identify(ctx context.Context, c *connection, o device.Opening) 
 	}
 	state.Window = d.window()
 	d.describe(&state)
+	if d.odometer.ignored {
+		state.About += "; " + promise.CountDistrusted
+	}
 	return state, nil
 }
 

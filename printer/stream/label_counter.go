@@ -15,8 +15,7 @@ import (
 // makes a single label (label_gauge.go).
 
 const (
-	// labelLag is how far the count may be behind the paper. A slower one leaves every label in doubt, so it does not go
-	// unnoticed until a failover.
+	// labelLag is how far the count may be behind the paper. A slower one is not trusted.
 	labelLag = 5 * time.Second
 	// settleMissing is how long an idle printer's count must stand still to show that an announced label did not come out.
 	settleMissing = 2 * labelLag
@@ -31,6 +30,8 @@ type labelCounter struct {
 
 	base    labelReading // before the window
 	rushed  bool         // the job's first base was taken without waiting for late counts
+	feeds   bool         // the window has a command that may make labels of its own
+	halted  bool         // the printer has been paused, empty or open during the window
 	counted bool         // the window is out
 	last    labelReading // the latest reading since the printer became idle
 	still   time.Time    // since when it has had that count; zero: it is not idle
@@ -48,6 +49,9 @@ func (l *labelCounter) read() error {
 
 // awaitReady also makes sure that the count is still the one that the log has for this unit.
 func (l *labelCounter) awaitReady(s *sending) error {
+	if l.d.has(queue.CountDistrusted) {
+		return errDistrusted
+	}
 	if err := l.labelPrinter.awaitReady(s); err != nil {
 		return err
 	}
@@ -56,11 +60,16 @@ func (l *labelCounter) awaitReady(s *sending) error {
 		return err
 	case r.restartedSince(l.base):
 		return errors.New("the printer has restarted")
+	case r.count > l.base.count && !l.d.expectsLateLabel():
+		l.d.traits |= queue.CountsFeeds
+		return errors.New("the printer's label count has risen between two labels, and has to be read again")
 	case r.count != l.base.count:
+		l.d.odometer.missed = time.Time{}
 		return device.Lost(fmt.Sprintf("the printer's label count went from %d to %d between two labels: "+
 			"one may have come out twice, or others print there, too", l.base.count, r.count))
 	}
 	l.counted, l.d.odometer.allOut, l.still, l.sampling = false, false, time.Time{}, sampling{}
+	l.halted, l.feeds = false, false
 	return nil
 }
 
@@ -69,7 +78,7 @@ func (l *labelCounter) afterUnit(s *sending, number int) error {
 	if l.d.traits &^= queue.NoReprint; s.tracker.NoReprint {
 		l.d.traits |= queue.NoReprint
 	}
-	l.still = time.Time{}
+	l.still, l.feeds, s.tracker.Feeds = time.Time{}, l.feeds || s.tracker.Feeds, false
 	return l.labelPrinter.afterUnit(s, number)
 }
 
@@ -79,6 +88,7 @@ func (l *labelCounter) out(s *sending) int { return l.unitsOut(s, l.counted) }
 
 // poll reads the count each time that the printer has nothing left to print.
 func (l *labelCounter) poll(s *sending) error {
+	l.halted = l.halted || l.status.Paused || l.interruptions > 0
 	if l.mustDiscard(s) {
 		return l.discard(s)
 	}
@@ -124,7 +134,7 @@ func (l *labelCounter) stillFor(r labelReading) time.Duration {
 // judge reports whether a reading shows that the current unit is out. It returns a device.Lost if none will.
 func (l *labelCounter) judge(r labelReading, still time.Duration) (bool, error) {
 	counted, due := int64(r.count)-int64(l.base.count), int64(max(l.bounds.Labels, l.bounds.recalled))
-	ignored := counted == 0 && due == 0 && l.c.tracker.Foreign
+	ignored := counted == 0 && due == 0 && l.c.tracker.Foreign && !l.idle.busy
 	switch {
 	case r.restartedSince(l.base): // a serial or USB port does not show that
 		return false, device.Lost("the printer restarted while it printed the label")
@@ -134,13 +144,21 @@ func (l *labelCounter) judge(r labelReading, still time.Duration) (bool, error) 
 		return false, device.Lost("the printer stopped in the middle, and this job or an earlier one told it not to repeat a spoiled label (^JZN)")
 	case (counted < due+l.spoiled() || ignored) && still < labelLag:
 		return false, nil
+	case counted < due && l.seenToPrint(counted):
+		l.distrust()
+		return true, nil
 	case ignored:
+		l.noteShortage()
 		return false, device.Lost("the printer has counted no label: the document is not in ZPL, and the printer may not read its language")
 	case counted < due+l.spoiled() && (l.run.several() || counted >= due):
+		l.noteShortage()
 		return false, device.Lost(fmt.Sprintf("the printer is idle and its count is %d short, so any of the last labels may be missing%s",
 			due+l.spoiled()-counted, l.run.gapAdvice()))
 	case counted < due:
+		l.noteShortage()
 		return false, device.Lost(fmt.Sprintf("the printer is idle and has counted %d of %d labels", counted, due))
+	case l.lost && (!l.d.countsOnlyPaper() || counted > due+int64(l.interruptions)):
+		return false, errVanished
 	case l.lost && (l.bounds.Recalls || counted < due+int64(l.interruptions)): // a spoiled label may stand in for one that was canceled
 		return false, errVanished
 	case l.sampling.lackedLabel() && counted < due+int64(l.interruptions):
@@ -148,12 +166,19 @@ func (l *labelCounter) judge(r labelReading, still time.Duration) (bool, error) 
 	case l.run.several() && l.run.entered < l.bounds.Labels && counted < due+int64(l.interruptions):
 		return false, device.Lost("the printer stopped before it had shown all its labels, so any of the last ones may be missing" + l.run.gapAdvice())
 	case counted == due && due > 0 && l.interruptions == 0:
+		l.noteMatch()
 		return true, nil
 	case counted <= due+int64(l.interruptions), l.bounds.Recalls, due == 0:
 		// The printer repeats the label that an error has interrupted, and may count both. Stored formats and other languages
 		// make an unknown number. The count is the next unit's base, so it must be final.
 		return still >= settleIdle, nil
+	case still < settleIdle:
+		return false, nil
 	}
+	if l.noteSurplus(counted - due); !l.d.expectsLateLabel() {
+		return true, nil
+	}
+	l.d.odometer.missed = time.Time{}
 	return false, device.Lost(fmt.Sprintf("the printer has counted %d labels instead of %d: "+
 		"one may have come out twice, or others print there, too", counted, due))
 }

@@ -21,7 +21,7 @@ func TestLabelPrinterRestartsOnOneConnection(t *testing.T) {
 		"uptime keeps pace":  {labelReading{uptime: 20 * time.Second, at: now}, labelReading{uptime: 79 * time.Second, at: later}, true},
 		"uptime falls short": {labelReading{uptime: 20 * time.Second, at: now}, labelReading{uptime: 30 * time.Second, at: later}, false},
 	} {
-		l := &labelCounter{labelPrinter: new(labelPrinter), base: c.before}
+		l := &labelCounter{labelPrinter: newLabelPrinter(new(Device), nil), base: c.before}
 		l.bounds.Labels, c.after.count = 1, 1
 		if out, err := l.judge(c.after, 0); out != c.out || (err == nil) != c.out {
 			t.Errorf("%s: the label is out: %v, %v", name, out, err)

@@ -102,7 +102,7 @@ func (l *labelCounter) discard(s *sending) error {
 	r, err := l.readVariables(s.ctx)
 	counted := int(int64(r.count) - int64(l.base.count))
 	good := counted - l.interruptions // spoiled labels may count
-	if err == nil && !r.restartedSince(l.base) && counted >= b.least && good <= most && l.inOrder() && !l.run.several() {
+	if err == nil && !r.restartedSince(l.base) && counted >= b.least && good <= most && l.showsCancel(counted, most) && l.inOrder() && !l.run.several() {
 		b.least, most = max(b.least, good), min(most, counted)
 		if l.counted = b.least == b.Labels && b.Labels > 0; l.counted {
 			l.base = r

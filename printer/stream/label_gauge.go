@@ -8,6 +8,7 @@ import (
 
 	"printq/internal/device/sgd"
 	"printq/printer/device"
+	"printq/queue"
 )
 
 // While labels slide, a count does not say whose label is missing. It confirms labels only if none is:
@@ -29,6 +30,10 @@ type sampling struct {
 	count   uint64
 	after   int // questions about the state before it arrived
 	surplus int // the highest in this run
+
+	received int       // labels that the printer was known to have received when it was asked
+	full     int       // the last rise of the count that included all labels that were sent
+	fullAt   time.Time // when that was first read
 
 	// Of the sums before a label was spoiled, which would hide a missing one:
 	prompt             bool      // one has added up after a label was out, so the count does not lag
@@ -53,7 +58,7 @@ func (l *labelCounter) gauged() bool {
 func (l *labelCounter) due() uint64 { return l.base.count + uint64(l.bounds.Labels) }
 
 func (l *labelCounter) slides(s *sending) bool {
-	return l.gauged() && !l.counted && l.labelPrinter.slides(s)
+	return l.gauged() && l.d.has(queue.LabelsAddUp) && !l.counted && l.labelPrinter.slides(s)
 }
 
 func (l *labelCounter) follows(j device.Job) device.Readiness {
@@ -94,10 +99,14 @@ func (l *labelCounter) isDue(ctx context.Context, count uint64) (bool, error) {
 // sample adds the last count to the state after it, and asks for the next count. In that order, no label is in both by accident.
 func (l *labelCounter) sample(s *sending) error {
 	x, b, status := &l.sampling, &l.bounds, l.status
-	if !l.run.active || l.base.bootID == "" || l.unanswered() || status.Stopped() || status.ErrorsOnly || b.others > 0 {
+	sums, tests := l.run.active && l.base.bootID != "" && b.others == 0, l.testsReceipt()
+	if !sums && !tests || l.unanswered() || status.Stopped() || status.ErrorsOnly {
 		return nil
 	}
-	if x.taken && l.answered > x.after {
+	if tests {
+		l.testReceipt()
+	}
+	if sums && x.taken && l.answered > x.after {
 		counted := int(int64(x.count) - int64(l.base.count))
 		surplus := counted + status.Formats + status.Labels - b.Labels
 		x.taken, x.surplus = false, max(x.surplus, surplus)
@@ -115,11 +124,12 @@ func (l *labelCounter) sample(s *sending) error {
 	takeAll(l.values, func(value string) {
 		x.count, x.taken = sgd.ParseCount(value)
 		x.asked, x.after = false, l.asked
+		l.noteSample()
 	})
 	if x.asked || x.taken || !hasLabels(status) {
 		return nil
 	}
-	x.asked = true
+	x.asked, x.received = true, l.received()
 	return s.writeCommands([]byte(sgd.Get(sgd.LabelCount)))
 }
 
@@ -131,9 +141,12 @@ func (l *labelCounter) spoiled() int64 {
 	return int64(min(max(0, l.sampling.surplus-l.d.odometer.gauge.surplus), l.interruptions))
 }
 
-// mayLackLabel reports whether a spoiled label could stand in for a canceled one in the window's final count.
+// mayLackLabel reports whether the window's final count could hide a canceled label, as by a spoiled one in its place.
 func (l *labelCounter) mayLackLabel(count uint64) bool {
 	unexplained := l.sighted.slipped || !l.sampling.shortFrom.IsZero()
+	if unexplained && l.halted && !l.d.countsOnlyPaper() {
+		return true
+	}
 	return unexplained && l.interruptions > 0 && (l.bounds.Recalls || count < l.due()+uint64(l.interruptions))
 }
 

@@ -89,7 +89,7 @@ func (l *labelPrinter) open(ctx context.Context, _ device.Opening, state *device
 	if _, err := l.probe(ctx); err != nil {
 		return err
 	}
-	state.Drain = l.d.labels.drain.result(l.d.o.CountLabels)
+	state.Drain = l.d.labels.drain.result(l.d.countsLabels())
 	state.About = "a label printer that answers ~HS: a label is out when the printer has nothing left to print"
 	return nil
 }
@@ -132,7 +132,7 @@ func (l *labelPrinter) noteProgress() (begun int) {
 	s, b := l.status, &l.bounds
 	shown := len(b.batches) == 1 || time.Since(l.firstAnswer) >= showTime
 	switch {
-	case s.Partial || s.Full || !l.inOrder(), l.run.several() && l.d.o.CountLabels:
+	case s.Partial || s.Full || !l.inOrder(), l.run.several() && l.d.countsLabels():
 	case l.run.several():
 		begun = l.run.begun
 	case midway(s) && shown:
@@ -189,7 +189,7 @@ func (l *labelPrinter) receive(s zpl.Status) {
 	}
 	if ours {
 		l.noteProgress()
-		if l.run.several() && !l.d.o.CountLabels { // that it was busy says nothing about the last unit
+		if l.run.several() && !l.d.countsLabels() { // that it was busy says nothing about the last unit
 			l.idle.note(s.Idle() && l.run.shown(asked) == len(l.run.sent), true)
 		} else {
 			l.idle.note(s.Idle(), hasLabels(s))
@@ -336,7 +336,7 @@ func (l *labelPrinter) ask(s *sending) error {
 // askErrors asks a printer that has not answered ~HS for the reason, one question at a time.
 func (l *labelPrinter) askErrors(s *sending) error {
 	interval := errorsInterval
-	if (l.run.several() || l.d.o.CountLabels && l.bounds.Labels > 0) && l.status.ErrorsOnly { // to see its buffer before it prints again
+	if (l.run.several() || l.d.countsLabels() && l.bounds.Labels > 0) && l.status.ErrorsOnly { // to see its buffer before it prints again
 		interval = settleInterval
 	}
 	if !l.unanswered() || l.errorsAfter > 0 || time.Since(l.lastAsked) < interval {
@@ -355,7 +355,7 @@ func (l *labelPrinter) poll(s *sending) error {
 	if l.lacksFormat() {
 		return errNoFormat
 	}
-	if l.lost && (!l.d.o.CountLabels || l.run.several() && hasLabels(l.status)) {
+	if l.lost && (!l.d.countsLabels() || l.run.several() && hasLabels(l.status)) {
 		if hasLabels(l.status) { // they would follow a gap, which a count does not show
 			l.discard(s)
 			return errVanished + "; printq has dropped the labels after them"

@@ -2,7 +2,6 @@ package stream
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"math"
 	"time"
@@ -22,6 +21,8 @@ type odometer struct {
 	allOut  bool         // nothing was sent since that count
 	trails  bool         // the count has risen after the printer had come to rest, if only by a moment
 	gauge   gauge
+	ignored bool      // the last Open has told the log that the count is not used
+	missed  time.Time // when the count last lacked a label of an earlier claim, which may still arrive
 }
 
 // open adds to the state what the label count says about a unit in flight.
@@ -29,27 +30,38 @@ func (l *labelCounter) open(ctx context.Context, o device.Opening, state *device
 	if err := l.labelPrinter.open(ctx, o, state); err != nil {
 		return err
 	}
+	err := l.openCount(ctx, o, state)
+	if l.d.odometer.ignored = l.lacksCount(ctx, err); l.d.odometer.ignored {
+		state.Counts = false
+		return l.labelPrinter.open(ctx, o, state)
+	}
 	state.Class, state.About = queue.Counted, "a label printer that answers ~HS and counts its labels"
+	return l.explain(err)
+}
+
+func (l *labelCounter) openCount(ctx context.Context, o device.Opening, state *device.State) error {
 	if l.d.odometer.allOut = false; o.Batch == nil {
 		return l.checkCount(ctx)
 	}
 	r, err := l.settle(ctx, func(r labelReading, _ bool) time.Duration {
-		if (r.count == o.Batch.Counter || r.count < o.Batch.Due) && r.bootID == o.Batch.BootID { // the count may lag, or the label may be on its way
+		if r.lacksLabelOf(o.Batch) { // the count may lag, or the label may be on its way
 			return settleMissing
 		}
 		return settleIdle
 	})
-	if errors.Is(err, errNoCount) { // the unit is in doubt, and the next Ready says why
-		return nil
-	} else if err != nil {
-		return l.explain(err)
+	if err != nil {
+		return err
+	}
+	if r.lacksLabelOf(o.Batch) {
+		l.d.odometer.missed = time.Now()
 	}
 	state.Counts, state.Counter = !l.d.losses.hideCounter, r.count
 	if state.Counts && o.Batch.Due > 0 && r.count != o.Batch.Counter {
 		if state.Counts, err = l.isDue(ctx, r.count); err != nil {
-			return l.explain(err)
+			return err
 		}
 	}
+	l.d.limitTrust(o.Batch, state)
 	if r.count > o.Batch.Counter && o.Batch.Due == 0 {
 		state.Drain.Counted = uint32(min(r.count-o.Batch.Counter, math.MaxInt32))
 	}
@@ -61,6 +73,11 @@ func (l *labelCounter) open(ctx context.Context, o device.Opening, state *device
 	return nil
 }
 
+// lacksLabelOf reports whether a label of the batch may not have arrived yet.
+func (r labelReading) lacksLabelOf(b *queue.Batch) bool {
+	return (r.count == b.Counter || r.count < b.Due) && r.bootID == b.BootID
+}
+
 // checkCount returns an error if the printer is idle and has no label count, so that its owner learns that before the first job.
 func (l *labelCounter) checkCount(ctx context.Context) error {
 	status, err := l.probe(ctx)
@@ -68,7 +85,7 @@ func (l *labelCounter) checkCount(ctx context.Context) error {
 		l.d.odometer.settled, err = l.readVariables(ctx)
 		l.d.odometer.settles, l.d.odometer.allOut = time.Now().Add(settleIdle), err == nil
 	}
-	return l.explain(err)
+	return err
 }
 
 // ready reads the count before the first unit on a connection.
@@ -77,6 +94,9 @@ func (l *labelCounter) ready(ctx context.Context, ready *device.Readiness) error
 		return err
 	}
 	r, err := l.settle(ctx, func(r labelReading, wasBusy bool) time.Duration {
+		if o := &l.d.odometer; o.allOut && r.count > o.settled.count {
+			l.d.traits |= queue.CountsFeeds
+		}
 		needed := l.d.timeForLateCounts(r, wasBusy)
 		l.rushed = needed == 0
 		return needed
@@ -88,6 +108,9 @@ func (l *labelCounter) ready(ctx context.Context, ready *device.Readiness) error
 		if r.bootID != "" { // it keeps one, so it has restarted
 			l.d.traits &^= queue.NoReprint
 		}
+	}
+	if l.d.has(queue.CountDistrusted) || l.lacksCount(ctx, err) {
+		return fmt.Errorf("%w: %s: %w", device.ErrRefused, l.d.name, errDistrusted)
 	}
 	l.base = r
 	ready.Counts, ready.Counter, ready.Labels, ready.BootID = true, r.count, true, r.bootID

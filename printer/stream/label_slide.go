@@ -80,11 +80,11 @@ func (l *labelPrinter) noteRun(s zpl.Status, asked time.Time) {
 	if r.disturbed = r.disturbed || s.Stopped(); !r.several() || s.Stopped() {
 		return
 	}
-	l.lost = l.lost || !l.d.o.CountLabels && r.tooFast(left, time.Since(before.asked))
+	l.lost = l.lost || !l.d.countsLabels() && r.tooFast(left, time.Since(before.asked))
 	if r.step = max(r.step, left); left == 0 && midway(before.Status) && r.begun > 0 && !before.Stopped() {
 		r.dwelt += gap
 	}
-	r.unwatched = r.unwatched || midway(before.Status) && asked.Sub(before.heard) > stallTime && !l.d.o.CountLabels
+	r.unwatched = r.unwatched || midway(before.Status) && asked.Sub(before.heard) > stallTime && !l.d.countsLabels()
 	if b.others == 0 {
 		r.begun += left
 	}

@@ -88,7 +88,7 @@ func (l *labelPrinter) sight(s zpl.Status) {
 	if hasLabels(x.Status) && x.stopped.IsZero() && !s.Stopped() && !x.away {
 		x.ran += now.Sub(x.heard)
 	}
-	l.run.unwatched = l.d.noteAnswer() && l.d.o.CountLabels || l.run.unwatched
+	l.run.unwatched = l.d.noteAnswer() && l.d.countsLabels() || l.run.unwatched
 	x.blinked = x.blinked || now.Sub(cmp.Or(x.heard, l.lastAsked)) > shortestLabel
 	if !s.ErrorsOnly {
 		l.lost = l.lost || l.vanished(s)
@@ -181,7 +181,7 @@ func (l *labelPrinter) mostOut() int {
 // lacksFormat reports whether the printer has stayed idle after the recall of a stored format, whose labels it would have shown.
 // A power failure erases the formats in R:. With count=on, the count decides.
 func (l *labelPrinter) lacksFormat() bool {
-	if !l.bounds.Recalls || l.idle.busy || !l.idle.done() || l.d.o.CountLabels {
+	if !l.bounds.Recalls || l.idle.busy || !l.idle.done() || l.d.countsLabels() {
 		return false
 	}
 	return l.bounds.Labels > fewLabels || l.d.labels.showsOneLabel && !l.sighted.blinked

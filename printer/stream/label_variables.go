@@ -76,9 +76,12 @@ func (l *labelCounter) write(ctx context.Context, p []byte) error {
 	return err
 }
 
+// lacksValue reports whether the printer has not given the value of a variable.
+func lacksValue(err error) bool { return errors.Is(err, errNoCount) || errors.Is(err, errNoAnswer) }
+
 // explain turns an error of readVariables into one for Open and Ready.
 func (l *labelCounter) explain(err error) error {
-	if errors.Is(err, errNoCount) || errors.Is(err, errNoAnswer) {
+	if lacksValue(err) {
 		return &device.Trouble{Reason: "other", Detail: fmt.Sprintf("%s: %v: remove count=on from its device, or run printq printer check", l.d.name, err)}
 	}
 	return l.d.unreachable(readable(err))

@@ -18,7 +18,7 @@ func (d *Device) newMonitor(c *connection) monitor {
 		c.listener = &silence{basics: basics{d, c}, messages: make(chan pjl.Message, maxUnread), notPJL: make(chan struct{})}
 		return c.listener
 	case dialect.ZPL:
-		if d.o.CountLabels {
+		if d.countsLabels() {
 			return &labelCounter{labelPrinter: newLabelPrinter(d, c), values: make(chan string, 1)}
 		}
 		return newLabelPrinter(d, c)

@@ -38,7 +38,7 @@ func (c *connection) losesPackets() bool {
 // dropped: a part of it prints nothing, and the next leader sends it again without asking.
 func (s *sending) guardDelivery() {
 	lossy := s.losesPackets()
-	resets := (s.partial || s.begun > s.acknowledged) && (lossy || s.d.o.CountLabels && !s.unseen)
+	resets := (s.partial || s.begun > s.acknowledged) && (lossy || s.d.countsLabels() && !s.unseen)
 	if tcp, ok := s.conn.(*net.TCPConn); ok && resets != s.delivery.resets {
 		linger := -1
 		if s.delivery.resets = resets; resets {

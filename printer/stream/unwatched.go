@@ -29,7 +29,7 @@ func (h *hearing) since(t time.Time) {
 // noteAnswer reports whether an answer ends a silence that could hide a fault.
 func (d *Device) noteAnswer() (late bool) {
 	h, now, limit := &d.hearing, time.Now(), unjamTime
-	if d.o.CountLabels {
+	if d.countsLabels() {
 		limit = refillTime
 	}
 	if late = now.Sub(h.last) > limit; late {

@@ -46,6 +46,10 @@ func Of(class queue.Class, confirms, reports bool) Promise {
 // ServerOnlySends ends the description (About) of a device whose promise is Forwarded. Descriptions are stored, so it must not change.
 const ServerOnlySends = "but completes a job when it has sent it to its printer"
 
+// CountDistrusted ends the description of a printer with count=on whose count is not used. It must not change either.
+const CountDistrusted = "printq does not trust its label count, which is missing or did not match the labels, so it works as with window=auto: " +
+	"printq printer check tests the count, and printq printer adopt tries it again"
+
 // Given returns the promise at a device with this description, whose class and feedback alone would give p.
 func (p Promise) Given(about string) Promise {
 	if p == WholeJob && strings.Contains(about, ServerOnlySends) {
