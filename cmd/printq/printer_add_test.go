@@ -77,7 +77,7 @@ func TestAddAsksThePerson(t *testing.T) {
 	for typed, want := range map[string]string{
 		"1\n":                  "socket://192.0.2.7?speaks=pcl&pjl=off,",
 		"4\n\n":                "socket://192.0.2.7?speaks=zpl&poll=off,",
-		"2\n100 × 50 mm\n":     "socket://192.0.2.7?status=zpl&media=100x50mm,",
+		"2\n100 × 50 mm\n":     "socket://192.0.2.7?status=zpl&count=on&media=100x50mm,",
 		"9\nTSPL\nbig\n\n":     "socket://192.0.2.7?speaks=tspl,",
 		" 6 \r\n":              "socket://192.0.2.7?speaks=escpos&dpi=180,",
 		"":                     "",

@@ -27,23 +27,28 @@ type engineRow struct {
 }
 
 var engineRows = []engineRow{
-	{"labels", "100 labels on a Zebra", zebraEngine, nil, numberedZPL, 1, 100, 1},
-	{"labels-counted", "100 labels, counted", zebraEngine, counted, numberedZPL, 1, 100, 1},
-	{"label-jobs", "30 jobs of one label", zebraEngine, nil, numberedZPL, 30, 1, 1},
-	{"label-jobs-counted", "30 jobs of one label, counted", zebraEngine, counted, numberedZPL, 30, 1, 1},
+	{"labels", "100 labels on a Zebra", zebraEngine, uncounted(), numberedZPL, 1, 100, 1},
+	{"labels-counted", "100 labels, counted", zebraEngine, nil, numberedZPL, 1, 100, 1},
+	{"label-jobs", "30 jobs of one label", zebraEngine, uncounted(), numberedZPL, 30, 1, 1},
+	{"label-jobs-counted", "30 jobs of one label, counted", zebraEngine, nil, numberedZPL, 30, 1, 1},
 	{"pages", "40 pages on a PJL laser", pjlEngine, nil, numberedText, 1, 40, 1},
 	{"page-jobs-pjl", "30 jobs of one page, PJL", pjlEngine, nil, numberedText, 30, 1, 1},
 	{"page-jobs-ipp", "30 jobs of one page, IPP", ippEngine, nil, numberedText, 30, 1, 1},
 	{"receipts", "30 jobs of one receipt", receiptEngine, nil, numberedReceipts, 30, 1, 1},
-	{"copies", "100 copies of a label", zebraEngine, nil, numberedZPL, 1, 1, 100},
-	{"labels-pdf", "a PDF of 100 labels", zebraEngine, []string{"media", "4x6in"}, numberedPDF, 1, 100, 1},
-	{"single", "a single label", zebraEngine, nil, numberedZPL, 1, 1, 1},
-	{"site-labels", "100 labels at a site", zebraEngine, atSite, numberedZPL, 1, 100, 1},
-	{"site-label-jobs", "30 jobs of one label at a site", zebraEngine, atSite, numberedZPL, 30, 1, 1},
+	{"copies", "100 copies of a label", zebraEngine, uncounted(), numberedZPL, 1, 1, 100},
+	{"labels-pdf", "a PDF of 100 labels", zebraEngine, uncounted("media", "4x6in"), numberedPDF, 1, 100, 1},
+	{"single", "a single label", zebraEngine, uncounted(), numberedZPL, 1, 1, 1},
+	{"site-labels", "100 labels at a site", zebraEngine, uncounted(atSite...), numberedZPL, 1, 100, 1},
+	{"site-label-jobs", "30 jobs of one label at a site", zebraEngine, uncounted(atSite...), numberedZPL, 30, 1, 1},
 	{"site-pages", "40 pages on a PJL laser at a site", pjlEngine, atSite, numberedText, 1, 40, 1},
 }
 
-var counted, atSite = []string{"count", "on"}, []string{"site", siteName}
+var atSite = []string{"site", siteName}
+
+// uncounted adds the options of a Zebra whose label count is not used.
+func uncounted(options ...string) []string {
+	return append([]string{"count", "off", "window", "auto"}, options...)
+}
 
 const (
 	aimedShare, aimedShareAtSite = 0.95, 0.9
@@ -53,7 +58,7 @@ const (
 
 func (r engineRow) sheets() int { return r.jobs * r.pages * r.copies }
 
-func (r engineRow) atSite() bool { return slices.Equal(r.options, atSite) }
+func (r engineRow) atSite() bool { return slices.Contains(r.options, "site") }
 
 // compareEngines measures the rows with mechanics, and prints the table. It returns an error if any trial has failed.
 func compareEngines(ctx context.Context, o options, list bool, out, progress io.Writer) error {

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"printq/internal/device/dialect"
+	"printq/internal/device/promise"
 	"printq/internal/wait"
 	"printq/printer/device"
 	"printq/printer/internal/motion"
@@ -90,7 +91,7 @@ func (l *labelPrinter) open(ctx context.Context, _ device.Opening, state *device
 		return err
 	}
 	state.Drain = l.d.labels.drain.result(l.d.countsLabels())
-	state.About = "a label printer that answers ~HS: a label is out when the printer has nothing left to print"
+	state.About = promise.UncountedLabels
 	return nil
 }
 

@@ -14,7 +14,7 @@ export const languages = [
 /** What a person can say about a printer, and the query of its socket: URI. */
 export const socketKinds = [
   { title: "Office printer (PCL)", query: "speaks=pcl&pjl=off", paper: "sheets" },
-  { title: "Zebra label printer (ZPL)", query: "status=zpl", paper: "labels" },
+  { title: "Zebra label printer (ZPL)", query: "status=zpl&count=on", paper: "labels" },
   { title: "Other label printer, with TSPL", query: "speaks=tspl", paper: "labels" },
   { title: "Other label printer, with ZPL", query: "speaks=zpl&poll=off", paper: "labels" },
   { title: "Older label printer (EPL)", query: "speaks=epl", paper: "labels" },

@@ -96,13 +96,15 @@ func (s *survey) rawCandidates() []candidate {
 		return []candidate{c}
 	case s.id.isZebraWithZPL():
 		s.describePages(&c, "zpl")
-		c.option("window", "auto")
-		c.note(promise.AutoWindow)
-		gain := "a failover needs no person"
-		if s.atSite {
-			gain = "each label is confirmed"
+		if s.said.Counts {
+			c.option("count", "on")
+			c.class, c.promise = queue.Counted, promise.Counted
+			c.note("If its label count does not match the labels, printq stops using it, and says so in printq printer show.")
+		} else {
+			c.option("window", "auto")
+			c.note("It has not reported a label count.")
+			c.note(promise.AutoWindow)
 		}
-		c.note("If its label counter is exact, " + gain + ": printq printer check finds that out.")
 		return []candidate{c}
 	case dialect.Named(languages[0]).SafeFor(s.id.maker, s.id.model):
 		plain := c

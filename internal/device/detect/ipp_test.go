@@ -134,7 +134,7 @@ func TestPrintingPDFsComesFirst(t *testing.T) {
 	d := r.detect("127.0.0.1")
 	want(t, "proposal", d.Device, "")
 	wantIn(t, d.Summary, "no format that printq can render")
-	r.startRaw(emulator.ZebraZT410)
+	r.startRaw(zebraWithoutCount())
 	want(t, "candidates", candidatesOf(r.detect("127.0.0.1")), "socket://RAW?status=zpl&dpi=203&window=auto watched, ipp://IPP/ipp/print whole-job")
 }
 

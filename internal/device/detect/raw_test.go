@@ -11,11 +11,17 @@ import (
 
 const (
 	pjlQuery = "\x1b%-12345X@PJL\r\n@PJL INFO ID\r\n@PJL INFO PAGECOUNT\r\n@PJL INFO CONFIG\r\n@PJL DINQUIRE PAPER\r\n@PJL ECHO printq detect\r\n\x1b%-12345X"
-	zplQuery = "~HI\r\n! U1 getvar \"ezpl.print_width\"\r\n! U1 getvar \"zpl.label_length\"\r\n"
+	zplQuery = "~HI\r\n! U1 getvar \"ezpl.print_width\"\r\n! U1 getvar \"zpl.label_length\"\r\n! U1 getvar \"odometer.total_label_count\"\r\n"
 )
 
 func withID(o emulator.Options, id string) emulator.Options {
 	o.DeviceID = id
+	return o
+}
+
+func zebraWithoutCount() emulator.Options {
+	o := emulator.ZebraZT410
+	o.Thermal.NoCount = true
 	return o
 }
 
@@ -44,7 +50,7 @@ func TestEmulators(t *testing.T) {
 		},
 		"a word that contains PJL": {withID(printsAll, "MFG:Brother;CMD:HBP,BRPJL;MDL:PJL;"), "", "socket://RAW?pjl=off sent", "Brother PJL", "cannot render"},
 		"Zebra": {
-			emulator.ZebraZT410, zplQuery, "socket://RAW?status=zpl&dpi=203&window=auto watched", "Zebra Technologies ZTC ZT410-203dpi ZPL", "",
+			emulator.ZebraZT410, zplQuery, "socket://RAW?status=zpl&dpi=203&count=on counted", "Zebra Technologies ZTC ZT410-203dpi ZPL", "",
 		},
 		"Zebra in EPL mode": {
 			withID(printsAll, "MANUFACTURER:Zebra Technologies ;COMMAND SET:EPL;MODEL:ZTC GC420d (EPL);CLASS:PRINTER;"),
@@ -116,7 +122,7 @@ func TestZebra(t *testing.T) {
 	want(t, "facts", fmt.Sprint(d.Languages, d.DPI, " ", d.Media), "[zpl] 203 ")
 	wantIn(t, d.Candidates[0].Note, "add &media=WIDTHx155.8mm")
 	want(t, "length", d.LabelLength, 155.8)
-	wantIn(t, d.Candidates[0].Note, "printq printer check")
+	wantIn(t, d.Candidates[0].Note, "printq stops using it")
 }
 
 func TestZebraAnswers(t *testing.T) {

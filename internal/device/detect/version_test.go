@@ -5,7 +5,6 @@ import (
 	"testing"
 
 	"printq/http/api"
-	"printq/integration/emulator"
 	"printq/queue"
 )
 
@@ -24,7 +23,7 @@ func TestSleepingPrinterIsAddedDuringAnUpgrade(t *testing.T) {
 
 func TestZebraIsAddedDuringAnUpgrade(t *testing.T) {
 	r := newRig(t)
-	r.startRaw(emulator.ZebraZT410)
+	r.startRaw(zebraWithoutCount())
 	for version, window := range map[uint32]string{queue.PaperVersion - 1: "", queue.PaperVersion: "&window=auto"} {
 		d := answerOf(r.detect("127.0.0.1"), nil).forVersion(version).Detection
 		want(t, "device", d.Device, "socket://RAW?status=zpl&dpi=203"+window)

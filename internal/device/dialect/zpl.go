@@ -69,7 +69,8 @@ func zplJob(j Job) (data string) {
 	return data
 }
 
-// surveyZPL reads the resolution and the size of the labels. Variables are asked for only once the printer has shown that it is in ZPL mode.
+// surveyZPL reads the resolution, the size of the labels, and whether there is a label count.
+// Variables are asked for only once the printer has shown that it is in ZPL mode.
 func surveyZPL(to io.Writer, from io.Reader) (f Facts) {
 	if _, err := io.WriteString(to, zplIdentify); err != nil {
 		return f
@@ -84,26 +85,25 @@ func surveyZPL(to io.Writer, from io.Reader) (f Facts) {
 		return f
 	}
 	millimeters := func(variable string) float64 {
-		return float64(getNumber(to, answers, variable)) * 25.4 / float64(f.DPI)
+		dots, _ := strconv.Atoi(strings.TrimSpace(getVariable(to, answers, variable)))
+		return float64(dots) * 25.4 / float64(f.DPI)
 	}
 	if width := millimeters("ezpl.print_width"); 5 <= width && width <= 220 {
 		if length := millimeters("zpl.label_length"); 3 <= length && length <= 1000 {
 			f.Width, f.Length = width, length
 		}
 	}
+	_, f.Counts = sgd.ParseCount(getVariable(to, answers, sgd.LabelCount))
 	return f
 }
 
-// getNumber returns a variable of a Zebra, or 0.
-func getNumber(to io.Writer, from io.Reader, variable string) (n int) {
+// getVariable returns a variable of a Zebra, or "".
+func getVariable(to io.Writer, from io.Reader, variable string) (value string) {
 	answered := false
-	answers := &sgd.Scanner{Found: func(value string) {
-		n, _ = strconv.Atoi(strings.TrimSpace(value))
-		answered = true
-	}}
+	answers := &sgd.Scanner{Found: func(answer string) { value, answered = answer, true }}
 	_, err := io.WriteString(to, sgd.Get(variable))
 	for err == nil && !answered {
 		_, err = io.CopyN(answers, from, 1) // what follows belongs to the next answer
 	}
-	return n
+	return value
 }

@@ -46,6 +46,9 @@ func Of(class queue.Class, confirms, reports bool) Promise {
 // ServerOnlySends ends the description (About) of a device whose promise is Forwarded. Descriptions are stored, so it must not change.
 const ServerOnlySends = "but completes a job when it has sent it to its printer"
 
+// UncountedLabels is the description of a printer with status=zpl whose label count is not in use.
+const UncountedLabels = "a label printer that answers ~HS: a label is out when the printer has nothing left to print"
+
 // CountDistrusted ends the description of a printer with count=on whose count is not used. It must not change either.
 const CountDistrusted = "printq does not trust its label count, which is missing or did not match the labels, so it works as with window=auto: " +
 	"printq printer check tests the count, and printq printer adopt tries it again"

@@ -76,7 +76,7 @@ func completeDevice(ctx context.Context, a *cli.App, device string, d *api.Detec
 	}
 	if k != nil {
 		options := k.Options(scheme)
-		if uri.Has(device, k.Quiet) || uri.Has(device, "status") { // the person has chosen the queries
+		if uri.Has(device, k.Quiet) || uri.Has(device, "status") || k.Asked && (uri.Has(device, "count") || uri.Has(device, "unit")) { // the person has chosen the queries
 			options = options[:1]
 		}
 		var notes []string

@@ -14,6 +14,7 @@ import (
 	"printq/http/api"
 	"printq/http/client"
 	"printq/internal/device/promise"
+	"printq/internal/device/uri"
 	"printq/internal/printersetting"
 	"printq/queue"
 )
@@ -58,6 +59,7 @@ func printerFacts(w io.Writer, p *api.Printer) {
 	for i := range p.Status {
 		fmt.Fprintln(w)
 		deviceFacts(w, &p.Status[i])
+		cli.Fact(w, "advice", countAdvice(p, &p.Status[i]))
 	}
 }
 
@@ -105,4 +107,17 @@ func deviceFacts(w io.Writer, d *api.Device) {
 	cli.Fact(w, "class", d.Class)
 	cli.Fact(w, "promise", cmp.Or(promise.Promise(d.PromiseKeyword).Given(d.About).Summary(), d.Promise))
 	cli.Fact(w, "identity", d.Identity)
+}
+
+// countAdvice recommends count=on for a ZPL printer, unless its URI has count= or unit=. It is empty for any other device.
+func countAdvice(p *api.Printer, d *api.Device) string {
+	const gain = "If this is a Zebra with a label count, count=on confirms its jobs, and far fewer are in doubt after a failure: "
+	switch {
+	case uri.Has(d.URI, "count"), uri.Has(d.URI, "unit"):
+	case strings.EqualFold(uri.Get(d.URI, "status"), "zpl"):
+		return gain + editCommand(p, d.URI, uri.With(d.URI, "count", "on"))
+	case uri.Scheme(d.URI) == "head" && strings.HasSuffix(d.About, promise.UncountedLabels):
+		return gain + "add it to the print agent's --device."
+	}
+	return ""
 }
