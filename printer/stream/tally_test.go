@@ -1,0 +1,112 @@
+package stream
+
+import (
+	"errors"
+	"fmt"
+	"testing"
+	"time"
+
+	"printq/printer/device"
+	"printq/printer/pjl"
+	"printq/queue"
+)
+
+// idleLaser has ended a job of four pages with success. Its counter is prompt, and has risen by the given number.
+func idleLaser(counted uint64) *countedLaser {
+	d, c := &Device{traits: queue.CountsPromptly}, &connection{job: pjlJob{succeeded: true}}
+	d.pjl.status = pjl.Status{Code: 10001}
+	s := &sending{connection: c, d: d, begun: 4, w: &device.Window{To: 4, Job: device.Job{Units: 4, Pages: 4, Copies: 1}}}
+	s.progress = progress{s: s, idleFor: time.Minute}
+	p := &countedLaser{counted: true, count: counted, counterAtRest: counted}
+	p.silence, c.laser = &silence{basics: basics{d, c}, progress: &s.progress}, p
+	return p
+}
+
+func twoSheets(p *countedLaser) {
+	p.s.w.Job.Units, p.s.w.Job.Sides, p.s.w.To, p.s.begun = 2, 2, 2, 2
+}
+
+func TestTally(t *testing.T) {
+	type change = func(*countedLaser)
+	shared := func(p *countedLaser) { p.d.traits |= queue.Shared }
+	countsSides := func(p *countedLaser) { p.d.traits |= queue.CountsSides }
+	noResult := func(p *countedLaser) { p.s.job.succeeded = false }
+	noEnd := func(p *countedLaser) { p.s.job.endsDue = 1 }
+	reports := func(n int) change { return func(p *countedLaser) { p.s.job.reportsPages, p.s.job.pages = true, n } }
+	names := func(n int) change { return func(p *countedLaser) { p.s.job.namesPages, p.s.job.named = true, n } }
+	copies := func(first, second int) change {
+		return func(p *countedLaser) {
+			p.s.w.Job, p.s.w.To, p.s.begun = device.Job{Units: 1, Pages: 2, Copies: 2}, 2, 2
+			p.s.job.unitPages = map[int]int{1: first, 2: second}
+		}
+	}
+	midway := func(p *countedLaser) {
+		p.s.w.Job.Units = 3
+		p.blanks.add(p.s.w.Job, 2, nil)
+	}
+	for name, c := range map[string]struct {
+		counted uint64
+		changes []change
+		want    string
+	}{
+		"a back is missing inside a copy":      {3, []change{twoSheets, midway}, "1 out, lost"},
+		"sheets":                               {2, []change{twoSheets}, "2 out"},
+		"sheets at a shared printer":           {2, []change{twoSheets, shared}, "2 out, only sent"},
+		"sheets without a result":              {2, []change{twoSheets, noResult}, "2 out, only sent"},
+		"half of the sides are reported":       {2, []change{twoSheets, noResult, reports(2)}, "1 out, lost"},
+		"half of the sides are counted":        {2, []change{twoSheets, countsSides}, "1 out, lost"},
+		"all are reported at a shared printer": {5, []change{shared, reports(4)}, "4 out"},
+		"the end names too few":                {4, []change{names(3)}, "4 out"},
+		"a page report is missing":             {4, []change{reports(3)}, "4 out"},
+		"reports of sheets, a count of sides":  {4, []change{twoSheets, countsSides, reports(2), names(2)}, "2 out"},
+		"a blank page is skipped":              {3, []change{func(p *countedLaser) { p.blanks.all = 1 }}, "4 out"},
+		"one copy has an extra page":           {5, []change{copies(3, 2)}, "2 out"},
+		"reports before the first unit": {0, []change{copies(1, 2), names(3), func(p *countedLaser) {
+			p.s.job.early, p.s.begun, p.idleFor = true, 0, 0
+		}}, "0 out"},
+
+		"no sign of the job":    {0, []change{noEnd}, "0 out, unsupported"},
+		"only its end":          {0, nil, "0 out, lost"},
+		"only a page report":    {0, []change{noEnd, reports(1)}, "1 out, lost"},
+		"no counter reading":    {0, []change{noEnd, func(p *countedLaser) { p.counted = false }}, "0 out, lost"},
+		"earlier units are out": {0, []change{noEnd, func(p *countedLaser) { p.s.w.From = 1 }}, "1 out, lost"},
+		"earlier pages are out": {0, []change{noEnd, func(p *countedLaser) { p.s.w.Pages = 1 }}, "0 out, lost"},
+	} {
+		p := idleLaser(c.counted)
+		for _, change := range c.changes {
+			change(p)
+		}
+		got := fmt.Sprint(p.unitsCounted(), " out")
+		switch err := p.shortfall(); {
+		case errors.Is(err, device.ErrFormat):
+			got += ", unsupported"
+		case err != nil:
+			got += ", lost"
+		case p.s.noPaper:
+			got += ", only sent"
+		}
+		if got != c.want {
+			t.Errorf("%s: %s, want %s", name, got, c.want)
+		}
+	}
+}
+
+func TestTallyAtAStoppedPrinter(t *testing.T) {
+	const doorOpen, trayEmpty = 40021, 41002
+	for code, want := range map[int]bool{doorOpen: false, trayEmpty: true} {
+		p := idleLaser(2)
+		if p.d.pjl.status = (pjl.Status{Code: code}); p.atRest() != want {
+			t.Errorf("status %d: the counted sheets are out: %v, want %v", code, !want, want)
+		}
+	}
+}
+
+func TestTallyLearnsThatSidesAreCounted(t *testing.T) {
+	for counted, want := range map[uint64]bool{2: false, 4: true} {
+		p := idleLaser(counted)
+		twoSheets(p)
+		if p.carryOver(); p.d.has(queue.CountsSides) != want {
+			t.Errorf("a count of %d for two sheets gives the traits %b", counted, p.d.traits)
+		}
+	}
+}
