@@ -1,6 +1,6 @@
 package risk
 
-import "fmt"
+import "strconv"
 
 // A Shortage says that a printer has shown fewer pages than a document's own copies should have. The zero value means no shortage.
 type Shortage struct {
@@ -9,5 +9,5 @@ type Shortage struct {
 }
 
 func (s Shortage) String() string {
-	return fmt.Sprintf("the document asks for copies, and the printer has counted %d of their %d pages", s.Shown, s.Due)
+	return "the document asks for copies, and the printer has counted " + strconv.Itoa(s.Shown) + " of their " + strconv.Itoa(s.Due) + " pages"
 }
