@@ -12,6 +12,7 @@ import (
 	"printq/integration/emulator"
 	"printq/integration/testsize"
 	"printq/internal/device/promise"
+	"printq/internal/device/sgd"
 	"printq/queue"
 	"printq/queue/queuepb"
 )
@@ -124,6 +125,35 @@ func TestWrongCounterInAnInterruptedFirstJob(t *testing.T) {
 	}
 }
 
+func TestUntriedCounterRepeatsNoLabel(t *testing.T) {
+	t.Parallel()
+	withCounter(t, "failover", wrongCounters["never moves"], func(x *route) {
+		x.zebra.DuringPage(1, func() { go x.replaceSender() })
+		x.submitSheets(1, 1, 0)
+		time.Sleep(time.Minute)
+		expect(x.t, describePaper(x.zebra), "[1]")
+	})
+}
+
+func TestCounterThatStopsMoving(t *testing.T) {
+	t.Parallel()
+	withCounter(t, "after one job", func(*emulator.Options) {}, func(x *route) {
+		x.submitSheets(1, 1, 0)
+		x.wantResult(1, "confirmed")
+		x.onWrite.Store(new(func(data string) string { return strings.ReplaceAll(data, sgd.LabelCount, "zpl.label_length") }))
+		x.submitSheets(2, 2, 0)
+		if time.Sleep(time.Minute); !strings.HasPrefix(x.resultOf(2), "held at 0 (0 to 1 are out") {
+			x.t.Errorf("job 2 is %s, want a doubt", x.resultOf(2))
+		}
+		x.fact(&queuepb.Command{Body: &queuepb.Command_Cancel{Cancel: &queuepb.Cancel{Job: 2}}})
+		for job := 3; job <= 4; job++ {
+			x.submitSheets(job, job, 0)
+			x.wantResult(uint64(job), "sent")
+		}
+		x.wantTrust(false, 1)
+	})
+}
+
 func TestCounterThatCountsFeeds(t *testing.T) {
 	t.Parallel()
 	withCounter(t, "between jobs", countsFeeds, func(x *route) {
@@ -148,6 +178,18 @@ func TestCounterThatCountsFeeds(t *testing.T) {
 		if got := x.resultOf(2); got == "confirmed" || got == "sent" {
 			x.t.Errorf("the job is %s", got)
 		}
+	})
+	withCounter(t, "between two labels", countsFeeds, func(x *route) {
+		x.onWrite.Store(new(func(data string) string {
+			if strings.Contains(data, sgd.Get(sgd.Due)) { // the first label has just been counted
+				x.onWrite.Store(nil)
+				x.zebra.Feed()
+			}
+			return data
+		}))
+		x.submitSheets(1, 3, 0)
+		x.wantResult(1, "confirmed")
+		expect(x.t, describePaper(x.zebra), "[1-3]")
 	})
 	withCounter(t, "during jobs", countsFeeds, func(x *route) {
 		x.zebra.DuringPage(3, x.zebra.Feed)

@@ -30,9 +30,9 @@ func behindPrintServer() emulator.Options {
 }
 
 // owners are people with a printer. They look for its name in docs/printing/devices.md, and write what stands there.
-// A TM-T20 answers queries as a TM-T88V does; its own emulator answers none.
+// A TM-T20 answers queries as a TM-T88V does; its own emulator answers none. Likewise, a ZD420 counts labels as a ZT410 does.
 var owners = map[string]emulator.Options{
-	"ZD420": emulator.ZebraZD420, "LaserJet 4": behindPrintServer(), "HL-L5100DN": emulator.BrotherHLL5100DN, "TM-T20": emulator.EpsonTMT88V,
+	"ZD420": emulator.ZebraZT410, "LaserJet 4": behindPrintServer(), "HL-L5100DN": emulator.BrotherHLL5100DN, "TM-T20": emulator.EpsonTMT88V,
 }
 
 // An owner has a printer and uses the command line.

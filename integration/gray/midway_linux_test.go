@@ -133,6 +133,8 @@ func TestFormerLeaderKeepsNoLabel(t *testing.T) {
 				model := emulator.ZebraZT410
 				model.ServesTwo = true
 				p, _ := c.thermalPrinter("status=zpl&count=on", model)
+				p.Submit(c.ctx, c.Cluster, 1) // an untried count cannot show that a label is missing
+				c.prints(p)
 				c.first.firewall("tcp dport 9199 drop") // makes the chain
 				c.first.run("nft add rule ip f out tcp dport 9100 meta length gt 500 drop")
 				job := c.send(submission(p, []byte("^XA^FD"+strings.Repeat("x", 1000)+"^FS^XZ")))
