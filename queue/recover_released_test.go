@@ -27,8 +27,8 @@ func TestCounterIsJudgedAsReleased(t *testing.T) {
 	labels := func(units, n uint32) shape { return shape{units, units, &queuepb.LabelBatch{Labels: n}} }
 	duplex := []*queuepb.Option{{Name: "sides", Value: "two-sided-long-edge"}}
 	for range decisiontest.Combinations(new(0),
-		decisiontest.AtMost(2, &blind, &noBefore, &noNow, &replaced, &twoSided, &sides, &short, &noReprint, &midway, &d.Skips, &j.Planned),
-		decisiontest.Flags(&m.MayHaveRestarted),
+		decisiontest.AtMost(2, &blind, &noBefore, &noNow, &replaced, &twoSided, &sides, &short, &noReprint, &midway, &j.Planned),
+		decisiontest.Flags(&m.MayHaveRestarted, &d.Skips),
 		decisiontest.OneOf(&m.Counter, 99, 100, 101, 102, 103, 104),
 		decisiontest.OneOf(&doc, shape{4, 4, nil}, shape{1, 3, nil}, shape{1, 0, nil}, labels(4, 0), labels(4, 1), labels(1, 2)),
 		decisiontest.OneOf(&d.Base, 0, 1),

@@ -65,7 +65,7 @@ func TestRewordedSentences(t *testing.T) {
 // Every code that the package uses has a sentence, with a verb for each value, and every sentence is used.
 func TestSentences(t *testing.T) {
 	unused := maps.Clone(sentences)
-	for _, f := range sources(t) {
+	for _, f := range append(sources(t, "."), sources(t, "../internal/device/evidence")...) {
 		ast.Inspect(f, func(n ast.Node) bool {
 			switch n := n.(type) {
 			case *ast.BasicLit:
@@ -76,6 +76,10 @@ func TestSentences(t *testing.T) {
 				if name, ok := n.Fun.(*ast.Ident); ok && name.Name == "refuse" {
 					code, _ := strconv.Unquote(n.Args[0].(*ast.BasicLit).Value)
 					checkSentence(t, code, len(n.Args)-1)
+				} else if ok && name.Name == "doubt" { // a row of the evidence table
+					if code, ok := n.Args[1].(*ast.BasicLit); ok && sentences[strings.Trim(code.Value, `"`)] == (sentence{}) {
+						t.Errorf("%s has no sentence", code.Value)
+					}
 				}
 			}
 			return true
@@ -95,14 +99,14 @@ func checkSentence(t *testing.T, code string, values int) {
 }
 
 // sources parses the package without its tests and without the table of sentences.
-func sources(t *testing.T) (files []*ast.File) {
-	entries, err := os.ReadDir(".")
+func sources(t *testing.T, dir string) (files []*ast.File) {
+	entries, err := os.ReadDir(dir)
 	if err != nil {
 		t.Fatal(err)
 	}
 	for _, e := range entries {
 		if name := e.Name(); strings.HasSuffix(name, ".go") && !strings.HasSuffix(name, "_test.go") && name != "sentences.go" {
-			f, err := parser.ParseFile(token.NewFileSet(), name, nil, 0)
+			f, err := parser.ParseFile(token.NewFileSet(), dir+"/"+name, nil, 0)
 			if err != nil {
 				t.Fatal(err)
 			}

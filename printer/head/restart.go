@@ -86,6 +86,9 @@ func (r *record) counted(s device.State, now time.Time) (out int, certain bool) 
 // facts returns what is known about the window that was begun.
 func (r *record) facts(s device.State, now time.Time) evidence.Facts {
 	b, first := r.Begun, r.Begun.Unit.number()
+	if b.Unit.inRun() {
+		first = b.Flight.From + 1
+	}
 	stayedOn := !b.At.IsZero() && queue.OnSince(s.Uptime, now.Sub(b.At))
 	f := evidence.Facts{
 		Version: queue.Version, Agent: true, HasCounter: true, Labels: b.Labels,
