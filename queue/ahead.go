@@ -58,8 +58,12 @@ func (d *device) hasRoom() bool {
 	if len(d.Together) > 0 { // the others of that doubt end first
 		return false
 	}
-	stops := func(j *job) bool { return j.Stopping != notStopping }
-	return d.Sent == 1 && d.job.Printed == 0 && d.job.sharesPrinter() && !slices.ContainsFunc(d.boundJobs(), stops)
+	return d.Sent == 1 && d.job.Printed == 0 && d.job.sharesPrinter() && !d.stopsAJob()
+}
+
+// stopsAJob reports whether one of the device's jobs is being canceled, held or moved.
+func (d *device) stopsAJob() bool {
+	return slices.ContainsFunc(d.boundJobs(), func(j *job) bool { return j.Stopping != notStopping })
 }
 
 // chooseFollowers gives the devices of a printer that have room their next jobs, unless an empty device may take these.

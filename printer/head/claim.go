@@ -134,6 +134,9 @@ func (s *Server) settle(ctx context.Context, o Open, uri string) error {
 	}
 	opening := device.Opening{Printable: o.Printable, Ending: o.Ending}
 	s.mu.Lock()
+	if o.Discard || s.forced {
+		s.noteCalledOff()
+	}
 	b := s.store.record.Begun
 	o.Discard, s.awaitsPages = o.Discard || s.forced, o.InFlight
 	if r := s.store.record; r.doubtMissed(o.InFlight) {

@@ -55,6 +55,15 @@ func (s *Server) noteSpoiled(reason string) {
 	}
 }
 
+// noteCalledOff saves that the printer is about to drop the labels under way. The caller holds mu.
+func (s *Server) noteCalledOff() {
+	if r := s.store.record; r.Begun != nil && r.Begun.Labels && !r.Begun.CalledOff {
+		b := *r.Begun
+		b.CalledOff, r.Begun = true, &b
+		_ = s.save(r) // after an error the server stops
+	}
+}
+
 // completeDrain adds what only the head knows to the printer's answer about a unit that did not end. The caller holds mu.
 func (s *Server) completeDrain(b *begun) {
 	d, u := &s.about.Drain, b.Unit

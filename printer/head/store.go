@@ -79,6 +79,8 @@ type begun struct {
 	Lost bool `json:"lost,omitempty"`
 	// Spoiled means that the printer has stopped, and may have counted a label or sheet that it did not finish.
 	Spoiled bool `json:"spoiled,omitempty"`
+	// CalledOff means that the printer may have been told to drop these labels.
+	CalledOff bool `json:"called_off,omitempty"`
 	// Labels and BootID are as in device.Readiness.
 	Labels bool   `json:"labels,omitempty"`
 	BootID string `json:"boot_id,omitempty"`

@@ -31,6 +31,7 @@ type Facts struct {
 	// What has happened since the first reading.
 	Replaced  bool // another device answers
 	Restarted bool // a restart of the printer is not ruled out
+	CalledOff bool // a job in the printer is being canceled, held or moved, so printq may have told the printer to drop its labels
 
 	// Ahead marks a job of one sheet that other jobs have followed (rule R36). Total is the count once all of them are out.
 	Ahead bool

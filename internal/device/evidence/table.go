@@ -36,6 +36,8 @@ var table = decision.Table[*count, outcome]{
 		"The extra paper could hide a missing sheet."),
 	when("several jobs, page missing", ahead, pages, belowTotal).Then(doubt(all, "jobs-together"),
 		"The page may be that of any job. For labels, the driver has already ruled out a gap."),
+	when("several jobs, labels dropped", since(14), ahead, labels, calledOff).Then(doubt(all, "jobs-together"),
+		"The count may include a spoiled label that printq dropped before the printer could repeat it."),
 	when("job not counted", ahead).Unless(rose).Then(doubt(all, "jobs-together"),
 		"The printer had the job, but the count ends before it."),
 	when("job may be torn", ahead).Unless(arrived).Then(doubt(all, "page-torn"),
@@ -76,6 +78,8 @@ var table = decision.Table[*count, outcome]{
 		"The printer has repeated a label, or somebody else prints there."),
 
 	// Could less have come out than was counted?
+	when("labels dropped", since(14), labels, rose, calledOff).Then(doubt(all, "stopped-unclear"),
+		"The count may include a spoiled label that printq dropped. Whoever sent that command may have died before recording it."),
 	when("data dropped after one unit", since(13), short, oneMore).Unless(vouched, lagging).Then(doubt(all, "counter-short"),
 		"The loss may begin inside the only counted unit, whether or not the printer has restarted."),
 	when("sheets left inside", since(13), restarted, progress).Unless(vouched).Then(doubt(all, "sheets-under-way"),

@@ -20,7 +20,7 @@ func inputs(yield func(*count) bool) {
 	for f := range decisiontest.Combinations(&f,
 		decisiontest.AtMost(2,
 			&noCounter, &noBefore, &noNow, &f.Replaced, &f.Restarted, &f.Vouched, &f.TwoSided, &f.CountsSides, &f.CountsShort, &f.NoReprint,
-			&f.Follows, &f.Disturbed, &f.Broken,
+			&f.Follows, &f.Disturbed, &f.Broken, &f.CalledOff,
 		),
 		decisiontest.Flags(&f.Labels, &f.Agent, &f.Ahead),
 		decisiontest.OneOf(&f.Now.Count, 99, 100, 101, 102, 103, 104),

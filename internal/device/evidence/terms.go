@@ -35,6 +35,7 @@ var (
 	noReprint  = is("the printer was sent `^JZN`", func(c *count) bool { return c.NoReprint })
 	replaced   = is("another device answers", func(c *count) bool { return c.Replaced })
 	restarted  = is("the printer may have restarted", func(c *count) bool { return c.Restarted })
+	calledOff  = is("a job in the printer is being canceled, held or moved", func(c *count) bool { return c.CalledOff })
 	disturbed  = is("an agent saw the printer spoil or lose a unit", func(c *count) bool { return c.Disturbed })
 	broken     = is("an agent's connection to the printer broke", func(c *count) bool { return c.Broken })
 
