@@ -38,11 +38,16 @@ func (c *Core) outcome(w *queue.Work) (o device.Outcome, known bool) {
 		return s.outcomes[i].Outcome, true
 	case s.printed == progress{w.Attempt, 1}:
 		return device.Outcome{End: device.Completed, PassedOn: s.onlySent(w)}, true
+	case unprinted(s.labels.beyond(w.Attempt, 0)):
+		return device.Outcome{End: device.Untouched, Detail: s.failed.reason}, true
 	case s.unclear == w.Attempt && s.failed.attempt == w.Attempt:
 		return device.Outcome{End: device.Aborted, Detail: s.failed.reason}, true
 	}
 	return o, false
 }
+
+// unprinted reports whether the printer has dropped a window before any of the job began to print.
+func unprinted(s device.Sent) bool { return s.Discarded && s.Out == 0 && s.PartAtMost == 0 }
 
 // findWork returns the current job or the job ahead with this attempt, or nil.
 func findWork(d queue.Drive, attempt uint64) *queue.Work {
@@ -95,6 +100,8 @@ func (p *planner) recordAhead() bool {
 	case !known:
 	case o.End == device.Completed:
 		p.end(w, &queuepb.Done{Units: 1, OnlySent: o.PassedOn})
+	case o.End == device.Untouched: // an older cluster takes this for a doubt
+		p.end(w, &queuepb.Done{Stopped: true, Unclear: true, Failure: truncate(o.Detail), PartAtMost: new(uint32(0))})
 	default:
 		p.end(w, &queuepb.Done{Stopped: true, Unclear: true, Failure: truncate(o.Detail)})
 	}

@@ -72,8 +72,11 @@ func (c *Core) noteRecent(op *Operation, r Result) {
 func (c *Core) recentAhead() (recent []*queuepb.JobMark) {
 	for _, w := range c.drive.Ahead() {
 		if m := findMark(c.session.state.Recent, w); m.Attempt != 0 {
-			recent = append(recent, &queuepb.JobMark{Attempt: m.Attempt, Out: m.Out, OnlySent: m.OnlySent})
+			recent = append(recent, &queuepb.JobMark{Attempt: m.Attempt, Out: m.Out, OnlySent: m.OnlySent, Discarded: m.Discarded})
 		}
+	}
+	if w := c.drive.Work; w != nil && findMark(c.session.state.Recent, w).Discarded {
+		recent = append(recent, &queuepb.JobMark{Attempt: w.Attempt, Discarded: true})
 	}
 	return recent
 }

@@ -63,7 +63,12 @@ func (c tappedConn) Write(p []byte) (int, error) {
 	if tap == nil {
 		return c.Conn.Write(p)
 	}
-	_, err := c.Conn.Write([]byte((*tap)(string(p))))
+	begun := time.Now()
+	data := (*tap)(string(p))
+	if time.Since(begun) > 0 { // the tap has delayed the data, as a network may
+		c.SetWriteDeadline(time.Now().Add(time.Second))
+	}
+	_, err := c.Conn.Write([]byte(data))
 	return len(p), err
 }
 

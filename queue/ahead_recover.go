@@ -60,7 +60,8 @@ func (t *transition) recoverAhead(d *device, m *queuepb.Resume, replaced bool, b
 	}
 }
 
-// recoverAtHead ends the attempts ahead by a print head's record (R37). The printer had each of them, so one that is not out is in doubt.
+// recoverAtHead ends the attempts ahead by a print head's record (R37). The printer had each of them, so one that is neither out
+// nor discarded is in doubt.
 func (t *transition) recoverAtHead(d *device, mark *queuepb.Mark, same bool) {
 	find := func(attempt uint64) *queuepb.JobMark {
 		if i := slices.IndexFunc(mark.GetRecent(), func(m *queuepb.JobMark) bool { return m.Attempt == attempt }); i >= 0 && same {
@@ -70,19 +71,28 @@ func (t *transition) recoverAtHead(d *device, mark *queuepb.Mark, same bool) {
 	}
 	last := d.Ahead[len(d.Ahead)-1].Attempt
 	rolledBack := same && d.address.site != "" && find(last) == nil && mark.GetAttempt() < last
+	returned := false
 	if same && !rolledBack && (mark.GetAttempt() != d.Attempt || !mark.GetUnclear()) {
 		current := d.setFlight(flight{}) // so that their doubts do not list it
-		defer d.setFlight(current)
+		defer func() {
+			current.withdrawn = current.withdrawn || returned && current.job != nil // as in endDiscarded
+			d.setFlight(current)
+		}()
 	}
 	for len(d.ahead) > 0 {
 		attempt, j := d.Ahead[0].Attempt, d.ahead[0]
 		printer, restore := j.Printer, d.focus(attempt)
-		if m := find(attempt); m.GetOut() {
+		switch m := find(attempt); {
+		case m.GetOut():
 			t.noteOnlySent(j, m.OnlySent)
 			j.Printed = j.total()
 			t.complete(d)
-		} else {
+		case !m.GetDiscarded():
 			t.inDoubt(d, j.total(), "jobs-together")
+		case t.endDiscarded(d):
+			returned = true
+			restore()
+			continue
 		}
 		t.writeDone(d, j, attempt, printer)
 		t.writeUsage()

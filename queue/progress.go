@@ -120,6 +120,10 @@ func (t *transition) done(m *queuepb.Done) error {
 	switch {
 	case j.Printed == j.total():
 		t.complete(d)
+	case t.discardedUnprinted(j, m):
+		if t.endDiscarded(d) {
+			return nil
+		}
 	case m.Unclear, j.insideUnit():
 		t.endUnclear(d, m)
 	case j.Stopping != notStopping:

@@ -63,6 +63,9 @@ func (t *transition) recoverFenced(d *device, m *queuepb.Resume, amnesia bool) (
 	case !same && (j.Printed > a.From || j.insideUnit()), same && (!mapped || units < j.Printed || lacksLabels):
 		t.inDoubt(d, 0, "mark-behind")
 		return reasonInDoubt
+	case markedDiscarded(mark, d.Attempt):
+		t.endDiscarded(d)
+		return "stopped"
 	case !same:
 		t.updateJobState(d)
 		return "begin"

@@ -207,6 +207,8 @@ var since = map[protoreflect.FullName]uint32{
 	"printq.queue.v1.JobMark.out":       PaperVersion,
 	"printq.queue.v1.JobMark.only_sent": PaperVersion,
 
+	"printq.queue.v1.JobMark.discarded": OwnerVersion,
+
 	"printq.queue.v1.Move.ask":         OwnerVersion,
 	"printq.queue.v1.Printed.reported": OwnerVersion,
 }

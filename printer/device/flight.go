@@ -41,6 +41,8 @@ type JobMark struct {
 	Out     bool   `json:"out,omitempty"`
 	// OnlySent is Sent.NoPaper.
 	OnlySent bool `json:"only_sent,omitempty"`
+	// Discarded means that the printer has dropped the job before it began to print.
+	Discarded bool `json:"discarded,omitempty"`
 }
 
 // A Flight is the window that a print head is sending, in units over all copies. The head saves it before the first byte of each

@@ -73,7 +73,7 @@ type Window struct {
 	// Pass is closed when the next job wants to follow this one, after Progress has set Sent.Room. Send may then return nil before the
 	// job is out. It keeps the connection, and the job is now ahead. If Pass is nil, no job can follow.
 	Pass <-chan struct{}
-	// AheadEnded is called for each job ahead, in order, with Job.Follows: either it is Completed, or Detail says why that is not known.
+	// AheadEnded is called for each job ahead, in order, with Job.Follows: it is Completed, or Untouched after Discard, or else in doubt.
 	// Unless the connection fails or Pass is closed, Send returns only after the last of these calls, even if the window is empty or stopped.
 	AheadEnded func(attempt uint64, o Outcome)
 	// Pages is how many pages of the first unit are out already. The device leaves them out. It is 0 unless

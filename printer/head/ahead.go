@@ -150,8 +150,8 @@ func (w *window) aheadEnded(attempt uint64, o device.Outcome) {
 			r.NoPaper = attempt
 		}
 		_ = s.save(r) // after an error the server stops
-	} else {
-		s.shed(t)
+	} else if s.shed(t); o.End == device.Untouched {
+		s.noteDiscarded(attempt)
 	}
 	t.ahead, t.news = t.ahead[1:], true
 	t.notify()

@@ -32,6 +32,22 @@ func (r *record) updateRecent() {
 	}
 }
 
+// setDiscarded sets device.JobMark.Discarded.
+func (r *recent) setDiscarded(attempt uint64, discarded bool) {
+	for i := range r {
+		if r[i].Attempt == attempt {
+			r[i].Discarded = discarded
+		}
+	}
+}
+
+// noteDiscarded saves that the printer has dropped a job before it began to print. The caller holds mu.
+func (s *Server) noteDiscarded(attempt uint64) {
+	r := s.store.record
+	r.Recent.setDiscarded(attempt, true)
+	_ = s.save(r) // after an error the server stops
+}
+
 func (r recent) isOut(attempt uint64) bool {
 	return slices.ContainsFunc(r[:], func(m device.JobMark) bool { return m.Attempt == attempt && m.Out })
 }

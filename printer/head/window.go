@@ -76,6 +76,7 @@ func (s *Server) send(ctx context.Context, t *task, first heldUnit) (out int, er
 	s.mu.Lock()
 	r, to := s.store.record, w.to
 	r.Begun, t.window = begun, w
+	r.Recent.setDiscarded(u.Attempt, false) // an older cluster may send the same attempt again
 	err = s.save(r)
 	s.mu.Unlock()
 	if err != nil {
@@ -100,6 +101,9 @@ func (w *window) end(ctx context.Context, first heldUnit, sent device.Sent, move
 	s, t := w.s, w.t
 	s.mu.Lock()
 	defer s.mu.Unlock()
+	if sent.Discarded && sent.PartAtMost == 0 && t.unit != first.Unit { // a follower
+		s.noteDiscarded(t.unit.Attempt)
+	}
 	connected, allOut := err == nil, t.begun && sent.Out >= t.sent
 	switch aborted := errors.Is(context.Cause(ctx), device.ErrCalledOff); {
 	case allOut && first.inRun() && !sent.Unclear: // any error came while the next unit was awaited

@@ -58,8 +58,8 @@ func (s *sending) endFirstAhead(o device.Outcome) {
 	s.progress.advance()
 }
 
-// loseAhead puts the jobs ahead in doubt if the error says that the printer will print no more of them. It returns the error of the
-// window's own job.
+// loseAhead ends the jobs ahead if the error says that the printer will print no more of them. They are in doubt, unless it has dropped
+// them before they began. It returns the error of the window's own job.
 func (s *sending) loseAhead(err error) error {
 	lost, ok := errors.AsType[device.Lost](err)
 	if s.discarded && s.w.Job.Follows && !ok {
@@ -67,11 +67,19 @@ func (s *sending) loseAhead(err error) error {
 			err = lost
 		}
 	}
+	unprinted := s.unprinted
+	if unprinted > 0 && s.begun > s.w.From {
+		s.sent.Discarded, unprinted = true, unprinted-1
+	}
 	if !ok || len(s.ahead) == 0 {
 		return err
 	}
 	for len(s.ahead) > 0 {
-		s.endFirstAhead(device.Outcome{End: device.Aborted, Detail: string(lost)})
+		o := device.Outcome{End: device.Aborted, Detail: string(lost)}
+		if len(s.ahead) <= unprinted {
+			o.End = device.Untouched
+		}
+		s.endFirstAhead(o)
 	}
 	if s.w.To == s.w.From {
 		return nil

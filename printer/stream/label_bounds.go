@@ -30,6 +30,11 @@ func (b *labelBounds) addUnit(t *document.LabelTracker) {
 	t.Batches, t.Formats = nil, 0
 }
 
+// single reports whether each unit makes exactly one label, which the printer repeats if it is spoiled.
+func (b *labelBounds) single() bool {
+	return b.Labels == len(b.units) && b.Labels == len(b.batches) && !b.Recalls && !b.NoReprint
+}
+
 // before returns the number of labels before the last n formats.
 func (b *labelBounds) before(n int) int {
 	if n <= 0 || len(b.batches) == 0 {

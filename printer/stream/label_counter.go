@@ -111,6 +111,7 @@ func (l *labelCounter) poll(s *sending) error {
 	if l.counted, err = l.judge(r, l.stillFor(r)); l.counted {
 		l.calibrate(s.ctx, r.count)
 		l.run.unwatched = l.run.unwatched || l.mayLackLabel(r.count) || l.d.traits.MayCountOthers() || l.rushed && l.d.odometer.trails
+		l.sighted.emptied = l.sighted.emptied && l.mayLackLabel(r.count)
 		s.noPaper = r.count == l.base.count
 		l.base, l.d.odometer.settled, l.d.odometer.allOut = r, r, true
 	}

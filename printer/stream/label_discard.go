@@ -35,6 +35,8 @@ func (l *labelPrinter) mustDiscard(s *sending) bool {
 	switch status := l.status; {
 	case !wait.Closed(s.w.Discard):
 		return false
+	case l.run.several() && status.Stopped() && !l.atRest() && time.Since(l.sighted.stopped) < stallTime:
+		return false
 	case l.unanswered():
 		return status.ErrorsOnly && status.Stopped() || !l.silentSince.IsZero() && time.Since(l.silentSince) > stallTime
 	case status.Stopped():
@@ -49,6 +51,9 @@ func (l *labelPrinter) mustDiscard(s *sending) bool {
 // discard makes the printer drop its labels, and returns how many of the window are out at most, if that is known. From now on
 // an idle printer says nothing about them, so the answers bypass receive.
 func (l *labelPrinter) discard(s *sending) (most int, known bool) {
+	if l.run.several() && l.atRest() {
+		return l.discardRun(s)
+	}
 	ask := func(question string) (zpl.Status, bool) {
 		status, err := l.query(s.ctx, question, l.d.o.Probe)
 		l.noteInterruption(status)
@@ -87,12 +92,13 @@ func (l *labelPrinter) endDiscarded(s *sending, most int, known bool) error {
 	s.report()
 	if known && s.sent.Out < s.begun && l.run.earlier == 0 {
 		s.sent.Discarded, s.sent.PartAtMost = true, s.part+most-l.bounds.least
+	} else if known && l.run.reach.final {
+		s.unprinted = l.bounds.Labels - most
 	}
 	return errStopped
 }
 
-// discard narrows the bounds to the label count, once that is final. A count outside of them is not believed, nor one of
-// several units, any of which could be missing.
+// discard narrows the bounds to the label count, once that is final. A count outside of them is not believed.
 func (l *labelCounter) discard(s *sending) error {
 	b := &l.bounds
 	most, known := l.labelPrinter.discard(s)
@@ -102,7 +108,11 @@ func (l *labelCounter) discard(s *sending) error {
 	r, err := l.readVariables(s.ctx)
 	counted := int(int64(r.count) - int64(l.base.count))
 	good := counted - l.interruptions // spoiled labels may count
-	if err == nil && !r.restartedSince(l.base) && counted >= b.least && good <= most && l.showsCancel(counted, most) && l.inOrder() && !l.run.several() {
+	switch {
+	case err != nil, r.restartedSince(l.base), counted < b.least, !l.inOrder(), !l.showsCancel(counted, most):
+	case l.run.several():
+		most = l.narrowRun(counted, most)
+	case good <= most:
 		b.least, most = max(b.least, good), min(most, counted)
 		if l.counted = b.least == b.Labels && b.Labels > 0; l.counted {
 			l.base = r

@@ -13,6 +13,7 @@ import (
 	"printq/internal/wait"
 	"printq/printer/device"
 	"printq/printer/internal/motion"
+	"printq/printer/internal/risk"
 	"printq/printer/zpl"
 )
 
@@ -74,6 +75,7 @@ type labelPrinter struct {
 
 	silentSince time.Time // of the first ~HS since the last answer to one; zero: there was none
 	errorsAfter int       // the value of asked when ~HQES was sent; 0: it was answered
+	errorsAsked time.Time
 }
 
 func newLabelPrinter(d *Device, c *connection) *labelPrinter {
@@ -117,6 +119,9 @@ func (l *labelPrinter) drained(s *sending) bool { return l.idle.done() && !s.dis
 func (l *labelPrinter) unitsOut(s *sending, all bool) (units int) {
 	if units, s.part = l.bounds.split(); all {
 		units, s.part = len(l.bounds.units), 0
+	}
+	if all && l.sighted.emptied {
+		s.risk = risk.Unwatched
 	}
 	s.noPaper = s.noPaper || l.run.unwatched
 	return s.w.From + max(0, units-l.run.earlier)
@@ -163,8 +168,9 @@ func (l *labelPrinter) receive(s zpl.Status) {
 	if l.noteInterruption(s); !s.ErrorsOnly && l.unanswered() {
 		l.noteRun(s, asked)
 	}
-	if s.ErrorsOnly || l.unanswered() {
+	if s.ErrorsOnly && !l.silentSince.IsZero() || l.unanswered() {
 		l.sight(s)
+		l.noteReach(s, asked)
 	}
 	if s.ErrorsOnly {
 		if !l.silentSince.IsZero() { // else ~HS was only slow, and its answer says more
@@ -178,7 +184,7 @@ func (l *labelPrinter) receive(s zpl.Status) {
 			l.answered = max(l.answered, l.errorsAfter)
 		}
 		if l.errorsAfter = 0; !s.Stopped() {
-			l.interval = min(l.interval, idleInterval)
+			l.interval = min(l.interval, firstInterval)
 		}
 		return
 	}
@@ -285,7 +291,7 @@ func (l *labelPrinter) awaitReady(s *sending) error {
 		case running && status.Idle():
 			l.idle, l.firstAnswer, l.interruptions = idleness{}, time.Time{}, 0
 			l.sighted, l.lost = sighting{asked: time.Now()}, false
-			l.run = labelRun{active: s.w.Extended != nil}
+			l.run = labelRun{active: s.w.Extended != nil, reach: labelReach{asked: time.Now()}}
 			l.interval = 0 // ask again right after the label
 			s.progress.start()
 			return nil
@@ -337,13 +343,15 @@ func (l *labelPrinter) ask(s *sending) error {
 // askErrors asks a printer that has not answered ~HS for the reason, one question at a time.
 func (l *labelPrinter) askErrors(s *sending) error {
 	interval := errorsInterval
-	if (l.run.several() || l.d.countsLabels() && l.bounds.Labels > 0) && l.status.ErrorsOnly { // to see its buffer before it prints again
+	if l.bounds.Labels > 0 && l.status.ErrorsOnly { // to see its buffer before it prints again
 		interval = settleInterval
+	} else if l.run.several() && !l.status.Stopped() { // to know how far it can have come
+		interval = min(interval, max(idleInterval, 2*l.run.slowest))
 	}
 	if !l.unanswered() || l.errorsAfter > 0 || time.Since(l.lastAsked) < interval {
 		return nil
 	}
-	l.errorsAfter, l.lastAsked = l.asked, time.Now()
+	l.errorsAfter, l.lastAsked, l.errorsAsked = l.asked, time.Now(), time.Now()
 	return s.writeCommands([]byte(zpl.ErrorStatus))
 }
 

@@ -46,6 +46,8 @@ type labelRun struct {
 	hidesNext    bool          // a format has left the buffer before it showed there
 	disturbed    bool          // the printer has stopped
 	unwatched    bool          // a cancel at its panel may have gone unnoticed
+	slowest      time.Duration // answer to ~HS
+	reach        labelReach
 }
 
 // several reports whether the printer was sent a unit while it had another.
@@ -74,6 +76,10 @@ func (l *labelPrinter) noteRun(s zpl.Status, asked time.Time) {
 		r.entered += min(s.Labels, 1)
 	}
 	r.entered = min(r.entered, len(r.sent))
+	r.slowest, r.reach.left = max(r.slowest, time.Since(asked)), max(r.reach.left+left, r.shown(asked)-s.Formats)
+	if starts := before.Labels == 0 && s.Labels > 0; starts && r.active && time.Since(before.asked) < shortestLabel {
+		l.d.labels.omitsCurrent = l.d.labels.omitsCurrent || left > 0 || s.Formats == 0
+	}
 	r.showsCurrent = r.showsCurrent || s.Labels > 0
 	r.hidesNext = r.hidesNext || left > 0 && s.Labels == 0 && !before.Stopped() && !s.Stopped()
 	l.lost = l.lost || r.several() && r.goneWhileStopped(before, s)
@@ -122,9 +128,8 @@ func (l *labelPrinter) noteArrival(s *sending) {
 // slides reports whether every unit so far has made one label, and the printer has kept running.
 func (l *labelPrinter) slides(*sending) bool {
 	b := &l.bounds
-	single := b.Labels == len(b.units) && b.Labels == len(b.batches) && !b.Recalls && !b.NoReprint
 	answers := l.silentSince.IsZero() || time.Since(l.silentSince) < errorsInterval
-	return l.run.active && single && answers && !l.run.disturbed && l.interruptions == 0 && !l.lost && b.Labels < longestRun && !l.idle.done()
+	return l.run.active && b.single() && answers && !l.run.disturbed && l.interruptions == 0 && !l.lost && b.Labels < longestRun && !l.idle.done()
 }
 
 func (l *labelPrinter) room(s *sending) int {
@@ -149,5 +154,8 @@ func (l *labelPrinter) firstAhead(s *sending) (device.Outcome, bool) {
 }
 
 func (l *labelPrinter) aheadOut(s *sending, all bool) (device.Outcome, bool) {
+	if last := len(s.ahead) == 1 && s.begun == s.w.From; all && last && l.sighted.emptied { // a job ahead cannot get a warning
+		return device.Outcome{End: device.Aborted, Detail: string(errVanished)}, true
+	}
 	return device.Outcome{End: device.Completed, PassedOn: l.run.unwatched}, all || l.bounds.least > l.run.earlier-len(s.ahead)
 }

@@ -43,6 +43,8 @@ type sighting struct {
 	stops   int       // labelPrinter.interruptions at the last answer to ~HS
 	slipped bool      // a label left the printer during a stop, and may have been canceled
 	away    bool      // since the last answer to ~HS, it was silent for long enough to restart
+	silent  silentStop
+	emptied bool // it had no label left after such a stop: the last one has either just finished, or was canceled
 
 	ran      time.Duration // for which it has printed
 	finished bool          // a label has gone during the present pause
@@ -90,7 +92,7 @@ func (l *labelPrinter) sight(s zpl.Status) {
 	}
 	l.run.unwatched = l.d.noteAnswer() && l.d.countsLabels() || l.run.unwatched
 	x.blinked = x.blinked || now.Sub(cmp.Or(x.heard, l.lastAsked)) > shortestLabel
-	if !s.ErrorsOnly {
+	if l.noteSilentStop(s); !s.ErrorsOnly {
 		l.lost = l.lost || l.vanished(s)
 		x.slipped, x.stops = x.slipped || l.slipped(s), l.interruptions
 		l.d.labels.showsOneLabel = l.d.labels.showsOneLabel || l.bounds.Labels == 1 && s.Labels == 1 && x.Labels == 0

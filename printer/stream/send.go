@@ -53,6 +53,7 @@ type sending struct {
 	part         int         // a monitor sets it for Sent.Part
 	reported     time.Time   // when Progress was last called
 	discarded    bool        // the printer was told to drop its labels
+	unprinted    int         // how many of the last jobs among them had not begun
 	sides        int         // a monitor sets it for Sent.Sides
 	noPaper      bool        // a monitor sets it for Sent.NoPaper
 	sliding      bool        // further units may join the window

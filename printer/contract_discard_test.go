@@ -1,0 +1,182 @@
+package printer
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"printq/integration/emulator"
+	"printq/integration/testsize"
+	"printq/printer/stream"
+	"printq/queue"
+	"printq/queue/queuepb"
+)
+
+// onZebras runs a scenario at Zebras that count spoiled labels. Each is named like "count" or "zebra,answers,peels".
+func onZebras(t *testing.T, name, printers string, scenario func(*route)) {
+	onModels(t, name, printers, scenario, func(printer string) (emulator.Options, stream.Options) {
+		kind, traits, _ := strings.Cut(printer, ",")
+		m := contractPrinters[kind].model
+		m.SilentWhenStopped, m.Thermal.CountsSpoiled = !strings.Contains(traits, "answers"), true
+		if m.Thermal.NoCancel = strings.Contains(traits, "deaf"); strings.Contains(traits, "peels") {
+			m.Thermal.PeelTime = 4 * time.Second
+		}
+		return m, contractPrinters[kind].options
+	})
+}
+
+// stopAt submits a run of jobs, and returns two seconds after it has called stop during a label.
+func (x *route) stopAt(label int, stop func()) {
+	stopped := make(chan struct{})
+	x.zebra.DuringPage(label, func() { time.AfterFunc(150*time.Millisecond, func() { stop(); close(stopped) }) })
+	x.submitJobs()
+	<-stopped
+	time.Sleep(2 * time.Second)
+}
+
+// beforeCancelAll calls f just before the printer gets the next ~JA.
+func (x *route) beforeCancelAll(f func()) {
+	x.onWrite.Store(new(func(data string) string {
+		if strings.Contains(data, "~JA") {
+			x.onWrite.Store(nil)
+			f()
+		}
+		return data
+	}))
+}
+
+func TestContractNeighborsOfACanceledLabel(t *testing.T) {
+	t.Parallel()
+	for _, c := range []struct {
+		stop, printers string
+		doubts         int
+	}{
+		{"pause", "zebra", 1},
+		{"pause", "count", 0},
+		{"peel", "zebra,peels", 1},
+		{"empty", "count count,answers", 1},
+		{"empty", "zebra,answers", 2},
+		{"empty", "zebra", 3},
+	} {
+		for _, how := range []string{"cancel", "hold", "move"} {
+			if how != "cancel" && (!testsize.Full() || !strings.HasPrefix(c.printers, "count")) {
+				continue
+			}
+			onZebras(t, c.stop+", "+how, c.printers, func(x *route) {
+				label := map[string]int{"pause": 9, "peel": 3, "empty": 9}[c.stop]
+				x.stopAt(label, map[string]func(){"pause": x.zebra.Offline, "peel": func() {}, "empty": x.zebra.PaperOut}[c.stop])
+				job := x.lastAhead()
+				switch how {
+				case "cancel":
+					x.callOff(job, false)
+				case "hold":
+					job++
+					x.fact(&queuepb.Command{Body: &queuepb.Command_Hold{Hold: &queuepb.Hold{Job: job}}})
+				case "move":
+					x.printer("q", spareURI)
+					x.fact(&queuepb.Command{Body: &queuepb.Command_Move{Move: &queuepb.Move{Job: job, Printer: "q"}}})
+				}
+				time.Sleep(10 * time.Second)
+				x.zebra.PaperIn()
+				x.zebra.Online()
+				if doubts := x.auditRun(); len(doubts) > c.doubts || slices.Contains(x.sheets(), job) {
+					x.t.Errorf("job %d was called off, and %v are in doubt", job, doubts)
+				}
+				if how == "move" && len(x.spare.zebra.Pages()) != 1 {
+					x.t.Error("the spare printer lacks the label")
+				}
+			})
+		}
+	}
+}
+
+// Whatever happens around the ~JA, no label is doubled, lost or out of order.
+func TestContractRaceWithCancelAll(t *testing.T) {
+	t.Parallel()
+	testsize.NeedFull(t, "it prints many runs of labels")
+	race := func(name, printers string, stop, meanwhile func(*route)) {
+		onZebras(t, name, printers, func(x *route) {
+			x.stopAt(9, func() { stop(x) })
+			x.beforeCancelAll(func() { meanwhile(x) })
+			x.callOff(x.lastAhead(), false)
+			time.Sleep(8 * time.Second)
+			x.zebra.PaperIn()
+			x.zebra.Online()
+			x.auditRun()
+		})
+	}
+	empty, pause := func(x *route) { x.zebra.PaperOut() }, func(x *route) { x.zebra.Offline() }
+	for _, lead := range []time.Duration{0, 450 * time.Millisecond, 1100 * time.Millisecond} {
+		race(fmt.Sprint("refilled ", lead), "zebra count", empty, func(x *route) { x.zebra.PaperIn(); time.Sleep(lead) })
+		race(fmt.Sprint("resumed for ", lead), "zebra count", pause, func(x *route) { x.zebra.Online(); time.Sleep(lead); pause(x) })
+	}
+	race("empty again", "zebra count", empty, func(x *route) { x.zebra.LoadRoll(3); time.Sleep(2 * time.Second) })
+	race("peeled off", "zebra,peels", func(*route) {}, func(*route) { time.Sleep(2900 * time.Millisecond) })
+	race("failover", "zebra count", empty, func(x *route) { x.lead() })
+	race("restart", "zebra count", empty, func(x *route) { time.AfterFunc(time.Second, x.restart) })
+	race("ignored", "zebra,deaf count,deaf", pause, func(*route) {})
+}
+
+func TestContractCancelAtASilentPrinter(t *testing.T) {
+	t.Parallel()
+	cancelAll := func(x *route) {
+		for range 5 {
+			x.zebra.CancelFormat()
+		}
+		x.zebra.PaperIn()
+	}
+	for _, label := range []int{2, 9, runOfJobs - 1} {
+		for _, pause := range []time.Duration{0, 3 * time.Second} {
+			onZebras(t, fmt.Sprint("label ", label, ", paused for ", pause), "zebra count", func(x *route) {
+				x.stopAt(label, x.zebra.PaperOut)
+				x.zebra.Offline()
+				cancelAll(x)
+				time.Sleep(pause)
+				x.zebra.Online()
+				x.auditRun()
+			})
+		}
+	}
+	for name, refill := range map[string]func(*route){"canceled": cancelAll, "repeated": func(x *route) { x.zebra.PaperIn() }} {
+		onZebras(t, "the only label is "+name, "zebra count", func(x *route) {
+			x.zebra.DuringPage(1, x.zebra.PaperOut)
+			x.submitSheets(1, 1, 0)
+			time.Sleep(5 * time.Second)
+			refill(x)
+			time.Sleep(time.Minute)
+			if j := x.firstJob(); (j.InDoubt == nil && len(j.Warnings) == 0) != (len(x.sheets()) == 1) {
+				x.t.Errorf("labels %v: %s, with warnings %v", x.sheets(), x.shown(), j.Warnings)
+			}
+		})
+	}
+}
+
+// The count is full, because it includes the spoiled label that printq then drops.
+func TestContractDroppedLabelIsNotCounted(t *testing.T) {
+	t.Parallel()
+	for name, interrupt := range map[string]func(*route){
+		"restart":         (*route).restart,
+		"reset":           func(x *route) { x.zebra.Reset() },
+		"failover at ~JA": func(x *route) { x.beforeCancelAll(x.lead) },
+		"two failovers":   func(x *route) { x.restart(); x.beforeCancelAll(x.lead) },
+	} {
+		for how, stop := range map[string]func(*route, bool){"cancel": (*route).cancelJob, "hold": (*route).hold, "move": (*route).moveToSpare} {
+			onZebras(t, name+", "+how, "count count,answers zebra", func(x *route) {
+				x.zebra.DuringPage(1, x.zebra.PaperOut)
+				x.submitSheets(1, 1, 0)
+				time.Sleep(4 * time.Second)
+				interrupt(x)
+				time.Sleep(time.Second)
+				stop(x, false)
+				time.Sleep(20 * time.Second)
+				x.zebra.PaperIn()
+				time.Sleep(time.Minute)
+				if j := x.firstJob(); len(x.sheets()) > 0 || j.InDoubt == nil || queue.JobState(j.State) == queue.Completed && j.Printer == "p" {
+					x.t.Errorf("labels %v: %s", x.sheets(), x.shown())
+				}
+			})
+		}
+	}
+}

@@ -1,0 +1,28 @@
+package queue
+
+import (
+	"testing"
+
+	"printq/queue/queuepb"
+)
+
+func (p pipeline) discards(jobs ...uint64) {
+	p.Helper()
+	for _, id := range jobs {
+		p.must(p.ending(id, &queuepb.Done{Stopped: true, Unclear: true, Failure: "dropped", PartAtMost: new(uint32(0))}))
+	}
+}
+
+func TestDiscardedJobsAreNotOvertaken(t *testing.T) {
+	p := threeInside(t, Counted, true)
+	p.raise(Version)
+	p.send(oneSheet())
+	p.has(1, "[1 2 3] 4")
+	p.loses(1)
+	p.discards(2, 3)
+	if p.has(1, "[] 4"); !p.Drive(1).Work.Withdrawn {
+		t.Fatal("the unsent job would print first")
+	}
+	p.must(p.ending(4, &queuepb.Done{Stopped: true}))
+	p.has(1, "[] 2")
+}
