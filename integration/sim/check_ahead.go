@@ -137,6 +137,9 @@ func (w *World) checkTogether() {
 // countAhead counts how a job ahead has ended.
 func (h *committedLog) countAhead(old *queue.Drive, a *attemptFacts, outcome string) {
 	h.w.counts.add("ahead: ends as " + outcome)
+	if outcome == "yielded" {
+		h.w.counts.add("discard: job returns, " + a.tray.model())
+	}
 	if !old.Resumed && outcome == "completed" {
 		h.w.counts.add("ahead: confirmed under a new claim, " + a.tray.model())
 	}

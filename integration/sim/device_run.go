@@ -173,7 +173,11 @@ func (t *tray) stopWindow() {
 	if t.w.oneIn(2) {
 		t.w.paper.checkPage(t, h.unit)
 	}
-	t.loseWindow()
+	if t.w.plan.Discards && h.unit.wholeJob() {
+		h.discardFollowers()
+	} else {
+		t.loseWindow()
+	}
 	h.crashedMidUnit++
 	t.disturb()
 	t.endUnit(h.unit, refusal(h.unit, "it was called off"))

@@ -204,7 +204,7 @@ func (s *simDriver) step(h *deviceHandler) {
 	if h.current != nil && h.current.op.ID == todo.Stop {
 		s.stopOperation(h)
 	}
-	if x := h.current; (s.w.plan.Quantities || h.tray != nil && h.tray.headWindow() > 0) && x != nil && (x.op.ID == toDiscard(todo) || x.op == todo.Operation && opensToDiscard(x.op)) {
+	if x := h.current; (s.w.plan.Quantities || s.w.plan.Discards || h.tray != nil && h.tray.headWindow() > 0) && x != nil && (x.op.ID == toDiscard(todo) || x.op == todo.Operation && opensToDiscard(x.op)) {
 		s.discard(h, x)
 	}
 	if h.current != nil && h.current.op.ID == todo.Abort {

@@ -1,6 +1,7 @@
 package sim
 
 import (
+	"slices"
 	"time"
 
 	"printq/printer"
@@ -104,14 +105,18 @@ func (l *link) endFirstAhead(x *execution, o device.Outcome) {
 	l.driver.step(l.handler)
 }
 
-// loseAll ends an operation at a printer that will confirm nothing more.
-func (l *link) loseAll(x *execution, why device.Lost) {
+// loseAll ends an operation at a printer that will confirm nothing more. Some attempts may be known not to have printed.
+func (l *link) loseAll(x *execution, why device.Lost, unprinted ...uint64) {
 	for len(l.ahead) > 0 {
-		l.endFirstAhead(x, device.Outcome{End: device.Aborted, Detail: string(why)})
+		o := device.Outcome{End: device.Aborted, Detail: string(why)}
+		if slices.Contains(unprinted, l.ahead[0]) {
+			o.End = device.Untouched
+		}
+		l.endFirstAhead(x, o)
 	}
 	r := printer.Result{ID: x.op.ID, Sent: x.progress()}
 	if x.op.Kind == printer.SendWindow {
-		r.Err = why
+		r.Err, r.Sent.Discarded = why, slices.Contains(unprinted, x.op.Work.Attempt)
 	}
 	l.close()
 	l.driver.finish(l.handler, x, r)
@@ -122,9 +127,13 @@ func (l *link) discardRun(x *execution) {
 	if !l.p.outOfPaper || x.done || x.acknowledged < x.sent {
 		return
 	}
-	if _, ok := l.p.discard(); ok {
+	unprinted, ok := l.p.discardSingles()
+	if !ok {
+		_, ok = l.p.discard()
+	}
+	if ok {
 		l.p.w.counts.add("ahead: labels discarded")
 		l.gap, x.stopping, x.joined = true, true, false
-		l.sendBack(func() { l.loseAll(x, errDiscarded) })
+		l.sendBack(func() { l.loseAll(x, errDiscarded, unprinted...) })
 	}
 }

@@ -87,6 +87,9 @@ func (l *link) takeDiscard(x *execution) {
 		l.discardRun(x)
 		return
 	}
+	if x.op.Kind == printer.OpenDevice && !x.done {
+		l.p.discardSingles()
+	}
 	switch sent, ok := l.p.discard(); {
 	case !ok:
 	case x.op.Kind == printer.SendWindow:

@@ -28,6 +28,8 @@ type Plan struct {
 	Ahead bool `json:",omitempty"`
 	// LimitsJobs gives every device the URI option jobs, with a value from 1 to 3.
 	LimitsJobs bool `json:",omitempty"`
+	// Discards often calls off one of several jobs in a stopped printer, which then drops them all.
+	Discards bool `json:",omitempty"`
 	// Runs lets heads take units ahead of the paper (rule R37), and gives their printers a paper path. It rules out RestoreDisks.
 	Runs bool `json:",omitempty"`
 	// Quantities makes most jobs ZPL with ^PQ, and spoolers heads. It needs Labels and the newest Version, and rules out RestoreDisks.

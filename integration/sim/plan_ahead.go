@@ -77,6 +77,10 @@ func (w *World) disturbAhead(t *tray, leader *member) {
 	jobs := bound(d)
 	job, c := jobs[w.random.IntN(len(jobs))].Job, &w.clients
 	kinds := []Kind{Cancel, Hold, Move, ForceCancel, ForceHold, ForceMove, OutOfPaper, OutOfPaper, CutMidUnit, Transfer, Kill, Kill, FaultMidUnit, FaultMidUnit}
+	if w.plan.Discards && !w.oneIn(3) {
+		w.stopAndCallOff(t, leader)
+		return
+	}
 	w.after(w.between(0, 100*time.Millisecond), func() {
 		s := Step{For: w.between(time.Second, 3*time.Second), Kind: kinds[w.random.IntN(len(kinds))], B: w.random.IntN(60)}
 		if w.healed {
