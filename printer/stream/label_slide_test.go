@@ -62,3 +62,75 @@ func TestSpoiledLabelDoesNotStandInForAnother(t *testing.T) {
 		}
 	}
 }
+
+// Each case is a run of labels that take a second, with an answer every 25 ms unless it says otherwise.
+func TestAnswersDuringARun(t *testing.T) {
+	type answer struct {
+		zpl.Status
+		after time.Duration
+	}
+	runs := func(formats, labels int) answer {
+		return answer{zpl.Status{Formats: formats, Labels: labels}, idleInterval}
+	}
+	paused := func(formats int) answer { return answer{zpl.Status{Formats: formats, Paused: true}, idleInterval} }
+	peels := func(formats int) answer { return answer{zpl.Status{Formats: formats, Waiting: true}, idleInterval} }
+	later := func(a answer) answer { return answer{a.Status, time.Minute} }
+	for name, c := range map[string]struct {
+		answers                  []answer
+		counted, lost, unwatched bool
+	}{
+		"gone after a long pause":      {answers: []answer{paused(4), later(paused(4)), runs(2, 1)}, lost: true},
+		"one gone after a long pause":  {answers: []answer{paused(4), later(paused(4)), runs(3, 0), runs(3, 1)}, lost: true},
+		"a format leaves at the pause": {answers: []answer{paused(3), later(paused(3)), runs(2, 0)}, lost: true},
+		"a short pause":                {answers: []answer{paused(4), runs(3, 0)}},
+		"formats leave early":          {answers: []answer{runs(3, 0), runs(3, 1), paused(3), later(paused(3)), runs(2, 0)}},
+		"peeled off, then paused":      {answers: []answer{peels(4), paused(3)}},
+		"resumed, then waiting":        {answers: []answer{paused(4), peels(3)}},
+		"not asked for a while":        {answers: []answer{later(runs(4, 1)), runs(4, 1)}, unwatched: true},
+		"not asked, but counted":       {answers: []answer{later(runs(4, 1))}, counted: true},
+	} {
+		synctest.Test(t, func(t *testing.T) {
+			l := newLabelPrinter(New("", nil, Options{CountLabels: c.counted}), nil)
+			l.run = labelRun{active: true, sent: make([]time.Time, 5), dwelt: time.Second}
+			l.bounds.Labels, l.bounds.batches = 5, []int{0, 1, 2, 3, 4}
+			for _, a := range append([]answer{runs(4, 1)}, c.answers...) {
+				time.Sleep(a.after)
+				l.noteRun(a.Status, time.Now())
+				if !l.sighted.Stopped() {
+					l.sighted.stopped = time.Now()
+				}
+				l.sighted.Status, l.sighted.asked, l.sighted.heard = a.Status, time.Now(), time.Now()
+			}
+			if l.lost != c.lost || l.run.unwatched != c.unwatched && !l.run.disturbed {
+				t.Errorf("%s: lost is %v, unwatched is %v", name, l.lost, l.run.unwatched)
+			}
+		})
+	}
+}
+
+func TestOnlySingleLabelsSlide(t *testing.T) {
+	for name, change := range map[string]func(*labelPrinter){
+		"":                       func(*labelPrinter) {},
+		"^JZN":                   func(l *labelPrinter) { l.bounds.NoReprint = true },
+		"^XF":                    func(l *labelPrinter) { l.bounds.Recalls = true },
+		"two formats in a unit":  func(l *labelPrinter) { l.bounds.units = []int{2} },
+		"a batch and a setting":  func(l *labelPrinter) { l.bounds.units, l.bounds.batches = []int{2, 2}, []int{0} },
+		"a window that is fixed": func(l *labelPrinter) { l.run.active = false },
+	} {
+		l := newLabelPrinter(New("", nil, Options{}), nil)
+		l.run.active, l.bounds.Labels, l.bounds.units, l.bounds.batches = true, 2, []int{1, 2}, []int{0, 1}
+		if change(l); l.slides(nil) != (name == "") {
+			t.Errorf("%q: slides is %v", name, l.slides(nil))
+		}
+	}
+}
+
+// A document may ask ~HS itself, so an answer does not overrule a system that knows what has arrived.
+func TestAnswerAcknowledgesOnlyWhereTheSystemCannot(t *testing.T) {
+	for unseen, want := range map[bool]int{false: 0, true: 1} {
+		l, s := &labelPrinter{run: labelRun{active: true}, answered: 1}, &sending{unseen: unseen, ends: []int64{10}}
+		if l.noteArrival(s); s.acknowledged != want {
+			t.Errorf("unseen is %v: %d units are acknowledged", unseen, s.acknowledged)
+		}
+	}
+}
