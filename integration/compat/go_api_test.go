@@ -33,6 +33,7 @@ var decided = []string{
 	"./integration/sim.Defect.Reserve",
 	"./integration/sim.Plan.Discards",
 	"./integration/sim.Plan.FloodsMemory",
+	"./integration/sim.Plan.Lasers",
 	"./integration/sim.Plan.LimitsJobs",
 	"./log.(*Log).MissingFile",
 	"./node.(*Node).ProposeInOrder",

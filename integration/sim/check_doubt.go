@@ -1,6 +1,7 @@
 package sim
 
 import (
+	"cmp"
 	"maps"
 	"slices"
 
@@ -39,6 +40,7 @@ type attemptFacts struct {
 type roundOutput struct {
 	whole, lost map[int]int // lost: units that a blind printer acknowledged and then lost with its power
 	torn        map[int]bool
+	questioned  map[int]bool // see noteLaserDoubt
 }
 
 type roundKey struct {
@@ -49,7 +51,7 @@ type roundKey struct {
 func (p *paper) round(job, attempt uint64) *roundOutput {
 	key := roundKey{job, p.w.committed.attempts[attemptKey{job, attempt}].round}
 	if p.rounds[key] == nil {
-		p.rounds[key] = &roundOutput{map[int]int{}, map[int]int{}, map[int]bool{}}
+		p.rounds[key] = &roundOutput{map[int]int{}, map[int]int{}, map[int]bool{}, map[int]bool{}}
 	}
 	return p.rounds[key]
 }
@@ -97,6 +99,7 @@ func (h *committedLog) noteDoubt(l line) {
 	for u := first; u <= last; u++ {
 		h.doubts[l.Job][u] = true
 	}
+	h.noteLaserDoubt(j, cmp.Or(j.InDoubt.GetId(), l.Attempt), first)
 	a := h.attempts[attemptKey{l.Job, l.Attempt}]
 	if a != nil && a.tray != nil && a.tray.headWindow() > 0 {
 		h.checkRunDoubt(l, a.tray, first, last)
@@ -108,6 +111,9 @@ func (h *committedLog) noteDoubt(l line) {
 	h.w.counts.add("job in doubt, " + p.class.String())
 	if p.class != queue.WholeJob && last > a.announced {
 		h.w.violated(8, "job %d attempt %d: units %d to %d are in doubt, but only those up to %d were announced", l.Job, l.Attempt, first, last, a.announced)
+	}
+	if p.uncountedLaser() { // its doubt may reach back to the start of the attempt
+		return
 	}
 	if a.asked && first == a.from+1 { // the question covers the whole attempt
 		return
@@ -210,12 +216,12 @@ func (p *paper) checkPlainPage(x *plainPrinter, i printedUnit) {
 }
 
 // unitLost notes a unit that was in a buffer when the power went. A blind printer is excused: what it acknowledged
-// counts as out.
+// counts as out. A laser that reports its pages is not.
 func (p *paper) unitLost(x *plainPrinter, i printedUnit) {
 	if i.batch != nil && !x.confirms() {
 		p.labelsLost(i.batch)
 	}
-	if x.class == queue.Blind && x.singles == 0 && !i.torn {
+	if x.class == queue.Blind && x.singles == 0 && !x.uncountedLaser() && !i.torn {
 		p.round(i.job, i.attempt).lost[i.unit]++
 	}
 }
@@ -262,6 +268,8 @@ func (p *paper) checkMissing(id uint64, total int, j *jobHistory, c *roundOutput
 	for u := j.roundStart + 1; u <= total && j.check == nil; u++ {
 		switch {
 		case c.whole[u] > 0, p.fenced[roundKey{id, j.round}][u], p.w.committed.doubts[id][u]:
+		case c.questioned[u]:
+			p.w.counts.add("laser: a lost page is in question")
 		case c.lost[u] > 0:
 			p.w.counts.add("unit lost from a blind printer's buffer")
 		default:

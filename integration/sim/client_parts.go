@@ -13,6 +13,7 @@ import (
 // A bundle is a job of several documents, which a client sends as lp does: it creates the job, and attaches one document
 // after the other.
 type bundle struct {
+	hasIntake bool          // its documents say by which edition they were read
 	documents []*submission // the first one also describes the job
 	job       uint64
 	attached  int
@@ -22,7 +23,7 @@ type bundle struct {
 
 // submitParts starts a bundle. People often act on it soon, and another job comes between its documents.
 func (c *clients) submitParts(s Step) {
-	w, b := c.w, &bundle{gather: s.B/64%2 == 0 && c.w.committed.state.Version() >= queue.ClientVersion}
+	w, b := c.w, &bundle{hasIntake: c.w.plan.Lasers, gather: s.B/64%2 == 0 && c.w.committed.state.Version() >= queue.ClientVersion}
 	for i := range 2 + s.B%2 {
 		sub := c.newSubmission(fmt.Sprintf("%v.%d", w.now, i+1), Step{A: s.A, B: s.B >> (2 * i), C: s.C})
 		sub.chunks, sub.upload, sub.hold = 0, nil, s.C%3 == 0
@@ -83,6 +84,9 @@ func (b *bundle) next() (cmd *queuepb.Command, payload []byte) {
 		Job: b.job, Bytes: s.Bytes, Sha256: s.Sha256, Format: s.Format, Pages: s.Pages, Units: s.Units,
 		Number: uint32(b.attached + 1), Last: b.attached+1 == len(b.documents), Gather: b.gather,
 	}}
+	if b.hasIntake {
+		cmd.GetAttachDocument().Intake = s.Intake
+	}
 	return cmd, sub.doc
 }
 

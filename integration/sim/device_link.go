@@ -244,6 +244,9 @@ func (p *plainPrinter) state() device.State {
 	if p.class == queue.Blind {
 		s.Identity = ""
 	}
+	if p.uncountedLaser() {
+		s.Reports, s.Options.PJL = true, true
+	}
 	s.Mark.Closed = true
 	return s
 }

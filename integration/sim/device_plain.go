@@ -139,7 +139,7 @@ func (p *plainPrinter) printed(i printedUnit) {
 	if i.spooled != nil {
 		i.spooled.unitPrinted(i)
 	}
-	if i.link != nil && p.confirms() && !i.torn {
+	if i.link != nil && (p.confirms() || p.uncountedLaser()) && !i.torn {
 		i.link.reportUnit(i)
 	}
 }

@@ -33,6 +33,7 @@ type execution struct {
 	// For rule R36: how many jobs the printer takes, whether the operation has its connection, and whether Todo.Pass has named it.
 	capacity       int
 	joined, passes bool
+	keepsLink      bool // its connection stays open after an error
 }
 
 // beginOperation does what a goroutine of printer.Driver does for one operation: it reads the document, checks that
@@ -172,7 +173,10 @@ func (s *simDriver) finish(h *deviceHandler, x *execution, r printer.Result) {
 	}
 	x.done, h.current = true, nil
 	r.Err = s.blameSite(h, r.Err)
-	if r.Err != nil || x.op.Kind == printer.OpenDevice {
+	if h.tray != nil && h.tray.plain.uncountedLaser() {
+		h.laser.annotate(h.link, x, &r)
+	}
+	if (r.Err != nil || x.op.Kind == printer.OpenDevice) && !x.keepsLink {
 		h.link.close()
 		h.link = nil
 	}

@@ -27,6 +27,8 @@ func (s *simDriver) beginPlain(h *deviceHandler, x *execution, p *plainPrinter, 
 		}
 		if op.Follows {
 			s.readyToFollow(h, x)
+		} else if p.uncountedLaser() {
+			s.dialLaser(h, x, p, r)
 		} else {
 			s.dial(h, x, p, r)
 		}
@@ -91,9 +93,10 @@ func (s *simDriver) dial(h *deviceHandler, x *execution, p *plainPrinter, r requ
 			}
 			l.sendBack(func() { s.finish(h, x, result) })
 		}
-		if p.outOfPaper && (op.Kind == printer.ReadyDevice || op.Opening.Printable) {
+		awaits := p.uncountedLaser() && awaitsPages(op)
+		if p.outOfPaper && (op.Kind == printer.ReadyDevice || op.Opening.Printable || awaits) {
 			l.sendBack(func() { s.finish(h, x, printer.Result{ID: op.ID, Err: errEmpty}) })
-		} else if p.confirms() {
+		} else if p.confirms() || awaits {
 			p.whenIdle(answer)
 		} else {
 			answer()
@@ -160,7 +163,9 @@ func (s *simDriver) sendUnit(h *deviceHandler, x *execution, r request) {
 		l.inFlight++
 		x.inFlight++
 		l.send(func() { l.takeUnit(r, i) })
-		l.p.tray.triggerFault(s.m)
+		if l.p.tray.triggerFault(s.m); l.p.uncountedLaser() {
+			s.w.disturbLaser(l.p.tray, s.m)
+		}
 	})
 }
 
@@ -186,7 +191,12 @@ func (x *execution) progress() device.Sent {
 
 // sentAll reports whether no further unit joins the window.
 func (x *execution) sentAll() bool {
-	return x.stopping || x.acknowledged >= x.to && (!x.slides || x.to == x.op.Work.Units*x.op.Work.Copies)
+	return x.stopping || x.acknowledged >= x.to && (!x.slides || x.endsJob(x.to))
+}
+
+// endsJob reports whether a unit is the last one of the operation's job.
+func (x *execution) endsJob(unit int) bool {
+	return x.op.Work != nil && unit == x.op.Work.Units*x.op.Work.Copies
 }
 
 // finishWindow ends a window once every unit that was sent is out.
@@ -207,7 +217,7 @@ func (s *simDriver) unitAcknowledged(l *link, x *execution, unit int) {
 		return
 	}
 	x.acknowledged = unit
-	if !l.p.confirms() {
+	if !l.p.confirms() && !(l.p.uncountedLaser() && x.endsJob(unit)) {
 		x.out = unit
 	}
 	h.core.Progress(x.op.ID, x.progress())
@@ -218,7 +228,11 @@ func (s *simDriver) unitAcknowledged(l *link, x *execution, unit int) {
 // unitReported handles that the printer has reported a unit as printed.
 func (s *simDriver) unitReported(l *link, i printedUnit) {
 	h, x := l.handler, l.handler.current
-	if l.noteReport(i); x == nil || h.link != l || l.closedByMember {
+	if h.link != l || l.closedByMember {
+		return
+	}
+	l.noteReport(i)
+	if h.laser.reported = i.unit; x == nil || l.p.uncountedLaser() && !x.endsJob(i.unit) {
 		return
 	}
 	if x.op.Kind != printer.SendWindow || x.op.Work.Attempt != i.attempt || i.dropped || l.gap {

@@ -37,7 +37,7 @@ type sourceBug struct {
 	decide func(*simDriver, *queuepb.Command) []*queuepb.Command
 }
 
-var sourceBugs = slices.Concat(clusterBugs, clockBugs, floodBugs, unfitBugs, outageBugs, usageBugs, renameBugs, siteBugs, policyBugs, pieceBugs, announceBugs, slideBugs, aheadBugs, runBugs, followBugs, askBugs)
+var sourceBugs = slices.Concat(clusterBugs, clockBugs, floodBugs, unfitBugs, outageBugs, usageBugs, renameBugs, siteBugs, policyBugs, pieceBugs, announceBugs, slideBugs, aheadBugs, runBugs, followBugs, askBugs, laserBugs)
 
 var clusterBugs = []sourceBug{
 	{
@@ -170,8 +170,8 @@ var clusterBugs = []sourceBug{
 	},
 	{
 		name: "evidence-without-what-was-taken-whole",
-		old:  `case pages > uint64(d.Sent)*per:`,
-		new:  `case pages > uint64(d.Sent)*per && !PLANTED:`,
+		old:  `c.pages > c.pagesIn(f.Arrived)`,
+		new:  `c.pages > c.pagesIn(f.Arrived) && !PLANTED`,
 	},
 	{
 		name:   "remote-id-the-last-wins",
@@ -394,10 +394,17 @@ func planted(name string) bool { return activeBug == name }
 
 var packageClause = regexp.MustCompile(`(?m)^package (\w+)`)
 
-// plant builds this test's program with the bugs in it. It also returns the bugs whose place in the source is gone.
-func plant(t *testing.T) (program string, missing map[string]bool) {
+// TestPlacesOfBugs lets the quick run notice that a change has removed the place of a planted bug.
+func TestPlacesOfBugs(t *testing.T) {
+	_, missing := plantedSources(t)
+	for name := range missing {
+		t.Errorf("the code that %s replaces is no longer in the source exactly once: choose another place for the bug", name)
+	}
+}
+
+// plantedSources returns the files that the bugs change, and the bugs whose place in the source is gone.
+func plantedSources(t *testing.T) (changed map[string]string, missing map[string]bool) {
 	t.Helper()
-	dir := t.TempDir()
 	sources, changed := productionSources(t), map[string]string{}
 	missing = map[string]bool{}
 	for _, b := range slices.Concat(sourceBugs, backupBugs) {
@@ -416,7 +423,14 @@ func plant(t *testing.T) (program string, missing map[string]bool) {
 		changed[file] = sources[file]
 		changed[filepath.Join(filepath.Dir(file), "planted.go")] = fmt.Sprintf(plantedSource, packageClause.FindStringSubmatch(sources[file])[1])
 	}
-	replaced := map[string]string{}
+	return changed, missing
+}
+
+// plant builds this test's program with the bugs in it. It also returns the bugs whose place in the source is gone.
+func plant(t *testing.T) (program string, missing map[string]bool) {
+	t.Helper()
+	changed, missing := plantedSources(t)
+	dir, replaced := t.TempDir(), map[string]string{}
 	for file, source := range changed {
 		replaced[file] = filepath.Join(dir, fmt.Sprint(len(replaced), ".go"))
 		write(t, replaced[file], []byte(source))
@@ -442,7 +456,7 @@ func productionSources(t *testing.T) map[string]string {
 		t.Fatal(err)
 	}
 	sources := map[string]string{}
-	for _, dir := range []string{"log", "node", "printer", "queue"} {
+	for _, dir := range []string{"log", "node", "printer", "queue", "internal/device"} {
 		err := filepath.WalkDir(filepath.Join(root, dir), func(path string, _ fs.DirEntry, err error) error {
 			if err != nil || filepath.Ext(path) != ".go" || strings.HasSuffix(path, "_test.go") {
 				return err

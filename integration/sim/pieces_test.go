@@ -69,7 +69,7 @@ var pieceBugs = []sourceBug{
 	pieceBug("doubt-ends-too-early", "j.InDoubt.LastPiece = most", "most = j.piecesOut()", "the log says"),
 	pieceBug("hold-inside-serial-numbers", `t.inDoubt(d, last, "stopped-in-batch")`, "t.endStopped(d); return", "repeats label"),
 	pieceBug("answer-confirms-labels", "o.at = cmp.Or(a.GetAt(), j.PrintsAt, j.Printer)", "o.count = countConfirmed", "has a usage"),
-	pieceBug("drain-taken-as-complete", "from, end := j.piecesOut(), j.pieces().in(e.doubt)", "return false", ""),
+	pieceBug("drain-taken-as-complete", "from, end := j.piecesOut(), j.pieces().in(e.Doubt)", "return false", ""),
 	pieceBug("reprint-asks-about-a-batch", "j.InDoubt.Tries = tries", "if j.repeatsBatch(likely) { t.holdInDoubt(d); return }", "before its third try"),
 	pieceBug("new-claim-discards", "return c.endedByForce() || c.stopsAhead() || w != nil && w.Stopping && !w.Withdrawn", "return c.endedByForce() || w != nil && (w.Stopping || !c.drive.Resumed)", "nobody has called off"),
 }

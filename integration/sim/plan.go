@@ -22,6 +22,8 @@ type Plan struct {
 	Staplers bool `json:",omitempty"`
 	// Labels makes the counted printers label printers. It needs queue.ConfirmVersion from the start.
 	Labels bool `json:",omitempty"`
+	// Lasers makes the blind printers PJL lasers without a counter. It needs the newest Version.
+	Lasers bool `json:",omitempty"`
 	// Mechanics gives the printers that take streams a paper path, and lets the windows of counted ones slide.
 	Mechanics bool `json:",omitempty"`
 	// Ahead lets jobs of one sheet follow each other into the printers (rule R36), and single labels slide. It needs Mechanics.

@@ -64,22 +64,22 @@ func (p *Plan) addBurst(r *rand.Rand, at time.Duration, printer int) {
 	}
 }
 
-// disturbAhead now and then lets something happen while a printer has several jobs or labels.
-func (w *World) disturbAhead(t *tray, leader *member) {
+// disturbAhead now and then lets something happen while a printer has several jobs or labels, and reports whether it does.
+func (w *World) disturbAhead(t *tray, leader *member) bool {
 	d := w.committed.drive(t.deviceID())
 	rarity := 6
 	if t.head != nil && t.head.unit.wholeJob() {
 		rarity = 3
 	}
 	if w.healed || leader == nil || d == nil || d.Oldest() == nil || !w.oneIn(rarity) {
-		return
+		return false
 	}
 	jobs := bound(d)
 	job, c := jobs[w.random.IntN(len(jobs))].Job, &w.clients
 	kinds := []Kind{Cancel, Hold, Move, ForceCancel, ForceHold, ForceMove, OutOfPaper, OutOfPaper, CutMidUnit, Transfer, Kill, Kill, FaultMidUnit, FaultMidUnit}
 	if w.plan.Discards && !w.oneIn(3) {
 		w.stopAndCallOff(t, leader)
-		return
+		return true
 	}
 	w.after(w.between(0, 100*time.Millisecond), func() {
 		s := Step{For: w.between(time.Second, 3*time.Second), Kind: kinds[w.random.IntN(len(kinds))], B: w.random.IntN(60)}
@@ -102,4 +102,5 @@ func (w *World) disturbAhead(t *tray, leader *member) {
 			w.after(s.For, func() { c.act(Release, job, "") })
 		}
 	})
+	return true
 }

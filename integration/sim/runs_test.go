@@ -47,7 +47,7 @@ func runBug(name, before, statement, text string) sourceBug {
 var runBugs = []sourceBug{
 	runBug("taken-counts-as-out", "s.printed.raise(w.Attempt, min(in.Out, n))", "in.Out = in.Taken", ""),
 	runBug("dropped-units-not-offered-again", "s.taken = progress{", "in.Taken = max(in.Taken, n-1)", ""),
-	runBug("window-doubts-one-unit", "e := evidence{doubt: j.Printed + 1 +", "further = 0", "beyond the doubt"),
+	runBug("window-doubts-one-unit", "e := evidence.Verdict{Doubt: j.Printed + 1 +", "further = 0", "beyond the doubt"),
 	runBug("stopped-window-doubts-one-unit", "end.Further = uint32(f.units)", "f.units = 0", "beyond the doubt"),
 	runBug("short-count-confirms-a-window", "return units, perUnit > 0 &&", "return units, rise <= uint64(units-f.From)", ""),
 }

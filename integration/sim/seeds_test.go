@@ -49,11 +49,15 @@ func TestSeeds(t *testing.T) {
 	runPlans(t, plansBy(t, defaultSeeds, seedPlan), enoughSeeds, Required())
 }
 
-// seedPlan gives two in seven seeds jobs ahead. The default seeds leave those to TestAhead.
+// seedPlan gives two in seven seeds jobs ahead, and one in five lasers without a counter. The default seeds leave those to TestAhead and
+// TestLasers.
 func seedPlan(seed uint64) Plan {
 	p := PlanOf(seed)
 	if seed > defaultSeeds && seed%7 < 2 {
 		p = p.withAhead()
+	}
+	if seed > defaultSeeds && seed%5 == 0 {
+		p = p.withLasers()
 	}
 	return p.WithDefect().WithFlood()
 }
@@ -179,7 +183,11 @@ func write(t *testing.T, file string, b []byte) {
 // replay returns the command that runs a plan again.
 func replay(p Plan) string {
 	test := "Seeds"
-	if p.Ahead && p.Runs {
+	if p.Lasers && p.Ahead {
+		test = "TestSeeds"
+	} else if p.Lasers {
+		test = "TestLasers"
+	} else if p.Ahead && p.Runs {
 		test = "TestFollowers"
 	} else if p.Ahead {
 		test = "TestAhead"
