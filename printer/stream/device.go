@@ -163,7 +163,7 @@ func (d *Device) Open(ctx context.Context, o device.Opening) (device.State, erro
 		o.Learned = answersPJL
 		return d.Open(ctx, o)
 	}
-	state.Address, state.Risk = d.resolved, d.inside.riskAt(c)
+	state.Address, state.Risk = d.resolved, c.monitor.earlierRisk()
 	state.Unwatched = o.InFlight && state.Counts && (state.Unwatched || d.hearing.gapEnd.After(o.Since) || d.traits.MayCountOthers())
 	if o.InFlight && d.pjl.counts && state.Counts && (!d.watch.OnSince(o.Since) || d.hearing.broke.After(o.Since)) {
 		// After the counter, so that the uptime covers the time until it was read.

@@ -8,6 +8,7 @@ import (
 	"printq/internal/device/dialect"
 	"printq/internal/wait"
 	"printq/printer/device"
+	"printq/printer/internal/risk"
 	"printq/printer/pjl"
 )
 
@@ -99,6 +100,11 @@ type monitor interface {
 	waitingFor() (reason, detail string)
 	// isFull reports whether the printer takes no more data. Many printers give no other sign of being out of paper.
 	isFull(*sending) bool
+
+	// earlierRisk returns State.Risk: what may have happened to the pages of earlier connections.
+	earlierRisk() risk.Note
+	// betweenUnits returns the facts of a connection that has ended between two units.
+	betweenUnits(risk.Event) risk.Facts
 }
 
 // basics provides default methods for the monitors that embed it.

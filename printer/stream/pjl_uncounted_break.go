@@ -40,12 +40,12 @@ func (in *pagesInside) open(o device.Opening, newTerm bool) {
 	in.doubtStranded()
 }
 
-// riskAt returns State.Risk, once Open has found out on a connection what kind of printer it is.
-func (in *pagesInside) riskAt(c *connection) risk.Note {
-	if _, ok := c.monitor.(*uncountedLaser); !ok {
-		in.stranded, in.risk = 0, risk.Note{}
-	}
-	return in.risk
+func (p *uncountedLaser) earlierRisk() risk.Note { return p.d.inside.risk }
+
+// earlierRisk forgets the pages inside, because the printer has turned out to be of another kind.
+func (b basics) earlierRisk() risk.Note {
+	b.d.inside.stranded, b.d.inside.risk = 0, risk.Note{}
+	return risk.Note{}
 }
 
 // earlierPagesTime is how long a printer may take for the pages of a connection that has ended. Some say "printing" long after them.
@@ -124,11 +124,11 @@ func (p *uncountedLaser) allReported() bool {
 	return p.done || !job.copies.asked && (job.ended() || counted)
 }
 
-// betweenUnits returns the facts of a connection that has ended between two units.
-func (c *connection) betweenUnits(e risk.Event) risk.Facts {
-	p, ok := c.monitor.(*uncountedLaser)
-	return risk.Facts{Event: e, Missing: ok && c.job.canceled, Unreported: ok && c.unconfirmed && !p.allReported()}
+func (p *uncountedLaser) betweenUnits(e risk.Event) risk.Facts {
+	return risk.Facts{Event: e, Missing: p.c.job.canceled, Unreported: p.c.unconfirmed && !p.allReported()}
 }
+
+func (basics) betweenUnits(e risk.Event) risk.Facts { return risk.Facts{Event: e} }
 
 // noteRisk records the risk of an event outside of a window.
 func (p *uncountedLaser) noteRisk(f risk.Facts) {
@@ -140,7 +140,7 @@ func (in *pagesInside) checkConnection() {
 	if p := in.watcher; p != nil {
 		if p.stopAsking(); p.c.readError() != nil {
 			p.receiveAll()
-			p.noteRisk(p.c.betweenUnits(risk.HungUp))
+			p.noteRisk(p.betweenUnits(risk.HungUp))
 		}
 	}
 }

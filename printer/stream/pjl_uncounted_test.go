@@ -69,7 +69,7 @@ func TestUncountedCancelAtPrinter(t *testing.T) {
 	for name, notice := range map[string]func(*uncountedLaser){
 		"release": func(p *uncountedLaser) { p.d.inside.checkReports() },
 		"hold":    func(p *uncountedLaser) { _ = p.awaitReports(t.Context()) },
-		"hang-up": func(p *uncountedLaser) { p.noteRisk(p.c.betweenUnits(risk.HungUp)) },
+		"hang-up": func(p *uncountedLaser) { p.noteRisk(p.c.monitor.betweenUnits(risk.HungUp)) },
 	} {
 		for canceled, want := range map[bool]risk.Level{false: risk.None, true: risk.Dropped} {
 			p := uncountedAfter(2)
@@ -83,7 +83,7 @@ func TestUncountedCancelAtPrinter(t *testing.T) {
 
 func TestUncountedBreakBeforeFirstUnit(t *testing.T) {
 	p := uncountedAfter(0)
-	if p.c.unconfirmed, p.c.job.open = false, true; p.c.betweenUnits(risk.Broke).Unreported {
+	if p.c.unconfirmed, p.c.job.open = false, true; p.c.monitor.betweenUnits(risk.Broke).Unreported {
 		t.Error("a connection without units has unreported pages")
 	}
 }

@@ -335,7 +335,7 @@ func (s *sending) finish(err error) (device.Sent, error) {
 	case lost && !s.d.losses.add(lostUnit{s.w.Job.ID, s.sent.Out + 1}) && !s.w.Job.Limited:
 		return s.sent, fmt.Errorf("%w: %s has stopped at the same place %d times: %w", device.ErrFormat, s.d.name, maxLosses, err)
 	case s.begun == s.w.From && !lost:
-		s.noteBreak(s.betweenUnits(risk.Broke))
+		s.noteBreak(s.monitor.betweenUnits(risk.Broke))
 		return s.sent, s.d.unreachable(readable(err))
 	}
 	s.sent.Unclear, s.sent.Part = !settled, s.part
