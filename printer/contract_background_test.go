@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"io"
 	"strings"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -140,4 +141,20 @@ func TestContractShiftedCuts(t *testing.T) {
 			}
 		})
 	}
+}
+
+// A power cut erases the format that the job has stored, so the rest of the batch needs it again.
+func TestContractBatchOfOwnFormat(t *testing.T) {
+	t.Parallel()
+	onAllWays(t, "power cut", "zebra count", func(x *route) {
+		x.submitZPL("^XA^DFR:A.ZPL^FDlogo^FS^FN1^FS^XZ^XA^FDfirst^FS^XZ^XA^XFR:A.ZPL^FN1^FDa^FS^PQ20^XZ")
+		all, whole := x.cutPowerAfter(9)
+		var stored atomic.Bool
+		x.onWrite.Store(new(func(data string) string { stored.CompareAndSwap(false, strings.Contains(data, "^DF")); return data }))
+		x.fact(&queuepb.Command{Body: &queuepb.Command_Resolve{Resolve: &queuepb.Resolve{Job: 1, Answer: &queuepb.Resolve_CameOut{CameOut: whole}}}})
+		x.want(all+21-int(whole), "completed")
+		if !stored.Load() {
+			x.t.Error("the format was not stored again")
+		}
+	})
 }

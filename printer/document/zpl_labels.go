@@ -19,6 +19,7 @@ type labelScanner struct {
 	size   zplSize
 
 	obstacle string // why this format cannot be continued in the middle
+	own      ownFormats
 	runs     runs
 
 	layers
@@ -41,6 +42,9 @@ func (l *labelScanner) note(name string, parameters []byte) {
 		l.loads = true
 	}
 	l.noteLayer(name)
+	if l.edition >= layersEdition {
+		l.own.note(l.zplScanner, name)
+	}
 	if !l.inFormat || l.command[0] != l.caret {
 		return
 	}
@@ -60,22 +64,33 @@ func (l *labelScanner) note(name string, parameters []byte) {
 	case "PW", "LL", "MU", "JM":
 		l.size.note(name, parameters)
 	}
-	switch name {
-	case "XF":
+	if name == "XF" {
 		l.obstacle = storedFormat
-	case "SN", "SF":
-		l.obstacle = cmp.Or(l.obstacle, serialNumbers)
-	case "RF", "RL", "RQ", "RU", "RZ", "WF", "WT":
-		l.obstacle = cmp.Or(l.obstacle, rfid)
 	}
+	l.obstacle = cmp.Or(l.obstacle, obstacleOf(name))
+}
+
+// obstacleOf returns the obstacle of a command that makes the labels of a batch differ, or the empty string.
+func obstacleOf(command string) string {
+	switch command {
+	case "SN", "SF":
+		return serialNumbers
+	case "RF", "RL", "RQ", "RU", "RZ", "WF", "WT":
+		return rfid
+	}
+	return ""
 }
 
 // endFormat reports whether the format that has just ended prints.
 func (l *labelScanner) endFormat() bool {
 	prints := l.draws && !l.stores
 	l.unsure = l.unsure || l.stores && l.quantity > 1
+	obstacle := l.obstacle
+	if l.own.endFormat() && l.quantity > 1 {
+		obstacle = ""
+	}
 	if prints {
-		l.runs.add(l.quantity, l.obstacle)
+		l.runs.add(l.quantity, obstacle)
 		l.openEnded = l.openEnded || l.obstacle == storedFormat && l.quantityAt.Off <= l.start
 	}
 	l.endLayer(prints)

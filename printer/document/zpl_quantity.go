@@ -171,6 +171,8 @@ func firstBatch(unit io.Reader) (first batch, err error) {
 			b.group, b.groupAt = l.group()
 		case "EF", "EG", "ID", "JA", "JP", "JR":
 			b.once = true
+		case "XF": // the stored format may change settings that its own fields use
+			b.once = true
 		}
 	}
 	l.printed = func() {

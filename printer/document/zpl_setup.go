@@ -327,8 +327,8 @@ func (s *effectScanner) fix() {
 }
 
 // object returns the full name of the object in the first parameter.
-func (s *effectScanner) object(extension string) string {
-	name := strings.ToUpper(s.parameters()[0])
+func (z *zplScanner) object(extension string) string {
+	name := strings.ToUpper(z.parameters()[0])
 	if !strings.Contains(name, ":") {
 		name = "R:" + name
 	}
