@@ -77,11 +77,9 @@ func (t *transition) endUnclear(d *device, m *queuepb.Done) {
 	}
 	sent := p.in(cmp.Or(last, j.total()))
 	most := sent
-	if m.PartAtMost != nil && j.Stopping != notStopping && m.Units == j.Printed && j.countsLabels() && p.after(j.piecesOut()).obstacle != obstacleStored {
+	if m.PartAtMost != nil && m.Units == j.Printed && j.stopsAmongLabels() {
 		most = max(min(j.beyond(m.Units, *m.PartAtMost), sent), j.piecesOut())
-		if *m.PartAtMost == m.Part && most < sent && m.Failure == "" && (j.Stopping == stopCancel || !p.after(most).stuck()) {
-			j.seek(most)
-			t.endStopped(d)
+		if *m.PartAtMost == m.Part && most < sent && m.Failure == "" && t.stopAt(d, most) {
 			return
 		}
 	}
@@ -95,6 +93,22 @@ func (t *transition) endUnclear(d *device, m *queuepb.Done) {
 	if most < sent && j.InDoubt != nil {
 		j.InDoubt.LastPiece = most
 	}
+}
+
+// stopsAmongLabels reports whether the job was asked to stop, and a number of labels says where it stands.
+func (j *job) stopsAmongLabels() bool {
+	return j.Stopping != notStopping && j.countsLabels() && j.pieces().after(j.piecesOut()).obstacle != obstacleStored
+}
+
+// stopAt ends such an attempt at a position. It reports false instead if the job would have to continue there, and cannot.
+func (t *transition) stopAt(d *device, position uint32) bool {
+	j := d.job
+	if j.Stopping != stopCancel && j.pieces().after(position).stuck() {
+		return false
+	}
+	j.seek(position)
+	t.endStopped(d)
+	return true
 }
 
 // countsLabels reports whether the log knows how many labels each unit makes.

@@ -73,10 +73,11 @@ func (t *transition) recoverFenced(d *device, m *queuepb.Resume, amnesia bool) (
 	j.Printed = units
 	switch {
 	case mark.GetUnclear() && units < j.total(), mark.GetClosed() && j.insideUnit():
-		if !t.doubtUnits(d, m.Drain, j.cutOff(mark.GetFurther())) { // the mark cannot go on, so a new attempt does
-			d.notePart(units, math.MaxInt32) // all but the last label
-			t.recordDoubt(j, units+1, "cut-off")
-			t.continueAfter(d, units+1)
+		if t.endDrained(d, m.Drain) {
+			return "stopped"
+		}
+		if !t.doubtUnits(d, m.Drain, j.cutOff(mark.GetFurther())) {
+			return t.passUnclear(d)
 		}
 		return reasonInDoubt
 	case units >= j.total():

@@ -39,13 +39,45 @@ func (t *transition) doubtUnits(d *device, seen *queuepb.Drain, e evidence.Verdi
 	case t.reprintsUnattended(j) && d.sawBatchFinish(seen, e.Doubt):
 		return false
 	case likely == unknownLabels, seen.First == 0, seen.First > left, e.Doubt != j.Printed+1, !d.batchIsWhole():
-	case seen.Last == 0 && reprints: // the other policies allow for a batch of another host
+	case seen.Last == 0 && reprints:
+		return false
+	case seen.Last == 0 && j.insideUnit() && t.version >= OwnerVersion: // if it had not begun, the batch may be another host's
 		return false
 	case seen.Last < left-1 && (reprints || j.insideUnit()):
 		j.PrintedPiece = end - seen.Last - 1 // Last may leave out the label that was printing
 	}
 	t.inDoubtNear(d, likely, e.Doubt, e.Why, e.Values...)
 	return true
+}
+
+// endDrained ends an attempt that was asked to stop, and reports so, if the claim has learned exactly where its batch has stopped.
+func (t *transition) endDrained(d *device, seen *queuepb.Drain) bool {
+	j := d.job
+	at := j.beyond(j.Printed, seen.GetStoppedAt())
+	return seen.GetStoppedAt() > 0 && j.stopsAmongLabels() && at >= j.piecesOut() && at < j.pieces().in(j.Printed+1) && t.stopAt(d, at)
+}
+
+// passUnclear continues after a batch that is unclear in a print agent's mark, but was seen to print to its end. The mark cannot
+// continue, so further units need a new attempt.
+func (t *transition) passUnclear(d *device) (outcome string) {
+	j := d.job
+	if t.version < OwnerVersion || t.reprintsUnattended(j) {
+		d.notePart(j.Printed, math.MaxInt32) // all but the last label
+		t.recordDoubt(j, j.Printed+1, "cut-off")
+		t.continueAfter(d, j.Printed+1)
+		return reasonInDoubt
+	}
+	switch j.Printed++; {
+	case j.Printed == j.total():
+		t.complete(d)
+		return "completed"
+	case j.Stopping != notStopping:
+		t.endStopped(d)
+		return "stopped"
+	}
+	t.unbind(d, reasonClosed)
+	t.bind(d, j)
+	return "continue"
 }
 
 // repeatsBatch reports whether continuing the job could repeat many labels that are out: the paper has likely got that far, their

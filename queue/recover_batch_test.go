@@ -31,6 +31,9 @@ func TestBatchThatDrainsAfterAFailover(t *testing.T) {
 				w := labelWorldAt(t, version, c.policy, 1, formats(1, 40, ""))
 				w.reaches(0, c.recorded)
 				w.answers(1, &queuepb.Resume{Class: uint32(Blind), Drain: c.seen})
+				if version > PaperVersion && name == "to its end, for a person" {
+					c.want = "completed 40/40"
+				}
 				if version > PaperVersion && c.policy == "reprint" && strings.HasPrefix(c.want, "held") { // only version 13 asks first
 					c.want = "processing 4/40, 4 to 40 are out, from format 1 without 4"
 				}
@@ -141,6 +144,33 @@ func TestReprintAsksAboutAWindowOfSingleLabels(t *testing.T) {
 			if w.answers(1, &queuepb.Resume{Class: uint32(Blind), Drain: seen}); w.jobs[1].state() != want {
 				t.Errorf("a window of %d in %s: the job is %v, want %v", window, format, w.jobs[1].state(), want)
 			}
+		}
+	}
+}
+
+// A new claim has stopped a batch for a hold, and has counted its labels.
+func TestBatchThatAClaimHasStopped(t *testing.T) {
+	for name, c := range map[string]struct {
+		version, at      uint32
+		obstacle, reason string
+		unwatched, exact bool
+	}{
+		"exact":              {version: Version, at: 9, exact: true},
+		"older cluster":      {version: PaperVersion, at: 9},
+		"unwatched":          {version: Version, at: 9, unwatched: true},
+		"spoiled label":      {version: Version, at: 9, reason: "media-empty"},
+		"serial numbers":     {version: Version, at: 9, obstacle: "serial-numbers"},
+		"less than recorded": {version: Version, at: 3},
+		"more than sent":     {version: Version, at: 41},
+	} {
+		w := labelWorldAt(t, c.version, "wait", 1, formats(1, 40, c.obstacle))
+		w.reaches(0, 4)
+		must(t, w.intends(1, &queuepb.Intent{Units: 1, Counts: true, Batch: &queuepb.LabelBatch{Labels: 40}}))
+		w.entry(w.tag(&queuepb.Command{Body: &queuepb.Command_Report{Report: &queuepb.Report{Device: 1, Token: w.Drive(1).Token.message(), Reason: c.reason}}}))
+		w.must(holdJob(1))
+		w.answers(1, &queuepb.Resume{Class: uint32(Counted), Counts: true, Counter: uint64(c.at), Unwatched: c.unwatched, Drain: &queuepb.Drain{StoppedAt: c.at}})
+		if j := w.jobs[1]; (j.InDoubt == nil) != c.exact || c.exact && j.piecesOut() != c.at {
+			t.Errorf("%s: %d labels are out, with the doubt %v", name, j.piecesOut(), j.InDoubt)
 		}
 	}
 }

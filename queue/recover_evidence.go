@@ -36,6 +36,9 @@ func (t *transition) recoverUnfenced(d *device, m *queuepb.Resume, replaced bool
 		if replaced {
 			seen = nil
 		}
+		if watched := d.Counts && !m.Unwatched && d.SpoiledUnit <= j.Printed; watched && d.Base == j.Printed && t.endDrained(d, seen) {
+			return "stopped"
+		}
 		if t.doubtUnits(d, seen, e) {
 			return reasonInDoubt
 		}
