@@ -52,6 +52,8 @@ var decided = []string{
 	"./node/consensus.JobStatus.Layered",
 	"./node/consensus.MemberStatus.Behind",
 	"./printer.(*Driver).RunEmpty",
+	"./printer/device.Drain.StoppedAt",
+	"./printer/zpl.Status.PeelOff",
 	"./printer.(*Driver).Steps",
 	"./printer/device.Choices.NeedsCRLF",
 	"./printer/device.JobMark.Discarded",

@@ -14,4 +14,7 @@ type Drain struct {
 	Gone uint32 `json:"gone,omitempty"`
 	// Counted is by how much the label count has risen since the batch was announced. It may include spoiled labels.
 	Counted uint32 `json:"counted,omitempty"`
+	// StoppedAt is how many labels are out exactly, if the printer was told to drop the rest; 0: not known. Whoever knows of a
+	// spoiled label, or of a time in which nobody watched the printer, must ignore it.
+	StoppedAt uint32 `json:"stopped_at,omitempty"`
 }

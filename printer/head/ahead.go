@@ -128,7 +128,7 @@ func (w *window) join(ready device.Readiness) (device.Piece, error) {
 	}
 	r, u := s.store.record, t.follower
 	r.Begun = &begun{
-		Unit: u.Unit, Follows: true, Flight: device.Flight{Sent: 1}, At: time.Now(), Boot: s.boot,
+		Unit: u.Unit, Follows: true, Ahead: len(t.ahead), Flight: device.Flight{Sent: 1}, At: time.Now(), Boot: s.boot,
 		Counts: ready.Counts, Counter: ready.Counter, Labels: ready.Labels, BootID: ready.BootID,
 	}
 	if err := s.save(r); err != nil {

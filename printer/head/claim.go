@@ -138,7 +138,7 @@ func (s *Server) settle(ctx context.Context, o Open, uri string) error {
 		s.noteCalledOff()
 	}
 	b := s.store.record.Begun
-	o.Discard, s.awaitsPages = o.Discard || s.forced, o.InFlight
+	o.Discard, o.Force, s.awaitsPages = o.Discard || s.forced, o.Force || s.forced, o.InFlight
 	if r := s.store.record; r.doubtMissed(o.InFlight) {
 		_ = s.save(r) // after an error the server stops
 	}
@@ -150,9 +150,9 @@ func (s *Server) settle(ctx context.Context, o Open, uri string) error {
 	if b != nil && b.Counts {
 		opening.Since = b.since(s.boot)
 		if b.Labels {
-			opening.Batch = &queue.Batch{Counter: b.Counter, BootID: b.BootID}
+			opening.Batch = &queue.Batch{Counter: b.Counter, Labels: int(min(b.Due, math.MaxInt32)), BootID: b.BootID}
 			if f := b.Flight; f.Several() || b.Follows {
-				opening.Batch.Due = b.Counter + uint64(f.Sent-f.From)
+				opening.Batch.Due, opening.Force = b.Counter+uint64(f.Sent-f.From), o.Force
 			}
 		}
 	}
@@ -187,6 +187,7 @@ func (s *Server) settle(ctx context.Context, o Open, uri string) error {
 		if r.Mark = b.Unit.markAt(out); b.Spoiled || s.about.Unwatched {
 			r.NoPaper, r.Unwatched = b.Unit.Attempt, b.Unit.Attempt
 		}
+		r.Recent.confirmAhead(b.Ahead, s.about.Unwatched)
 	}
 	r.noteMissing(out, s.about.Counter)
 	r.Begun = nil

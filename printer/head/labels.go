@@ -3,6 +3,7 @@ package head
 import (
 	"encoding/json"
 	"net/http"
+	"time"
 
 	"printq/printer/device"
 	"printq/printer/internal/risk"
@@ -64,12 +65,31 @@ func (s *Server) noteCalledOff() {
 	}
 }
 
+// noteWatched saves, at the end of an orderly stop, that the head has watched a running label printer until now.
+func (s *Server) noteWatched() {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if r := s.store.record; s.draining && s.task != nil && r.Begun != nil && r.Begun.Labels && s.reason == "" {
+		b := *r.Begun
+		b.Seen, r.Begun = time.Now(), &b
+		_ = s.save(r) // after an error the server stops
+	}
+}
+
 // completeDrain adds what only the head knows to the printer's answer about a unit that did not end. The caller holds mu.
 func (s *Server) completeDrain(b *begun) {
 	d, u := &s.about.Drain, b.Unit
 	d.Orphaned = d.Orphaned || b.Lost || !b.Broken && !b.Counts
+	if b.Spoiled || b.Lost || s.about.Unwatched {
+		d.StoppedAt = 0
+	}
+	if n := int(d.StoppedAt); n > 0 { // the driver may only close the attempt, without a new claim
+		s.noteLabels(u.Attempt, device.Sent{Out: u.number() - 1, Part: n, Discarded: true, PartAtMost: n})
+	}
 	if s.labels.Attempt == u.Attempt && s.store.record.Begun != nil && s.labels.Out == s.store.record.out() {
-		d.Part = uint32(s.labels.Part)
+		if d.Part = uint32(s.labels.Part); s.labels.Discarded && s.labels.PartAtMost == s.labels.Part {
+			d.StoppedAt = d.Part
+		}
 	}
 	if b.Labels && (b.Due == 0 || s.store.record.Traits&queue.NoReprint != 0) { // labels may be missing between the others
 		d.First = 0

@@ -52,6 +52,15 @@ func (r recent) isOut(attempt uint64) bool {
 	return slices.ContainsFunc(r[:], func(m device.JobMark) bool { return m.Attempt == attempt && m.Out })
 }
 
+// confirmAhead records that the n jobs before the newest are out.
+func (r *recent) confirmAhead(n int, onlySent bool) {
+	for i := 1; i <= n && i < len(r); i++ {
+		if !r[i].Out {
+			r[i].Out, r[i].OnlySent = true, onlySent
+		}
+	}
+}
+
 func (r recent) list() []device.JobMark {
 	return slices.DeleteFunc(r[:], func(m device.JobMark) bool { return m.Attempt == 0 })
 }

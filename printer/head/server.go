@@ -149,6 +149,7 @@ func (s *Server) Finish(ctx context.Context) {
 
 // Close ends the unit under way and releases the printer and the store. A unit that is cut off is unclear in the mark.
 func (s *Server) Close() error {
+	s.noteWatched()
 	s.stop(errors.New("the print agent is closed"))
 	s.endPoll()
 	s.running.Wait()

@@ -63,8 +63,9 @@ type begun struct {
 	Unit Unit `json:"unit"` // the first
 	// Flight is set if that is in a run.
 	Flight device.Flight `json:"flight,omitzero"`
-	// Follows means that the printer had other jobs. A counter does not say whose sheet is missing, so it decides nothing.
+	// Follows means that the printer had other jobs, and Ahead is how many of them were not out. Older heads did not save Ahead.
 	Follows bool `json:"follows,omitempty"`
+	Ahead   int  `json:"ahead,omitempty"`
 	// Counter is the printer's page counter before the unit. It is valid if Counts is set.
 	Counts  bool   `json:"counts,omitempty"`
 	Counter uint64 `json:"counter,omitempty"`

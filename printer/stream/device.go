@@ -181,6 +181,7 @@ func (d *Device) has(trait queue.Traits) bool { return d.traits&trait != 0 }
 func (d *Device) identify(ctx context.Context, c *connection, o device.Opening) (device.State, error) {
 	state := device.State{Class: queue.Blind, Mark: device.Mark{Closed: true}, Reports: c.asked}
 	d.pjl.counts, d.speaks = false, d.o.Speaks
+	d.labels.drain.singles = o.Batch != nil && o.Batch.Due > 0 && !o.Force
 	if err := d.awaitBatch(ctx, c, o.Discard); err != nil {
 		return state, err
 	}

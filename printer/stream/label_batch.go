@@ -75,7 +75,7 @@ func (d *Device) awaitBatch(ctx context.Context, c *connection, discard <-chan s
 			if _, err := c.writeAll(ctx, d.o.Probe, []byte(d.o.cancelCommand())); err != nil {
 				return d.unreachable(err)
 			}
-			canceled, d.labels.drain.running = true, false
+			canceled, d.labels.drain.canceled, d.labels.drain.running = true, true, false
 		case canceled && errors.As(err, new(*device.Trouble)):
 			return nil
 		case err != nil, left == noLabels:
@@ -91,19 +91,26 @@ func (d *Device) awaitBatch(ctx context.Context, c *connection, discard <-chan s
 
 // A drain follows the labels of an earlier claim. It outlasts connections, since Open fails while the printer has stopped.
 type drain struct {
-	first   int        // labels that the batch had left when it was first seen
-	last    zpl.Status // the last answer that was midway
-	mixed   bool       // there were several batches
-	running bool       // the printer ran at that answer, which came on the present connection
-	moved   bool       // since the answer before
-	gone    int        // labels, at least
-	pace    int        // the most labels that have gone between two answers
+	first    int        // labels that the batch had left when it was first seen
+	last     zpl.Status // the last answer that was midway
+	mixed    bool       // there were several batches
+	running  bool       // the printer ran at that answer, which came on the present connection
+	moved    bool       // since the answer before
+	gone     int        // labels, at least
+	pace     int        // the most labels that have gone between two answers
+	singles  bool       // they are counted single labels, which a running printer may finish after a cancel or hold
+	faulted  bool       // the printer has stopped, and not only for a label to be peeled off
+	canceled bool       // the printer was told to drop them
 	// The earliest time at which the batch that this device was last seen to print can have ended; zero: there was none.
 	ends time.Time
 }
 
 func (d *drain) note(s zpl.Status) {
+	d.faulted = d.faulted || s.Stopped() && s.Reason() != labelWaits
 	if d.moved = false; !midway(s) {
+		if s.Labels == 1 && d.last.Labels == 2 && !d.canceled && (!d.last.Stopped() || d.last.Reason() == labelWaits) {
+			d.running = !s.Stopped() // the last label has followed the one before it
+		}
 		return
 	}
 	step := max(0, d.last.Labels-s.Labels, d.last.Formats-s.Formats)
@@ -133,6 +140,14 @@ func (d *drain) result(counts bool) device.Drain {
 		r.Last = uint32(max(d.last.Labels, 1))
 	}
 	return r
+}
+
+// stoppedAt reports whether the printer was told to drop a batch of that size while it ran, and can have stopped after so many labels.
+// It finishes the current label, and may just have begun another.
+func (d *drain) stoppedAt(counted, size int) bool {
+	least := size - d.last.Labels
+	oneBatch := !d.mixed && d.first > 0 && d.first <= size
+	return d.canceled && !d.faulted && oneBatch && least <= counted && counted <= least+fewLabels
 }
 
 // cutShort gives up a long document of which a part was sent. A label printer would print all that it has received.

@@ -102,3 +102,25 @@ func TestBatchMayHaveEndedDuringAnOutage(t *testing.T) {
 		})
 	}
 }
+
+func TestCountAfterCanceledBatch(t *testing.T) {
+	for name, c := range map[string]struct {
+		first   zpl.Status
+		counted int
+		want    bool
+	}{
+		"the current label has finished": {zpl.Status{Labels: 31}, 11, true},
+		"the count lags":                 {zpl.Status{Labels: 31}, 9, false},
+		"the count includes feeds":       {zpl.Status{Labels: 31}, 13, false},
+		"a label may be spoiled":         {zpl.Status{Labels: 31, NoLabels: true}, 11, false},
+		"a larger batch":                 {zpl.Status{Labels: 41}, 11, false},
+		"a second batch":                 {zpl.Status{Labels: 5}, 11, false},
+	} {
+		d := drain{canceled: true}
+		d.note(c.first)
+		d.note(zpl.Status{Labels: 30})
+		if got := d.stoppedAt(c.counted, 40); got != c.want {
+			t.Errorf("%s: got %v", name, got)
+		}
+	}
+}

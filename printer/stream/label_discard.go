@@ -15,14 +15,16 @@ const fewLabels = 2
 func (l *labelPrinter) backlog(ctx context.Context) (backlog, error) {
 	s, err := l.probe(ctx)
 	l.d.labels.drain.note(s)
-	switch {
+	switch peeling := l.d.peeling(s.Reason()); {
 	case s.ErrorsOnly && s.Stopped():
 		return manyLabels, err
 	case err != nil, !hasLabels(s):
 		return noLabels, err
+	case peeling:
+		return manyLabels, nil
 	case s.Stopped():
 		return manyLabels, trouble(l.d.name, s)
-	case s.Formats == 0 && s.Labels <= fewLabels:
+	case s.Formats == 0 && s.Labels <= fewLabels, l.d.labels.drain.singles && s.Formats+s.Labels <= shortRun:
 		return lastLabels, nil
 	}
 	return manyLabels, nil

@@ -50,6 +50,7 @@ type labelState struct {
 	drain         drain         // since the last Ready in this term
 	labelTime     time.Duration // of its latest labels; 0: not known
 	presented     time.Time     // since when a label waits to be taken; zero: none does
+	peeled        time.Time     // when ~HS last showed peel-off mode
 	showsOneLabel bool          // ~HS has shown a single label while it printed
 	omitsCurrent  bool          // ~HS does not count the format that is printing among the buffered ones
 }
@@ -189,6 +190,7 @@ func (l *labelPrinter) receive(s zpl.Status) {
 		return
 	}
 	l.moved = l.moved || s.Labels < l.status.Labels || s.Formats < l.status.Formats
+	l.d.labels.notePeelOff(s)
 	ours := l.unanswered() // a document may ask, too
 	l.status, l.answered, l.silentSince = s, min(l.answered+1, l.asked), time.Time{}
 	if ours && l.firstAnswer.IsZero() {

@@ -47,6 +47,9 @@ func (l *labelCounter) openCount(ctx context.Context, o device.Opening, state *d
 		if r.lacksLabelOf(o.Batch) { // the count may lag, or the label may be on its way
 			return settleMissing
 		}
+		if l.d.labels.drain.canceled {
+			return labelLag
+		}
 		return settleIdle
 	})
 	if err != nil {
@@ -64,6 +67,10 @@ func (l *labelCounter) openCount(ctx context.Context, o device.Opening, state *d
 	l.d.limitTrust(o.Batch, state)
 	if r.count > o.Batch.Counter && o.Batch.Due == 0 {
 		state.Drain.Counted = uint32(min(r.count-o.Batch.Counter, math.MaxInt32))
+		sound := state.Counts && r.bootID != "" && r.bootID == o.Batch.BootID && l.d.traits&queue.NoReprint == 0
+		if sound && l.d.labels.drain.stoppedAt(int(state.Drain.Counted), int(o.Batch.Labels)) {
+			state.Drain.StoppedAt = state.Drain.Counted
+		}
 	}
 	if o.Batch.BootID != "" {
 		state.MayHaveRestarted = r.bootID != o.Batch.BootID

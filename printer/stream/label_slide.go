@@ -127,6 +127,9 @@ func (l *labelPrinter) noteArrival(s *sending) {
 
 // slides reports whether every unit so far has made one label, and the printer has kept running.
 func (l *labelPrinter) slides(*sending) bool {
+	if l.d.labels.slow() {
+		return false
+	}
 	b := &l.bounds
 	answers := l.silentSince.IsZero() || time.Since(l.silentSince) < errorsInterval
 	return l.run.active && b.single() && answers && !l.run.disturbed && l.interruptions == 0 && !l.lost && b.Labels < longestRun && !l.idle.done()

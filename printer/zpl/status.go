@@ -33,6 +33,8 @@ type Status struct {
 	Partial, Full bool
 	// Waiting says that a label must be taken away before the next is printed (peel-off mode).
 	Waiting bool
+	// PeelOff says that the printer is in peel-off mode, with or without a liner.
+	PeelOff bool
 	// Formats is the number of formats in the receive buffer; Labels that of labels left in the batch that prints.
 	Formats, Labels int
 	// ErrorsOnly marks an answer to ~HQES, which is never idle. It tells NoLabels, NoRibbon, HeadOpen and TooHot, and
@@ -112,8 +114,10 @@ const (
 	stx, etx = 2, 3
 	// The number of fields of the first and the second line, which tells them apart. The third is not used.
 	fields1, fields2 = 12, 11
-	// printMode is the field of the second line that may be a letter, such as K for kiosk. It is not used.
+	// printMode is the field of the second line that may be a letter, such as K for kiosk.
 	printMode = 5
+	// Two of its values.
+	peelOff, linerlessPeel = 1, 6
 )
 
 // Next returns the next status. Its error is that of the underlying reader.
@@ -158,12 +162,9 @@ func (r *Reader) line() (string, error) {
 // numbers returns the fields of a line, or none if it is not valid.
 func numbers(text string) (parsed []int) {
 	fields := strings.Split(text, ",")
-	if len(fields) == fields2 {
-		fields[printMode] = "0"
-	}
-	for _, field := range fields {
+	for i, field := range fields {
 		n, err := strconv.Atoi(strings.TrimSpace(field))
-		if err != nil || n < 0 {
+		if (err != nil || n < 0) && (len(fields) != fields2 || i != printMode) {
 			return nil
 		}
 		parsed = append(parsed, n)
@@ -177,6 +178,7 @@ func newStatus(one, two []int) Status {
 		NoLabels: one[1] == 1, Paused: one[2] == 1, Formats: one[4], Full: one[5] == 1, Partial: one[7] == 1,
 		TooCold: one[10] == 1, TooHot: one[11] == 1,
 		HeadOpen: two[2] == 1, NoRibbon: two[3] == 1, Waiting: two[7] == 1, Labels: two[8],
+		PeelOff: two[printMode] == peelOff || two[printMode] == linerlessPeel,
 	}
 }
 

@@ -27,7 +27,7 @@ var table = decision.Table[*count, outcome]{
 
 	// Did several jobs share the printer? A counter does not say whose sheet is missing (rule R36).
 	when("follower at an agent", follows).Then(doubt(all, "jobs-together"),
-		"An agent does not record what count to expect for several jobs."),
+		"An agent uses the next rows only for labels, and only if none can have been spoiled."),
 	when("several jobs, restart", ahead, restarted).Then(doubt(all, "jobs-together"),
 		"Counted sheets may have stayed inside the printer."),
 	when("several jobs, no reprint", ahead, noReprint).Then(doubt(all, "jobs-together"),
