@@ -87,6 +87,7 @@ func (l *loop) changed(drives []queue.Drive) {
 		if known {
 			l.warnOfDistrust(w.core.drive, drive)
 			w.core.Change(drive)
+			w.pace.note(drive)
 		} else {
 			w = l.worker(drive.Device)
 			w.core.Lead(l.term, drive)
@@ -98,11 +99,18 @@ func (l *loop) changed(drives []queue.Drive) {
 	}
 }
 
-func (l *loop) finish(all bool) {
-	l.drain = l.drain || all
+func (l *loop) finish() {
+	l.drain = true
 	for _, w := range l.workers {
-		if all || w.core.holdsReports() {
-			w.core.Drain()
+		w.core.Drain()
+		l.step(w)
+	}
+}
+
+func (l *loop) windDown() {
+	for _, w := range l.workers {
+		if !w.core.drain {
+			w.windDown(time.Now())
 			l.step(w)
 		}
 	}
@@ -114,7 +122,7 @@ func (l *loop) checkQuiet() {
 		return
 	}
 	for _, w := range l.workers {
-		if (l.drain || w.core.drain) && w.core.delaysStop() {
+		if (l.drain || w.core.drain) && w.core.delaysStop(time.Now()) {
 			return
 		}
 	}

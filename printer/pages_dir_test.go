@@ -78,7 +78,7 @@ func TestUnstoredPageLeavesNoDoubtAtAHandover(t *testing.T) {
 			first = false
 			l.driver.post(func(l *loop) {
 				l.quiet = append(l.quiet, quiet)
-				l.finish(true)
+				l.finish()
 			})
 		}
 	})

@@ -2,6 +2,7 @@ package printer
 
 import (
 	"context"
+	"time"
 
 	"printq/queue"
 )
@@ -21,12 +22,17 @@ func (d *Driver) RunEmpty(ctx context.Context) error {
 	})
 }
 
-// runEmpty is Drain for RunEmpty. A later Drain interrupts what is still under way.
+// runEmpty is like Drain, but interrupts nothing. A later Drain interrupts what is still under way.
 func (c *Core) runEmpty() { c.drain, c.runsEmpty = true, true }
 
 // delaysStop reports whether Finish, WindDown or RunEmpty must still wait for this device.
-func (c *Core) delaysStop() bool {
-	if !c.runsEmpty {
+func (c *Core) delaysStop(now time.Time) bool {
+	switch {
+	case c.inLongBatch(now):
+		return false
+	case c.stopsLocally() && c.session.unclear == c.drive.Work.Attempt: // the log has yet to record where the batch has stopped
+		return true
+	case !c.runsEmpty:
 		return !c.Quiet()
 	}
 	// Silence is not a stop: a busy printer answers no queries while it is behind on its input.

@@ -12,6 +12,8 @@ func (p *planner) stream(w *queue.Work) {
 	if p.stops(w) {
 		if p.stopOperation() {
 			p.endEarly(w, p.unitsOut())
+		} else if p.drain { // the next leader has to know which units have arrived
+			p.recordProgress(w)
 		}
 		return
 	}

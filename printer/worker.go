@@ -25,6 +25,7 @@ type worker struct {
 	waited    waited
 	motions   atomic.Int64 // of the operation under way
 	holding   atomic.Bool  // queue.Work.Holding, for that operation
+	pace      pace
 	polling   polling
 	poll      *poll // under way; nil: none
 

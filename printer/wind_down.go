@@ -1,0 +1,76 @@
+package printer
+
+import (
+	"time"
+
+	"printq/internal/device/language"
+	"printq/queue"
+)
+
+// Before a planned handover, Finish pauses all printers for a few seconds. This file decides which printers need more time than that,
+// and which batches of labels are not worth waiting for.
+
+const (
+	// briskTime is how soon a printer must have put out its latest units for Finish to be enough.
+	briskTime = 3 * time.Second
+	// longBatch is the remaining time of a batch above which no handover or stop waits for it. Otherwise the batch might end just
+	// after the wait, while no member watches.
+	longBatch = 15 * time.Second
+)
+
+// windDown drains the device if the next leader would have to ask a person about the units in its printer.
+func (w *worker) windDown(now time.Time) {
+	switch c := w.core; {
+	case c.holdsReports():
+		c.Drain()
+	case c.lacksCount() && !w.pace.brisk(now), c.stopsLocally():
+		c.runEmpty()
+	}
+}
+
+// lacksCount reports whether no counter could tell the next leader what has come out. An idle label printer is included,
+// because it could otherwise take a whole window just before the handover.
+func (c *Core) lacksCount() bool {
+	w, s := c.drive.Oldest(), &c.session
+	switch c.drive.Class {
+	case queue.Blind:
+		return s.state.Reports && language.Of(s.state.Drawing.Format).Paper == language.Labels
+	case queue.Counted:
+		return w != nil && s.ready.attempt != 0 && !s.ready.Counts // as after a jam
+	}
+	return false
+}
+
+// stopsLocally reports whether a job is being canceled, held or moved at a printer that tells only this member how far it came.
+func (c *Core) stopsLocally() bool {
+	return c.drive.Class == queue.Counted && c.drive.Work != nil && c.unwanted()
+}
+
+// inLongBatch reports whether the printer will be busy with its batch for so long that the next leader can watch it end.
+func (c *Core) inLongBatch(now time.Time) bool {
+	w, op := c.drive.Work, c.op
+	if w == nil || w.Stopping || op == nil || op.Kind != SendWindow || op.To != op.From+1 {
+		return false
+	}
+	out, elapsed := c.session.labels.beyond(w.Attempt, op.From).Part, now.Sub(c.flow.since)
+	if out < 2 || elapsed < briskTime { // the log must know that the batch has begun
+		return false
+	}
+	begun := out + 2 // Part is a lower bound
+	return elapsed.Seconds()/float64(begun)*float64(c.labelsOf(w, op.To)-begun) > longBatch.Seconds()
+}
+
+// A pace has the times of a device's latest progress in the log. It spans more than a window of labels, which may end all at once.
+type pace struct {
+	at    progress
+	times [6]time.Time // oldest first
+}
+
+func (p *pace) note(d queue.Drive) {
+	if w := d.Oldest(); w != nil && p.at != (progress{w.Attempt, w.Printed}) {
+		copy(p.times[:], p.times[1:])
+		p.at, p.times[len(p.times)-1] = progress{w.Attempt, w.Printed}, time.Now()
+	}
+}
+
+func (p *pace) brisk(now time.Time) bool { return now.Sub(p.times[0]) < briskTime }
