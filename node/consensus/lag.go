@@ -38,6 +38,9 @@ type catchUp struct {
 	tickedAt  time.Duration
 	behind    bool
 	behindFor time.Duration // counts only the time in contact with a leader
+
+	// Entries of this member's log have waited after this commit index since this tick.
+	commit, waitingSince uint64
 }
 
 // A lagTarget is the leader's applied index, and when this member learned it.
@@ -90,6 +93,10 @@ func (c *Core) watchLag() {
 		}
 	}
 	u.tickedAt = now
+	commit := c.raft.BasicStatus().GetCommit()
+	if last, err := c.log.LastIndex(); commit != u.commit || err != nil || last <= commit || c.leader == 0 {
+		u.commit, u.waitingSince = commit, c.ticks
+	}
 }
 
 func (c *Core) follows() bool { return c.leader != 0 && c.leader != c.id && c.receives(c.leader) }
@@ -136,7 +143,7 @@ func (c *Core) behindFor(id uint64) time.Duration {
 // it has held up an entry for blockedTicks.
 func (c *Core) majorityIsBehind() bool {
 	grace := catchUpGrace
-	if c.ticks-c.stall.since >= blockedTicks {
+	if c.ticks-c.catchUp.waitingSince >= blockedTicks {
 		grace = 0
 	}
 	linked := func(id uint64) bool { return c.linked(c.leader, id) }

@@ -197,3 +197,19 @@ func TestReturningMemberDoesNotProlongReadiness(t *testing.T) {
 		t.Errorf("hindrance after a job has waited for 3 s: %v", leader.core.Hindrance())
 	}
 }
+
+func TestFollowerNoticesThatMajorityIsBehind(t *testing.T) {
+	w := newWorld(t, 5)
+	w.leader().must(setPrinter("p", "tray:/a"), nil)
+	w.run(2 * linkTicks)
+	leader := w.leader()
+	others := leader.core.Others()
+	current, slow := w.members[others[0]], w.members[others[1]]
+	w.members[others[2]].kill(rand.New(rand.NewPCG(1, 1)))
+	w.returnsBehind(slow)
+	w.members[others[3]].kill(rand.New(rand.NewPCG(1, 1)))
+	current.submitLabel()
+	if w.trickle(slow, 3); !errors.Is(current.core.Hindrance(), ErrCannotCommit) {
+		t.Errorf("hindrance after a job has waited for 3 s: %v", current.core.Hindrance())
+	}
+}
