@@ -20,7 +20,7 @@ import (
 // It hands over only to a member that reaches all that it reaches, and more. That order has no circles.
 
 const (
-	// surveyPause is the least time between two surveys.
+	// surveyPause is the least time after a survey that ended before its last step.
 	surveyPause = 2 * statusTicks
 	// maxSuspects is how many devices a survey begins with. A step may take stepTicks for each so many.
 	maxSuspects = 256
@@ -186,6 +186,7 @@ func (c *Core) confirm(heirs, rest []uint64) {
 
 func (c *Core) conclude(heirs []uint64) {
 	s := &c.lead.survey
+	s.next = c.ticks // other devices may have waited throughout this survey
 	s.standing.update(c.queue.DueDevices(), c.ticks)
 	c.noteEvidence()
 	s.suspects = slices.DeleteFunc(s.suspects, func(d queue.DueDevice) bool { return !c.lasts(d.Device) })

@@ -271,12 +271,16 @@ func TestLowDiskIsBetterThanNoPrinter(t *testing.T) {
 }
 
 // No heir reaches x. The surveys about it must not hold up a job for y that just misses the first of them.
+// Another printer is switched off, so that every step waits for a timeout.
 func TestLastingDifferenceDelaysNoOther(t *testing.T) {
-	w, leader, a, b := ward(t)
-	leader.miss("x", "y")
-	a.miss("x")
-	b.miss("z")
-	w.run(2 * statusTicks)
-	leader.must(submit("y", "", []byte("d")), []byte("d"))
-	w.movesTo(a, 30)
+	for late := range 6 {
+		w, leader, a, b := ward(t)
+		leader.must(setPrinter("off", "socket://off"), nil)
+		leader.miss("x", "y", "off")
+		a.miss("x", "off")
+		b.miss("z", "off")
+		w.run(late * statusTicks / 2)
+		leader.must(submit("y", "", []byte("d")), []byte("d"))
+		w.movesTo(a, 28)
+	}
 }
