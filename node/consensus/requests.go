@@ -8,7 +8,6 @@ import (
 	"strings"
 
 	"go.etcd.io/raft/v3"
-	"google.golang.org/protobuf/proto"
 
 	"printq/queue"
 	"printq/queue/queuepb"
@@ -78,17 +77,17 @@ const resendTicks = 20
 // core's methods, possibly this one. Neither the command nor the payload may change any more.
 func (c *Core) Propose(cmd *queuepb.Command, payload []byte, done func(Answer, error)) *Request {
 	r := &Request{decoded: cmd, payload: payload, done: done, durability: queue.Durability(cmd.GetSubmit().GetDurability())}
-	if err := c.admit(cmd, payload); err != nil {
-		done(Answer{}, err)
-		return r
-	}
 	q := &c.requests
-	r.seq, r.patience = q.next, resendTicks
-	cmd.Session, cmd.Seq, cmd.Floor, cmd.Member, cmd.Payload = c.session, r.seq, q.floor, c.id, uint32(len(payload))
+	cmd.Session, cmd.Seq, cmd.Floor, cmd.Member, cmd.Payload = c.session, q.next, q.floor, c.id, uint32(len(payload))
 	if c.queue.Version() >= queue.PaperVersion {
 		cmd.Earliest = c.applied.Index + 1
 	}
 	r.command = queue.Encode(cmd)
+	if err := c.admit(r); err != nil {
+		done(Answer{}, err)
+		return r
+	}
+	r.seq, r.patience = q.next, resendTicks
 	q.next++
 	q.pending[r.seq] = r
 	q.bytes += r.size()
@@ -97,8 +96,8 @@ func (c *Core) Propose(cmd *queuepb.Command, payload []byte, done func(Answer, e
 }
 
 // admit refuses what this member cannot take on now.
-func (c *Core) admit(cmd *queuepb.Command, payload []byte) error {
-	q := &c.requests
+func (c *Core) admit(r *Request) error {
+	q, cmd, payload := &c.requests, r.decoded, r.payload
 	switch {
 	case q.stopping:
 		return fmt.Errorf("%w: ask another member", ErrStopping)
@@ -106,7 +105,7 @@ func (c *Core) admit(cmd *queuepb.Command, payload []byte) error {
 		return c.errQuarantined()
 	case len(payload) > queue.MaxInline:
 		return fmt.Errorf("%w: %d bytes in one command, the limit is %d", ErrTooLarge, len(payload), queue.MaxInline)
-	case len(q.pending) >= c.cfg.MaxPending || q.bytes+proto.Size(cmd)+len(payload) > c.cfg.MaxPendingBytes:
+	case len(q.pending) >= c.cfg.MaxPending || q.bytes+len(r.command)+len(payload) > c.cfg.MaxPendingBytes:
 		c.counts.Refused++
 		return fmt.Errorf("%w on this member: retry in a second, or ask another one", ErrFull)
 	case c.alarms.overfull && bringsDocument(cmd):
