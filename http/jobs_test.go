@@ -10,6 +10,8 @@ import (
 
 	"printq/http/api"
 	"printq/http/nodetest"
+	"printq/internal/disk/ration/memlimit"
+	"printq/node"
 	"printq/queue"
 	"printq/queue/queuepb"
 )
@@ -233,4 +235,32 @@ func TestEvents(t *testing.T) {
 	if w := ask(s, "GET", "/v1/jobs/3/events", ""); w.Code != 200 || !strings.HasPrefix(w.Body.String(), `{"seq":2106,`) {
 		t.Errorf("trimmed: %d %.100s", w.Code, w.Body)
 	}
+}
+
+// A slowLister takes a minute for each listing.
+type slowLister struct{ *nodetest.Node }
+
+func (n slowLister) Jobs(f node.JobFilter) ([]*node.JobStatus, error) {
+	time.Sleep(time.Minute)
+	return n.Node.Jobs(f)
+}
+
+func TestListingsWaitForMemory(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		s := newServer(t, slowLister{nodetest.New("p")})
+		burst := func(want ...int) {
+			codes := make(chan int, len(want))
+			for range want {
+				go func() { codes <- ask(s, "GET", "/v1/jobs", "").Code }()
+			}
+			for _, code := range want {
+				if got := <-codes; got != code {
+					t.Errorf("status %d, want %d", got, code)
+				}
+			}
+		}
+		burst(200, 200, 200)
+		defer memlimit.Exhaust()()
+		burst(503, 200, 200)
+	})
 }

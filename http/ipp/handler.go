@@ -21,6 +21,7 @@ import (
 	"printq/http/fetch"
 	"printq/http/internal/unstored"
 	httpwire "printq/http/internal/wire"
+	"printq/internal/disk/ration/memlimit"
 	"printq/internal/wait/turn"
 	"printq/node"
 	"printq/queue"
@@ -105,10 +106,11 @@ func (o *Options) setDefaults() error {
 
 // A Handler answers IPP requests: POSTs of type application/ipp, on any path. Its methods are safe for concurrent use.
 type Handler struct {
-	options Options
-	node    Node
-	seen    seen
-	cluster atomic.Pointer[string] // the cluster's id once it is known; it never changes
+	options  Options
+	node     Node
+	seen     seen
+	listings memlimit.Pool
+	cluster  atomic.Pointer[string] // the cluster's id once it is known; it never changes
 
 	// The supported operations, and the same as operations-supported lists them.
 	operations map[goipp.Op]operation
@@ -121,6 +123,7 @@ func New(o Options) (*Handler, error) {
 		return nil, err
 	}
 	h := &Handler{options: o, node: guardedNode{o.Access.Guard(o.Node), unguarded{o.Node}}, seen: seen{ready: make(chan struct{}, 1)}}
+	h.listings.Guaranteed = memlimit.GuaranteedListings
 	h.seen.endStreak()
 	h.operations = h.supportedOperations()
 	for _, op := range slices.Sorted(maps.Keys(h.operations)) {
@@ -146,6 +149,7 @@ func (h *Handler) ServeHTTP(w nethttp.ResponseWriter, r *nethttp.Request) {
 	from := newSender(r)
 	q, err := readRequest(from)
 	q.sender = from
+	defer q.listing.Release()
 	if q.op != goipp.OpPrintJob {
 		turn.From(r.Context()).Leave()
 	}

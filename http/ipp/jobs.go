@@ -11,6 +11,7 @@ import (
 
 	"printq/http/access"
 	"printq/http/internal/intake"
+	"printq/internal/disk/ration/memlimit"
 	"printq/node"
 	"printq/queue"
 )
@@ -64,7 +65,14 @@ func (h *Handler) getJobs(ctx context.Context, q *request, t target) (*response,
 	if err != nil {
 		return nil, err
 	}
-	jobs, err := h.findJobs(ctx, f)
+	if err := h.barrier(ctx); err != nil {
+		return nil, err
+	}
+	q.listing = memlimit.Reservation{Pool: &h.listings, Bytes: maxJobs * memlimit.ListedJob}
+	if err := q.listing.WaitAtMost(ctx, h.options.ReadTimeout); err != nil {
+		return nil, fail(goipp.StatusErrorBusy, "%v", err)
+	}
+	jobs, err := h.selectJobs(f)
 	if err != nil {
 		return nil, err
 	}
@@ -158,6 +166,11 @@ func (h *Handler) findJobs(ctx context.Context, f *jobFilter) ([]*node.JobStatus
 	if err := h.barrier(ctx); err != nil {
 		return nil, err
 	}
+	return h.selectJobs(f)
+}
+
+// selectJobs is findJobs without the barrier.
+func (h *Handler) selectJobs(f *jobFilter) ([]*node.JobStatus, error) {
 	if f.ids != nil {
 		return h.findJobIDs(f)
 	}

@@ -4,9 +4,12 @@ import (
 	"fmt"
 	"slices"
 	"testing"
+	"testing/synctest"
+	"time"
 
 	"github.com/OpenPrinting/goipp"
 
+	"printq/internal/disk/ration/memlimit"
 	"printq/node"
 	"printq/queue"
 	"printq/queue/queuepb"
@@ -34,4 +37,18 @@ func TestAllPrintersAreListed(t *testing.T) {
 	if all, _ := n.Printers(); len(a.Groups) != 1+len(all) {
 		t.Errorf("%d of %d printers", len(a.Groups)-1, len(all))
 	}
+}
+
+func TestListingsWaitForMemory(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		h, free := handler(t, newNode("office")), memlimit.Exhaust()
+		defer free()
+		for range memlimit.GuaranteedListings + 1 {
+			wantStatus(t, ask(t, h, goipp.OpGetJobs, "office"), goipp.StatusOk)
+		}
+		h.listings.Guaranteed = 0 // as if other listings had taken them
+		wantStatus(t, ask(t, h, goipp.OpGetJobs, "office"), goipp.StatusErrorBusy)
+		time.AfterFunc(time.Second, free)
+		wantStatus(t, ask(t, h, goipp.OpGetJobs, "office"), goipp.StatusOk)
+	})
 }

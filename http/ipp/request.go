@@ -11,6 +11,7 @@ import (
 	"github.com/OpenPrinting/goipp"
 
 	"printq/http/access"
+	"printq/internal/disk/ration/memlimit"
 	"printq/queue/queuepb"
 )
 
@@ -45,6 +46,8 @@ type request struct {
 	signIn bool
 	// resubmits says that the document and some attributes are those of an ended job.
 	resubmits bool
+	// listing is the memory for a list of jobs, which is needed until the response is written.
+	listing memlimit.Reservation
 }
 
 // readRequest reads a request and makes the checks common to all operations, in the order of RFC 8011 §4.1. With an error it

@@ -9,8 +9,10 @@ import (
 	"sync"
 	"time"
 
+	"printq/http/internal/unstored"
 	httpwire "printq/http/internal/wire"
 	"printq/internal/wait"
+	"printq/node"
 )
 
 // A sender reads the body of a request, and observes whether the client of a Print-Job waits for the response.
@@ -123,6 +125,6 @@ func (h *Handler) reportFailure(w nethttp.ResponseWriter, s *sender, err error) 
 		lost = s.hangup.Reset
 	}
 	if lost {
-		h.options.Tracker.Track(host, s.printer+" over IPP")(err)
+		h.options.Tracker.Track(host, s.printer+" over IPP")(unstored.Failed(err, s.sent, errors.Is(err, node.ErrUnknown)))
 	}
 }

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"io"
 
+	"printq/http/internal/unstored"
 	"printq/http/internal/wire"
 	"printq/internal/wait"
 )
@@ -43,12 +44,13 @@ func (n *session) outlastPort(ctx context.Context) (context.Context, context.Can
 // maxBuffered limits how much refuseData reads to find the end of the connection. It exceeds the size of the socket buffers.
 const maxBuffered = 16 << 20
 
-// refuseData refuses a job after its data was asked for, and tracks it if the client has left.
-func (n *session) refuseData(cause error) error {
+// refuseData refuses a job whose data may have been sent, and tracks it if the client has left. mayPrint says that the job, or
+// one of its files, may be committed nevertheless.
+func (n *session) refuseData(cause error, mayPrint bool) error {
 	if n.options.Tracker != nil {
 		n.SetIdle(wire.PromptClose / 2)
 		if _, err := n.r.Discard(maxBuffered); err == io.EOF || n.departure().Unaware() {
-			n.options.Tracker.Track(n.Host(), n.printer+" over LPD")(cause)
+			n.track(cause, mayPrint || n.departure() == wire.GaveUp) // such a client may send it again by itself
 		}
 		n.SetIdle(n.options.IdleTimeout)
 	}
@@ -58,6 +60,10 @@ func (n *session) refuseData(cause error) error {
 // trackCutOff tracks an incomplete job if a reset has cut it off. A client causes that by closing with unread acknowledgements.
 func (n *session) trackCutOff(cause error) {
 	if _, refused := errors.AsType[refusal](cause); !refused && n.options.Tracker != nil && wire.HangupOf(n.Conn.Conn).Reset {
-		n.options.Tracker.Track(n.Host(), n.printer+" over LPD")(cause)
+		n.track(cause, false)
 	}
+}
+
+func (n *session) track(cause error, mayPrint bool) {
+	n.options.Tracker.Track(n.Host(), n.printer+" over LPD")(unstored.Failed(cause, n.jobSent, mayPrint))
 }

@@ -147,6 +147,32 @@ func TestIncompleteJob(t *testing.T) {
 	}
 }
 
+type failures chan error
+
+func (f failures) Track(_, _ string) func(error) { return func(err error) { f <- err } }
+
+func TestFailureSaysWhenSentAndWhetherItMayPrint(t *testing.T) {
+	for cause, mayPrint := range map[error]bool{node.ErrNoQuorum: false, node.ErrUnknown: true} {
+		n, failed, proposed := tcpservertest.New("labels"), make(failures, 1), make(chan time.Time)
+		n.OnPropose = func(context.Context, *queuepb.Command, func() (node.Answer, error)) (node.Answer, error) {
+			proposed <- time.Now()
+			return node.Answer{}, cause
+		}
+		addr, _ := serve(t, n, func(o *lpd.Options) { o.Tracker = failed })
+		c := dial(t, addr)
+		c.send("\x02labels\n\x02%d cfA001host\n%s\x00\x036 dfA001host\n^XA^XZ\x00", len(labelControl(1)), labelControl(1))
+		c.CloseWrite()
+		at := <-proposed
+		f := (<-failed).(interface {
+			Sent() time.Time
+			MayPrint() bool
+		})
+		if age := at.Sub(f.Sent()); age < 0 || age > time.Minute || f.MayPrint() != mayPrint {
+			t.Errorf("%v: sent %v before its proposal; may print: %v", cause, age, f.MayPrint())
+		}
+	}
+}
+
 type logLines chan string
 
 func (l logLines) Write(p []byte) (int, error) {

@@ -13,6 +13,7 @@ import (
 	"printq/http/access"
 	"printq/http/internal/intake"
 	"printq/http/tcpserver"
+	"printq/internal/disk/ration/memlimit"
 	"printq/internal/text/clip"
 	"printq/node"
 	"printq/queue"
@@ -103,6 +104,10 @@ func (n *session) jobs(ctx context.Context, c command) (_ []ranked, more bool, _
 	defer cancel()
 	if _, err := n.options.Node.Barrier(ctx); err != nil {
 		return nil, false, refuse("%w: try again, or ask another member", err)
+	}
+	n.listing = memlimit.Reservation{Pool: &n.listings, Bytes: maxListed * memlimit.ListedJob}
+	if err := n.listing.Wait(ctx); err != nil {
+		return nil, false, refuse("%w", err)
 	}
 	found, more, err := n.findJobs(access.From(ctx), c)
 	if err != nil {

@@ -7,9 +7,11 @@ import (
 	"io"
 	"time"
 
+	"printq/http/internal/unstored"
 	"printq/http/internal/wire"
 	"printq/http/tcpserver"
 	"printq/internal/disk/ration"
+	"printq/internal/disk/ration/memlimit"
 	"printq/internal/wait/turn"
 	"printq/node"
 	"printq/printer/document"
@@ -24,6 +26,7 @@ type job struct {
 	files    map[string]*tcpserver.Document
 	inMemory int64 // bytes of files
 	firstTry time.Time
+	memory   memlimit.Reservation
 }
 
 func (j *job) empty() bool { return j.control == nil && len(j.files) == 0 }
@@ -97,7 +100,9 @@ func (n *session) deliver(ctx context.Context, c *committed) (more bool, err err
 // receiveJob takes one job. It returns nil if the client has no more jobs.
 func (n *session) receiveJob(ctx context.Context) (_ *committed, err error) {
 	j, began := &job{files: map[string]*tcpserver.Document{}}, false
+	j.memory = memlimit.Reservation{Pool: &n.documents, Bytes: unstored.JobBytes, Owner: n.Host() + " " + n.printer}
 	defer func() {
+		j.memory.Release()
 		n.waiting.Add(-j.inMemory)
 		if began && err != nil {
 			n.trackCutOff(err)
@@ -138,6 +143,7 @@ func (n *session) receiveJob(ctx context.Context) (_ *committed, err error) {
 func (n *session) receiveFile(ctx context.Context, j *job, f file) error {
 	var noSpace error
 	if j.empty() {
+		n.jobSent = time.Now().Add(-wire.HangupOf(n.Conn.Conn).Age)
 		noSpace = n.checkSpace()
 		j.firstTry = n.refused.firstTry(refusedJob{n.Host(), n.printer, f.name}, noSpace != nil, n.options.RepeatWindow)
 	}
@@ -160,6 +166,11 @@ func (n *session) receiveFile(ctx context.Context, j *job, f file) error {
 	if turn.From(ctx).Await(ctx) != nil {
 		return refuse("%w", errNoTurn)
 	}
+	if f.size == 0 || f.size > unstored.SmallJob {
+		if err := j.memory.WaitAtMost(ctx, n.options.CommitTimeout); err != nil {
+			return n.refuseData(err, false)
+		}
+	}
 	if err := n.acknowledge(); err != nil {
 		return err
 	}
@@ -172,7 +183,7 @@ func (n *session) receiveFile(ctx context.Context, j *job, f file) error {
 		return err
 	}
 	if err != nil {
-		return n.refuseData(err)
+		return n.refuseData(err, false)
 	}
 	if f.size > 0 {
 		if err := n.endFile(f); err != nil {
@@ -220,7 +231,7 @@ func (n *session) keep(j *job, f file, doc *tcpserver.Document) error {
 	size := int64(len(doc.Inline))
 	j.inMemory += size
 	if n.waiting.Add(size) > n.options.MaxWaiting {
-		return n.refuseData(errors.New("too many documents wait for the rest of their jobs: try again later"))
+		return n.refuseData(errors.New("too many documents wait for the rest of their jobs: try again later"), false)
 	}
 	return nil
 }

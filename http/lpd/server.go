@@ -9,8 +9,10 @@ import (
 	"sync/atomic"
 	"time"
 
+	"printq/http/internal/unstored"
 	"printq/http/internal/wire"
 	"printq/http/tcpserver"
+	"printq/internal/disk/ration/memlimit"
 	"printq/internal/wait/turn"
 	"printq/queue"
 )
@@ -24,6 +26,8 @@ type Server struct {
 	sent    acknowledged
 	refused refusals
 	lines   turn.Lines // keep each host's jobs for a printer in order
+
+	documents, listings memlimit.Pool
 }
 
 // New returns a server that is not serving yet.
@@ -33,6 +37,7 @@ func New(o Options) (*Server, error) {
 		return nil, err
 	}
 	s := &Server{options: o, member: member, refused: refusals{jobs: map[refusedJob]refusedTimes{}}}
+	s.documents.Guaranteed, s.listings.Guaranteed = unstored.GuaranteedJobs, memlimit.GuaranteedListings
 	s.endStreak()
 	return s, nil
 }
@@ -54,6 +59,8 @@ type session struct {
 	r       *bufio.Reader
 	printer string    // the command's queue
 	gaps    wire.Gaps // since the last acknowledgement
+	jobSent time.Time // when the current job began to reach this host
+	listing memlimit.Reservation
 
 	serving   context.Context // of Serve
 	outlasted atomic.Bool     // the job was kept when the port closed
@@ -67,6 +74,7 @@ func (s *Server) serve(ctx, serving context.Context, c *tcpserver.Conn) {
 		_ = tcp.SetKeepAlive(false) // it fails only on a closed connection
 	}
 	err := n.serveCommand(ctx)
+	n.listing.Release()
 	var refused refusal
 	switch {
 	case err == nil, errors.Is(err, io.EOF), errors.Is(err, tcpserver.ErrStopping):

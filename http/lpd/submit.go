@@ -5,6 +5,7 @@ import (
 	"context"
 	"crypto/sha256"
 	"encoding/hex"
+	"errors"
 	"fmt"
 	"time"
 
@@ -49,7 +50,7 @@ func (n *session) submit(ctx context.Context, j *job) (*committed, error) {
 		a, err := n.submitFile(ctx, of, j.files[p.file], &r, func(round int) string { return id.key(n.Host(), i, round) })
 		if err != nil {
 			n.endStreak()
-			return nil, n.refuseData(err)
+			return nil, n.refuseData(err, i > 0 || errors.Is(err, node.ErrUnknown) || errors.Is(err, errMaybeRetried))
 		}
 		if c.first = cmp.Or(c.first, a.Job); r.index != 0 {
 			c.unseen = append(c.unseen, a.Job)

@@ -138,7 +138,7 @@ func (j *jobReader) afterEnd() {
 	if !splits {
 		// The system of a client that closes without having read an answer resets the connection.
 		if _, err := j.r.Peek(1); err != nil {
-			j.ended = j.answered && !errors.Is(err, os.ErrDeadlineExceeded)
+			j.ended = j.answered && !j.heldUp && !errors.Is(err, os.ErrDeadlineExceeded)
 			return
 		}
 	}

@@ -6,7 +6,6 @@ import (
 	"time"
 
 	"printq/http/tcpserver"
-	"printq/internal/disk/ration/memlimit"
 	"printq/internal/wait/turn"
 	"printq/node"
 	"printq/queue"
@@ -39,19 +38,12 @@ type proposal struct {
 // Upload leaves a large document in the socket until its turn. Its chunks would expire while it waits, and take the disk space that
 // earlier jobs need.
 func (n orderedNode) Upload(ctx context.Context, r io.Reader, limit int64) (*node.Document, error) {
-	return n.Node.Upload(ctx, &pausingReader{r, queue.MaxInline - 1, func() error { return turn.From(ctx).Await(ctx) }}, limit)
-}
-
-// smallJob is how many bytes fit the buffers that every job starts with.
-const smallJob = 3 << 10
-
-// awaitMemory waits for the connection's turn if memory is too low to buffer all unstored jobs. The job stays in the socket meanwhile.
-func (s *Server) awaitMemory(ctx context.Context) error {
-	const jobBytes = queue.MaxInline * 3 / 2 // the first chunk, and the buffer for detecting the format
-	if s.unstored.Load()*jobBytes <= memlimit.Get().Buffer(4*jobBytes, memlimit.None) {
-		return nil
-	}
-	return turn.From(ctx).Await(ctx)
+	return n.Node.Upload(ctx, &pausingReader{r, queue.MaxInline - 1, func() error {
+		began := time.Now()
+		err := turn.From(ctx).Await(ctx)
+		n.session.heldUp = n.session.heldUp || time.Since(began) > longPause
+		return err
+	}}, limit)
 }
 
 // A pausingReader calls wait before it reads beyond the first bytes of r.

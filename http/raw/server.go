@@ -5,15 +5,19 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"fmt"
 	"io"
 	"net"
 	"sync/atomic"
 	"time"
 
 	"printq/http/access"
+	"printq/http/internal/unstored"
 	"printq/http/tcpserver"
 	"printq/internal/disk/ration"
+	"printq/internal/disk/ration/memlimit"
 	"printq/internal/wait/turn"
+	"printq/node"
 	"printq/queue"
 )
 
@@ -27,8 +31,8 @@ type Server struct {
 	lines *turn.Lines
 	// spaceRetries counts the retries of jobs that wait for disk space.
 	spaceRetries atomic.Uint64
-	// unstored counts the jobs that have begun to arrive and are not committed.
-	unstored atomic.Int64
+	// memory bounds the buffers of jobs that are not committed.
+	memory memlimit.Pool
 }
 
 // New returns a server that is not serving yet.
@@ -38,7 +42,7 @@ func New(o Options) (*Server, error) {
 	if err := o.fill(); err != nil {
 		return nil, err
 	}
-	return &Server{options: o, finder: finder, node: unguarded, lines: new(turn.Lines)}, nil
+	return &Server{options: o, finder: finder, node: unguarded, lines: new(turn.Lines), memory: memlimit.Pool{Guaranteed: unstored.GuaranteedJobs}}, nil
 }
 
 // Serve takes jobs on l until ctx ends, and closes l. Idle connections are then reset. Jobs in progress have
@@ -47,16 +51,16 @@ func New(o Options) (*Server, error) {
 func (s *Server) Serve(ctx context.Context, l net.Listener) error {
 	o := &s.options
 	return tcpserver.Serve(turn.WithLines(ctx, s.lines), l, tcpserver.Options{
-		Name: "raw", Limiter: o.Limiter, Idle: o.IdleTimeout, Drain: o.DrainTimeout, Persist: true, Logger: o.Logger,
-	}, s.serve)
+		Name: "raw", Limiter: o.Limiter, Idle: o.IdleTimeout, Drain: o.DrainTimeout, Persist: true, Logger: o.Logger, Delayer: delayer{s},
+	}, func(ctx context.Context, c *tcpserver.Conn) { s.serve(ctx, c, nil) })
 }
 
 // BetweenJobs is how long a connection may be idle between jobs, with Options.End.
 const BetweenJobs = 24 * time.Hour
 
-// serve takes the jobs of a connection. Closing it in good order acknowledges them.
-func (s *Server) serve(ctx context.Context, c *tcpserver.Conn) {
-	err := s.receive(ctx, c)
+// serve takes the jobs of a connection. Closing it in good order acknowledges them. For arrival, see session.
+func (s *Server) serve(ctx context.Context, c *tcpserver.Conn, arrival *unstoredJob) {
+	err := s.receive(ctx, c, arrival)
 	if err == nil {
 		c.End()
 		return
@@ -68,13 +72,13 @@ func (s *Server) serve(ctx context.Context, c *tcpserver.Conn) {
 }
 
 // receive answers questions and submits jobs until the client ends its side.
-func (s *Server) receive(ctx context.Context, c *tcpserver.Conn) error {
+func (s *Server) receive(ctx context.Context, c *tcpserver.Conn, arrival *unstoredJob) error {
 	o := &s.options
 	printer := o.Access.PrinterNamed(o.Printer)
 	n := &session{r: bufio.NewReaderSize(c, maxLine), w: c, end: o.End, finder: s.finder, status: func() status { return s.status(printer) }}
 	ctx, denied := tcpserver.Admit(ctx, o.Access, c, queue.ViaRaw, access.Print, printer)
 	denied = cmp.Or(c.Refused(), denied)
-	n.awaitMemory = func() error { return s.awaitMemory(ctx) }
+	n.arrival, n.heldUp = arrival, arrival != nil
 	n.idle = func(idle bool) {
 		c.Busy(!idle)
 		if idle && n.answered && n.r.Buffered() == 0 { // a client that polls the status holds up no job
@@ -85,7 +89,9 @@ func (s *Server) receive(ctx context.Context, c *tcpserver.Conn) error {
 		}
 	}
 	n.idle(true)
-	if _, err := n.r.Peek(1); err != nil {
+	if _, err := n.r.Peek(1); arrival != nil && errors.Is(err, net.ErrClosed) {
+		return s.refuse(c, unstored.Failed(errUnread, arrival.began, false))
+	} else if err != nil {
 		return ignoreEOF(err)
 	}
 	if denied != nil {
@@ -101,15 +107,29 @@ func (s *Server) receive(ctx context.Context, c *tcpserver.Conn) error {
 		return s.refuse(c, err)
 	}
 	n.known = n.status()
+	return s.receiveJobs(ctx, c, n, printer)
+}
+
+func (s *Server) receiveJobs(ctx context.Context, c *tcpserver.Conn, n *session, printer string) error {
+	var job *unstoredJob
+	n.awaitMemory = func() error { return job.awaitMemory(ctx, n) }
 	for {
 		body, name, err := n.nextJob()
 		if err != nil {
+			if lost := n.cutOff(err); lost != nil {
+				return s.refuse(c, unstored.Failed(lost, job.began, true))
+			}
 			return ignoreEOF(err)
 		}
-		id, err := s.submit(ctx, n, tcpserver.Job{Printer: printer, Name: cmp.Or(name, "raw from "+c.Host()), User: c.Host()}, body)
-		if err != nil {
-			return s.refuse(c, err)
+		if job = n.arrival; job == nil {
+			job = s.newUnstoredJob(printer, c.Host())
 		}
+		done := s.track(c.Host())
+		id, err := s.submit(ctx, n, job, cmp.Or(name, "raw from "+c.Host()), body)
+		if done(err); err != nil {
+			return s.refusals.add(c, err)
+		}
+		n.heldUp, n.arrival = n.heldUp || job.hasWaited(), nil
 		n.submitted(id)
 	}
 }
@@ -127,27 +147,31 @@ func (s *Server) refuse(c *tcpserver.Conn, cause error) error {
 	return s.refusals.add(c, cause)
 }
 
-func (s *Server) submit(ctx context.Context, from *session, j tcpserver.Job, body io.Reader) (id uint64, err error) {
-	done := s.track(j.User)
-	defer func() { done(err) }()
-	s.unstored.Add(1)
-	defer s.unstored.Add(-1)
-	job := s.newUnstoredJob(j.Printer, j.User)
-	ctx = ration.Unless(ctx, job.stillWanted)
+func (s *Server) submit(ctx context.Context, from *session, job *unstoredJob, name string, body io.Reader) (id uint64, err error) {
+	defer job.memory.Release()
+	j := tcpserver.Job{Printer: job.printer, Name: name, User: job.host}
+	ctx = ration.Unless(ctx, func(ctx context.Context) error {
+		from.heldUp = true
+		return job.stillWanted(ctx)
+	})
 	n := tcpserver.Guard(orderedNode{Node: s.node, ctx: ctx, session: from, job: job, timeout: s.options.CommitTimeout}, s.options.Access)
 	doc, err := tcpserver.ReceiveFor(ctx, n, j.Printer, body, s.options.MaxDocument)
 	if err != nil {
-		return 0, err
+		if errors.Is(err, node.ErrUnknown) { // only of a chunk, which cannot print without a job
+			err = fmt.Errorf("it will not print, because a part of its document was not confirmed (%w)", err)
+		}
+		return 0, unstored.Failed(err, job.began, false)
 	}
 	try := func() error {
 		a, err := tcpserver.Submit(ctx, n, j, doc, s.options.CommitTimeout)
 		id = a.Job
 		return err
 	}
-	if err = ration.Await(ctx, try(), try); err == nil {
-		s.options.Logger.Debug("submitted a job over raw TCP", "printer", j.Printer, "host", j.User, "job", id)
+	if err = ration.Await(ctx, try(), try); err != nil {
+		return 0, unstored.Failed(err, job.began, errors.Is(err, node.ErrUnknown))
 	}
-	return id, err
+	s.options.Logger.Debug("submitted a job over raw TCP", "printer", j.Printer, "host", j.User, "job", id)
+	return id, nil
 }
 
 func (s *Server) status(printer string) status {

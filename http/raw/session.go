@@ -6,7 +6,9 @@ import (
 	"io"
 	"slices"
 	"strings"
+	"time"
 
+	"printq/http/internal/unstored"
 	"printq/printer/document"
 )
 
@@ -19,7 +21,7 @@ type session struct {
 	known  status        // when the session began
 	// idle is told when the session begins and ceases to wait between jobs.
 	idle func(bool)
-	// awaitMemory is called before more than smallJob bytes of a job are read.
+	// awaitMemory is called before more than unstored.SmallJob bytes of a job are read.
 	awaitMemory func() error
 	// finder is nil if the node cannot look jobs up.
 	finder jobFinder
@@ -30,6 +32,10 @@ type session struct {
 	jobs     int
 	answered bool
 	writeErr error
+	// heldUp is set if the server has left data unread for a while. A reset may then mean that the rest was discarded.
+	heldUp bool
+	// arrival stands for the first job of a connection that had to wait for memory; nil: none.
+	arrival *unstoredJob
 }
 
 // fillers print nothing by themselves. Clients send them around questions and after jobs.
@@ -52,7 +58,7 @@ func (s *session) nextJob() (body io.Reader, name string, err error) {
 	}
 	s.jobs++
 	j := s.newJobReader(p.kept)
-	body = io.MultiReader(bytes.NewReader(append(kept, p.kept...)), &pausingReader{j, smallJob, s.awaitMemory})
+	body = io.MultiReader(bytes.NewReader(append(kept, p.kept...)), &pausingReader{j, unstored.SmallJob, s.awaitMemory})
 	if s.end == EndAtLabel {
 		now := s.status()
 		s.spread = s.spread || now.pool || now.device != s.known.device || s.storedElsewhere()
@@ -65,10 +71,14 @@ func (s *session) nextJob() (body io.Reader, name string, err error) {
 func (s *session) awaitJob() (kept []byte, err error) {
 	for lineEnds := false; len(kept) < maxPreamble; {
 		s.idle(true)
+		began := time.Now()
 		_, err := s.r.Peek(1)
 		s.idle(false)
 		if err != nil {
 			return kept, ignoreEOF(err)
+		}
+		if time.Since(began) > longPause { // the server has caught up with the client
+			s.heldUp, s.arrival = false, nil
 		}
 		if q, asked := peekQuestion(s.r, s.known); q != nil {
 			s.answer(q, asked)

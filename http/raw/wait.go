@@ -8,23 +8,28 @@ import (
 
 	"printq/http/internal/unstored"
 	"printq/internal/disk/ration"
+	"printq/internal/disk/ration/memlimit"
 	"printq/node"
 	"printq/queue/queuepb"
 )
 
 var errExpired = errors.New("the printer's ttl passed while it waited for disk space or memory")
 
-// An unstoredJob is a job that may have to wait for disk space, or behind a job that does.
+// An unstoredJob is a job that may have to wait for disk space or memory, or behind a job that does.
 type unstoredJob struct {
 	server        *Server
 	printer, host string
 	// When the job began, and the printer's last cancel and Server.spaceRetries at that time.
 	began                    time.Time
 	lastCancel, spaceRetries uint64
+
+	memory  memlimit.Reservation
+	delayed bool // by low memory
 }
 
 func (s *Server) newUnstoredJob(printer, host string) *unstoredJob {
 	j := &unstoredJob{server: s, printer: printer, host: host, began: time.Now(), spaceRetries: s.spaceRetries.Load()}
+	j.memory = memlimit.Reservation{Pool: &s.memory, Bytes: unstored.JobBytes, Owner: host}
 	if p, err := s.node.Printer(printer); err == nil {
 		j.lastCancel = unstored.LastCancel(p, host)
 	}
@@ -43,10 +48,15 @@ func (j *unstoredJob) stillWanted(ctx context.Context) error {
 	return err
 }
 
-// prepare is called right before the job is proposed. If jobs have waited for space meanwhile, it checks that this one is still
-// wanted, and deducts the wait from its ttl. The retry of the job ahead has brought this member up to date.
+// hasWaited reports whether this job has waited for memory, or any job has waited for space since this one began.
+func (j *unstoredJob) hasWaited() bool {
+	return j.delayed || j.server.spaceRetries.Load() != j.spaceRetries
+}
+
+// prepare is called right before the job is proposed. After a wait, it checks that the job is still
+// wanted, and deducts the wait from its ttl. The job ahead has brought this member up to date.
 func (j *unstoredJob) prepare(m *queuepb.Submit) error {
-	if j.server.spaceRetries.Load() == j.spaceRetries {
+	if !j.hasWaited() {
 		return nil
 	}
 	ttl, err := j.timeToLive()

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"printq/http/admission"
+	"printq/internal/disk/ration/memlimit"
 	"printq/internal/wait/turn"
 )
 
@@ -18,9 +19,11 @@ var ErrStopping = errors.New("member is stopping")
 // A Conn is a connection with a deadline for every read and write. It must be used by one goroutine only.
 type Conn struct {
 	net.Conn
-	idle  time.Duration
-	guest *admission.Guest
-	place *turn.Place
+	idle    time.Duration
+	guest   *admission.Guest
+	place   *turn.Place
+	memory  memlimit.Reservation
+	delayed bool // it had to wait for memory
 	// readErr is the first error of Read, which returns it from then on: a socket reports a reset only once and then an
 	// orderly end.
 	readErr error
@@ -94,6 +97,9 @@ func (c *Conn) stopped() bool {
 func (c *Conn) stopAfter(silence time.Duration) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
+	if c.delayed { // a job may be unread
+		silence = lastCall
+	}
 	if c.stopping, c.silence = true, silence; !c.busy {
 		_ = c.SetReadDeadline(time.Now().Add(silence))
 	}

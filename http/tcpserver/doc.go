@@ -4,7 +4,8 @@
 // A front end can rely on the following:
 //
 //  1. [Serve] runs each connection in its own goroutine, as far as Options.Limiter admits them. A connection for
-//     which Conn.Refused is not nil may only be told so. Serve returns when all connections have ended.
+//     which Conn.Refused is not nil may only be told so. Serve returns when all connections have ended. While memory is
+//     low, new connections wait for earlier ones to end.
 //  2. Only Conn.End closes a connection in good order. In any other case, even if the process is killed, the client
 //     sees a reset.
 //  3. A read or write on a [Conn] that makes no progress for Options.Idle fails with os.ErrDeadlineExceeded.

@@ -10,11 +10,12 @@ import (
 	"time"
 
 	"printq/http/admission"
+	"printq/internal/disk/ration/memlimit"
 	"printq/internal/wait"
 	"printq/internal/wait/turn"
 )
 
-// Options of [Serve]. All fields but Persist are required.
+// Options of [Serve]. All fields but Persist and Delayer are required.
 type Options struct {
 	// Name of the protocol, for errors and logs.
 	Name string
@@ -28,6 +29,10 @@ type Options struct {
 	// cannot tell a client to send a job again.
 	Persist bool
 	Logger  *slog.Logger
+	// Delayer is told of each connection that has to wait for memory, and returns the handler for that connection.
+	Delayer interface {
+		Delay(*Conn) (handle func(context.Context, *Conn))
+	}
 }
 
 // Serve calls handle for each connection until ctx ends, and closes l. The context of handle lives up to Options.Drain
@@ -39,7 +44,7 @@ type Options struct {
 func Serve(ctx context.Context, l net.Listener, o Options, handle func(context.Context, *Conn)) error {
 	work, cancel := context.WithCancel(context.WithoutCancel(ctx))
 	defer cancel()
-	s := &server{options: o, handle: handle, conns: map[*Conn]bool{}}
+	s := &server{options: o, handle: handle, conns: map[*Conn]bool{}, memory: memlimit.Pool{Guaranteed: guaranteedConns}}
 	stop := context.AfterFunc(ctx, func() { l.Close() })
 	err := s.accept(ctx, work, l)
 	if stop() {
@@ -76,9 +81,11 @@ type server struct {
 	options Options
 	handle  func(context.Context, *Conn)
 	open    sync.WaitGroup
+	memory  memlimit.Pool
 
-	mu    sync.Mutex
-	conns map[*Conn]bool // guarded by mu
+	mu      sync.Mutex
+	conns   map[*Conn]bool // guarded by mu
+	delayed []delayedConn  // oldest first; guarded by mu
 }
 
 // acceptPause is how long accept waits after an error, such as too many open files.
@@ -99,13 +106,13 @@ func (s *server) accept(ctx, work context.Context, l net.Listener) error {
 			s.options.Logger.Warn("cannot accept a connection", "server", s.options.Name, "error", err)
 			_ = wait.Sleep(ctx, acceptPause)
 		default:
-			s.start(work, &Conn{Conn: inner, idle: s.options.Idle, guest: s.options.Limiter.Admit(inner)})
+			s.add(work, &Conn{Conn: inner, idle: s.options.Idle, guest: s.options.Limiter.Admit(inner)})
 		}
 	}
 }
 
-// start handles a connection in a goroutine, for which drain waits.
-func (s *server) start(work context.Context, c *Conn) {
+// add registers a connection that was just accepted.
+func (s *server) add(work context.Context, c *Conn) {
 	c.resetOnClose(true)
 	if c.guest == nil {
 		_ = c.Close()
@@ -115,8 +122,14 @@ func (s *server) start(work context.Context, c *Conn) {
 	s.conns[c] = true
 	s.mu.Unlock()
 	c.place = turn.LinesOf(work).Join(c.Host(), c.Conn) // here, because goroutines start in any order
+	s.startOrDelay(work, c)
+}
+
+// start handles a connection in a goroutine, for which drain waits.
+func (s *server) start(work context.Context, c *Conn, handle func(context.Context, *Conn)) {
 	s.open.Go(func() {
 		defer func() {
+			c.memory.Release()
 			c.place.Leave()
 			_ = c.Close()
 			c.guest.Leave()
@@ -124,7 +137,7 @@ func (s *server) start(work context.Context, c *Conn) {
 			delete(s.conns, c)
 			s.mu.Unlock()
 		}()
-		s.handle(turn.With(work, c.place), c)
+		handle(turn.With(work, c.place), c)
 	})
 }
 

@@ -7,6 +7,7 @@ import (
 
 	"printq/http/internal/call"
 	"printq/http/internal/history"
+	"printq/internal/disk/ration/memlimit"
 	"printq/internal/usage"
 	"printq/node"
 	"printq/printer/document"
@@ -39,11 +40,12 @@ type Handler struct {
 	history  *history.Log
 	usage    usage.Source
 	pictures Pictures
+	listings memlimit.Pool
 }
 
 // New returns a Handler. pictures may be nil.
 func New(m *call.Member, n Node, log *history.Log, u usage.Source, pictures Pictures) *Handler {
-	return &Handler{m, n, log, u, pictures}
+	return &Handler{m, n, log, u, pictures, memlimit.Pool{Guaranteed: memlimit.GuaranteedListings}}
 }
 
 // Routes returns the routes of this package.

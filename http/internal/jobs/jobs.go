@@ -12,6 +12,7 @@ import (
 	"printq/http/access"
 	"printq/http/api"
 	"printq/http/internal/call"
+	"printq/internal/disk/ration/memlimit"
 	"printq/node"
 	"printq/queue"
 )
@@ -41,6 +42,13 @@ func (h *Handler) jobs(w *call.Response, r *nethttp.Request) (err error) {
 	if related {
 		if f.routed, err = h.routedTo(f.printer); err != nil {
 			return err
+		}
+	}
+	if records.Key == "" { // a key finds at most one job
+		memory := memlimit.Reservation{Pool: &h.listings, Bytes: int64(limit) * memlimit.ListedJob}
+		defer memory.Release()
+		if err := memory.WaitAtMost(r.Context(), h.ReadTimeout); err != nil {
+			return fmt.Errorf("%w: %w", node.ErrFull, err)
 		}
 	}
 	var list api.Jobs
