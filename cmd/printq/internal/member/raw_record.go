@@ -36,8 +36,8 @@ type rawRecord struct {
 type rawSender struct {
 	since   time.Time // when the first job in question began
 	open    int       // jobs under way
-	lost    bool      // a job was refused, or an earlier run left it behind
-	earlier bool      // the latter
+	lost    losses
+	earlier bool      // an earlier run has recorded some of the losses
 	ends    time.Time // of the alarm; zero: it has not been shown yet
 }
 
@@ -57,6 +57,9 @@ const (
 func senderName(host, printer string) string { return "from " + host + " for " + printer }
 
 func senderLine(name string, since time.Time) string {
+	if since.IsZero() {
+		return name
+	}
 	return name + " since " + since.UTC().Format(rawTimeLayout)
 }
 
@@ -81,18 +84,20 @@ func openRawRecord(path string, logger *slog.Logger) *rawRecord {
 	r := &rawRecord{path: path, logger: logger, changed: make(chan struct{}, 1), senders: map[string]*rawSender{}}
 	b, err := os.ReadFile(path)
 	if err != nil && !errors.Is(err, fs.ErrNotExist) {
-		r.senders[otherSenders] = &rawSender{lost: true, earlier: true}
+		r.senders[otherSenders] = &rawSender{lost: losses{interrupted: true}, earlier: true}
 	}
 	for line := range strings.Lines(strings.Trim(string(b), "\n\x00")) {
 		name, when, _ := strings.Cut(strings.TrimSpace(line), " since ")
 		since, err := time.Parse(rawTimeLayout, when)
+		name, lost := cutLosses(name)
 		if err != nil || len(r.senders) >= maxRawSenders {
 			name = otherSenders
 		}
-		r.senders[name] = cmp.Or(r.senders[name], &rawSender{since: since, lost: true, earlier: true})
+		r.senders[name] = cmp.Or(r.senders[name], &rawSender{since: since, earlier: true})
+		r.senders[name].lost.add(lost)
 	}
 	if len(r.senders) > 0 {
-		lines := r.lines(nil)
+		lines := r.lines(func(name string, s *rawSender) string { return senderLine(name, s.since) })
 		logger.Warn(kindOfJobs(lines)+" may not have been stored before this member stopped", "jobs", lines)
 		r.wake()
 	}
@@ -105,7 +110,9 @@ func (r *rawRecord) Track(host, printer string) (done func(error)) {
 	defer r.mu.Unlock()
 	name := senderName(host, printer)
 	s := r.sender(name)
-	s.open++
+	if s.open++; s.open == 1 {
+		r.wake()
+	}
 	return func(err error) {
 		r.mu.Lock()
 		defer r.mu.Unlock()
@@ -113,7 +120,12 @@ func (r *rawRecord) Track(host, printer string) (done func(error)) {
 			s = r.sender(name + " (canceled)")
 		}
 		if err != nil {
-			s.lost, s.ends = true, time.Now().Add(rawAlarmTime)
+			loss := lossOf(err)
+			if loss.latest.Before(s.since) {
+				s.since = loss.latest
+			}
+			s.lost.add(loss)
+			s.ends = time.Now().Add(rawAlarmTime)
 		}
 		r.wake()
 	}
@@ -144,47 +156,61 @@ func (r *rawRecord) wake() {
 	}
 }
 
-// lines forgets the senders that are no longer in question, and describes those that keep accepts; nil: all.
-func (r *rawRecord) lines(keep func(name string, s *rawSender) bool) (lines []string) {
+// lines forgets the senders that are no longer in question, and describes the others. It omits empty descriptions.
+func (r *rawRecord) lines(describe func(name string, s *rawSender) string) (lines []string) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	for _, name := range slices.Sorted(maps.Keys(r.senders)) {
 		s := r.senders[name]
-		s.lost = s.lost && (s.ends.IsZero() || time.Now().Before(s.ends))
-		switch {
-		case !s.lost && s.open == 0:
+		if !s.ends.IsZero() && !time.Now().Before(s.ends) {
+			s.lost, s.earlier = losses{}, false
+		}
+		if !s.lost.any() && s.open == 0 {
 			delete(r.senders, name)
-		case keep != nil && !keep(name, s):
-		case s.since.IsZero():
-			lines = append(lines, name)
-		default:
-			lines = append(lines, senderLine(name, s.since))
+		} else if line := describe(name, s); line != "" {
+			lines = append(lines, line)
 		}
 	}
 	return lines
 }
 
-// alarms names the senders of lost jobs, except those that rawAlarms names for the same refusals.
+// fileLine describes a sender to the next run of this member.
+func fileLine(name string, s *rawSender) string {
+	lost := s.lost
+	lost.add(losses{interrupted: s.open > 0})
+	return senderLine(name+lost.encode(), s.since)
+}
+
+// alarms names the senders of lost jobs, except those whose only lost job rawAlarms describes.
 func (r *rawRecord) alarms(refusals map[string]raw.Refusals) []string {
 	const maxNamed = 10
 	named := map[string]bool{}
 	for printer, last := range refusals {
 		named[senderName(last.Host, printer)] = time.Since(last.Time) < rawAlarmTime
 	}
-	lines := r.lines(func(name string, s *rawSender) bool {
-		if s.lost && s.ends.IsZero() {
+	var all losses
+	lines := r.lines(func(name string, s *rawSender) string {
+		if !s.lost.any() || named[name] && !s.earlier && s.lost.count() == 1 {
+			return ""
+		}
+		if s.ends.IsZero() {
 			s.ends = time.Now().Add(rawAlarmTime)
 		}
-		return s.lost && (s.earlier || !named[name])
+		all.add(s.lost)
+		return senderLine(name, s.since) + s.lost.describe()
 	})
 	if len(lines) == 0 {
 		return nil
 	}
 	kind := kindOfJobs(lines)
 	if len(lines) > maxNamed {
-		lines = append(lines[:maxNamed], "and more in this member's log")
+		lines = append(lines[:maxNamed], "and more in this member's log; in total"+all.describe())
 	}
-	return []string{kind + " may not have been stored, and their senders may not know: check the jobs " + strings.Join(lines, ", ")}
+	alarm := kind + " may not have been stored, and their senders may not know: check the jobs " + strings.Join(lines, ", ")
+	if all.mayPrint() {
+		alarm += ". If a job may still print, " + checkFirst
+	}
+	return []string{alarm}
 }
 
 // run creates the file at the first call of wake, and keeps it current until ctx ends.
@@ -199,7 +225,7 @@ func (r *rawRecord) run(ctx context.Context) {
 	const unknown = "?"
 	written, synced, failing := unknown, unknown, false
 	save := func(sync bool) {
-		lines := r.lines(nil)
+		lines := r.lines(fileLine)
 		if r.listens.Load() && ctx.Err() == nil {
 			lines = append(lines, senderLine(anySender, time.Now().Truncate(time.Minute)))
 		}

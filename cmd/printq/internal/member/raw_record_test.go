@@ -6,6 +6,7 @@ import (
 	"log/slog"
 	"os"
 	"path/filepath"
+	"regexp"
 	"strings"
 	"testing"
 	"testing/synctest"
@@ -16,9 +17,12 @@ import (
 	"printq/node"
 )
 
+var lossDetails = regexp.MustCompile(` \([^)]* print[^)]*\)|\. If a job.*`)
+
+// wantRawAlarm checks the senders that an alarm names.
 func wantRawAlarm(t *testing.T, when string, alarms []string, want string) {
 	t.Helper()
-	if _, got, _ := strings.Cut(strings.Join(alarms, ""), "check the jobs "); got != want {
+	if _, got, _ := strings.Cut(lossDetails.ReplaceAllString(strings.Join(alarms, ""), ""), "check the jobs "); got != want {
 		t.Errorf("%s: the alarm names %q, want %q", when, got, want)
 	}
 }
@@ -61,7 +65,7 @@ func TestRawRecordIsBounded(t *testing.T) {
 	for i := range 10 * maxRawSenders {
 		r.Track(fmt.Sprintf("%039d", i), strings.Repeat("p", 127))(node.ErrNoQuorum)
 	}
-	if text := strings.Join(r.lines(nil), "\n"); len(text) > rawRecordSize || !strings.Contains(text, otherSenders) {
+	if text := strings.Join(r.lines(fileLine), "\n"); len(text) > rawRecordSize || !strings.Contains(text, otherSenders) {
 		t.Errorf("%d bytes, which end with %q", len(text), text[len(text)-100:])
 	}
 }
@@ -112,4 +116,43 @@ func TestAlarmNamesTheKindOfJobs(t *testing.T) {
 			t.Errorf("the alarm is %q, want one about %s", got, want)
 		}
 	}
+}
+
+// A lateFailure is of a job that was sent a minute ago, and may still print.
+type lateFailure struct{ error }
+
+func (lateFailure) Sent() time.Time { return time.Now().Add(-time.Minute) }
+func (lateFailure) MayPrint() bool  { return true }
+
+func TestAlarmCountsLostAndUncertainJobs(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		path := filepath.Join(t.TempDir(), "record")
+		restarted := func() *rawRecord { synctest.Wait(); return openRawRecord(path, slog.New(slog.DiscardHandler)) }
+		r := restarted()
+		go r.run(t.Context())
+		t.Cleanup(synctest.Wait) // for its last write
+		want := func(alarms []string, end string) {
+			t.Helper()
+			if got := strings.Join(alarms, ""); !strings.HasSuffix(got, end) {
+				t.Errorf("the alarm is %q, want it to end with %q", got, end)
+			}
+		}
+		const advice = "). If a job may still print, " + checkFirst
+
+		r.Track("ward", "bands")(node.ErrNoQuorum)
+		want(r.alarms(nil), "(1 will not print; the latest was sent at 2000-01-01 00:00:00 UTC)")
+		time.Sleep(time.Second)
+		r.Track("ward", "bands")(node.ErrNoQuorum)
+		r.Track("ward", "bands")(lateFailure{node.ErrFull})
+		const counts = "since 1999-12-31 23:59:01 UTC (2 will not print; 1 may still print; the latest was sent at 2000-01-01 00:00:01 UTC"
+		last := map[string]raw.Refusals{"bands": {Count: 3, Host: "ward", Time: time.Now(), Cause: lateFailure{node.ErrFull}}}
+		want(r.alarms(last), counts+advice)
+		want(restarted().alarms(nil), counts+advice)
+		r.Track("ward", "bands")
+		want(restarted().alarms(nil), counts+"; jobs that were arriving when this member stopped may still print"+advice)
+
+		if got := rawAlarms(last, time.Now())[0]; strings.Contains(got, "refused") || !strings.HasSuffix(got, checkFirst) {
+			t.Errorf("the alarm for a job that may print is %q", got)
+		}
+	})
 }

@@ -1,7 +1,6 @@
 package member
 
 import (
-	"errors"
 	"fmt"
 	"maps"
 	"slices"
@@ -10,7 +9,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 
 	"printq/http/raw"
-	"printq/node"
+	"printq/internal/disk/ration/memlimit"
 )
 
 // rawRefusals returns the raw jobs that this member has refused, by printer. A printer may have several ports.
@@ -30,17 +29,20 @@ func (m *Member) rawRefusals() map[string]raw.Refusals {
 // rawAlarmTime is how long a refused raw job is an alarm.
 const rawAlarmTime = time.Hour
 
-// rawAlarms name the printers with recent refusals.
+// rawAlarms name the printers with recent refusals, and report jobs that are stalled in their sockets.
 func rawAlarms(byPrinter map[string]raw.Refusals, now time.Time) (alarms []string) {
 	for _, printer := range slices.Sorted(maps.Keys(byPrinter)) {
 		if r := byPrinter[printer]; r.Count > 0 && now.Sub(r.Time) < rawAlarmTime {
-			if errors.Is(r.Cause, node.ErrUnknown) { // its own text is for clients that have idempotency keys
-				r.Cause = fmt.Errorf("%w: check the printer's jobs before it is sent again. "+
-					"It can still appear there until the cluster has accepted a later job", node.ErrUnknown)
+			outcome, advice := "was refused", ""
+			if lossOf(r.Cause).mayPrint() {
+				outcome, advice = "was left unconfirmed", ". It may still print: "+checkFirst
 			}
-			alarms = append(alarms, fmt.Sprintf("a raw job from %s for %s was refused at %s (%d since the start), and its sender may not know: %v",
-				r.Host, printer, r.Time.UTC().Format("15:04:05 UTC"), r.Count, r.Cause))
+			alarms = append(alarms, fmt.Sprintf("a raw job from %s for %s %s at %s (%d since the start), and its sender may not know: %v%s",
+				r.Host, printer, outcome, r.Time.UTC().Format("15:04:05 UTC"), r.Count, r.Cause, advice))
 		}
+	}
+	if memlimit.Stalled() {
+		alarms = append(alarms, "memory is low: raw or LPD jobs have waited more than a minute to be received; cancel waiting jobs, or give this member more memory")
 	}
 	return alarms
 }

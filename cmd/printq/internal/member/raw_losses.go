@@ -1,0 +1,93 @@
+package member
+
+import (
+	"errors"
+	"fmt"
+	"strings"
+	"time"
+
+	"printq/node"
+)
+
+// checkFirst is the advice for a job that may still print.
+const checkFirst = "it can still appear among the printer's jobs until the cluster has accepted a later job, so check then before it is sent again"
+
+// A jobFailure is the error of a raw, LPD or IPP job, with what its server knows about the job.
+type jobFailure interface {
+	error
+	Sent() time.Time
+	MayPrint() bool
+}
+
+// losses counts the jobs of a sender that were not confirmed as stored.
+type losses struct {
+	certain, uncertain uint32    // jobs that will not print, and jobs that may
+	latest             time.Time // when the last of them was sent
+	interrupted        bool      // an unknown number of jobs were under way when the member stopped
+}
+
+// lossOf describes one job that has just failed.
+func lossOf(err error) losses {
+	sent, mayPrint := time.Now(), errors.Is(err, node.ErrUnknown)
+	if f, ok := errors.AsType[jobFailure](err); ok {
+		sent, mayPrint = f.Sent(), f.MayPrint()
+	}
+	if mayPrint {
+		return losses{uncertain: 1, latest: sent}
+	}
+	return losses{certain: 1, latest: sent}
+}
+
+func (l *losses) add(more losses) {
+	l.certain += more.certain
+	l.uncertain += more.uncertain
+	l.interrupted = l.interrupted || more.interrupted
+	if more.latest.After(l.latest) {
+		l.latest = more.latest
+	}
+}
+
+func (l losses) count() uint32 { return l.certain + l.uncertain }
+
+func (l losses) mayPrint() bool { return l.uncertain > 0 || l.interrupted }
+
+func (l losses) any() bool { return l.count() > 0 || l.interrupted }
+
+func (l losses) describe() string {
+	var parts []string
+	if l.certain > 0 {
+		parts = append(parts, fmt.Sprintf("%d will not print", l.certain))
+	}
+	if l.uncertain > 0 {
+		parts = append(parts, fmt.Sprintf("%d may still print", l.uncertain))
+	}
+	if l.count() > 0 {
+		parts = append(parts, "the latest was sent at "+l.latest.UTC().Format(rawTimeLayout))
+	}
+	if l.interrupted {
+		parts = append(parts, "jobs that were arriving when this member stopped may still print")
+	}
+	return " (" + strings.Join(parts, "; ") + ")"
+}
+
+// In the file, the counts follow the sender's name, where older releases read them as part of the name. A name without counts stands
+// for interrupted jobs.
+const lossesFormat = " [%d %d %d %t]"
+
+func (l losses) encode() string {
+	if l.count() == 0 {
+		return ""
+	}
+	return fmt.Sprintf(lossesFormat, l.certain, l.uncertain, l.latest.Unix(), l.interrupted)
+}
+
+// cutLosses splits the result of encode from the end of a name.
+func cutLosses(text string) (name string, l losses) {
+	name, _, _ = strings.Cut(text, " [")
+	var latest int64
+	if _, err := fmt.Sscanf(text[len(name):], lossesFormat, &l.certain, &l.uncertain, &latest, &l.interrupted); err != nil {
+		return text, losses{interrupted: true}
+	}
+	l.latest = time.Unix(latest, 0)
+	return name, l
+}
