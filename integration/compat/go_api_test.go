@@ -16,6 +16,7 @@ var decided = []string{
 	"./http/api.Range",
 	"./http/ipp.Options.Tracker",
 	"./http/lpd.Options.Tracker",
+	"./http/tcpserver.Options.Delayer",
 	"./integration/emulator.Copying",
 	"./integration/emulator.EndsAfterFirstCopy",
 	"./integration/emulator.EndsAfterLastCopy",
