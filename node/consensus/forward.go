@@ -96,7 +96,7 @@ func (c *Core) refused(m *nodepb.Refused) {
 	case m.GetDetail() != "":
 		err = noRoom(r, &roomError{diskSpace, m.GetDetail()}, r.sends > 1)
 	case r.sends > 1: // an earlier copy may still be on its way
-		err = fmt.Errorf("%w: the leader is busy; retry with the same idempotency key", ErrUnknown)
+		err = fmt.Errorf("%w: the leader is busy; %s", ErrUnknown, r.retryAdvice())
 	case m.GetReason() == nodepb.Refused_DISK_FULL:
 		err = fmt.Errorf("%w on the leader: free some; printing goes on", ErrDiskFull)
 	}

@@ -157,7 +157,7 @@ func (c *Core) Accepts(printer, format string) error {
 func (c *Core) Cancel(r *Request) {
 	err := fmt.Errorf("%w: no leader answered in time; nothing was stored: retry", ErrNoQuorum)
 	if r.sends > 0 {
-		err = fmt.Errorf("%w: it was proposed, and nobody answered in time; retry with the same idempotency key", ErrUnknown)
+		err = fmt.Errorf("%w: it was proposed, and nobody answered in time; %s", ErrUnknown, r.retryAdvice())
 	}
 	c.finish(r, Answer{}, err)
 }

@@ -231,7 +231,7 @@ func (c *Core) grantEncoded(command []byte, payload int) (refusal *roomError, re
 // noRoom returns the error for a request that the leader has refused. If it was sent before, that copy may still take effect.
 func noRoom(r *Request, refusal *roomError, sentBefore bool) error {
 	if sentBefore && r.decoded.GetChunk() == nil {
-		return fmt.Errorf("%w: retry with the same idempotency key; %v", ErrUnknown, refusal)
+		return fmt.Errorf("%w: %s; %v", ErrUnknown, r.retryAdvice(), refusal)
 	}
 	return refusal
 }
