@@ -22,7 +22,7 @@ var errUnwarned = errors.New("the claim ended before the warning about an incomp
 
 func leftOutWarning(w *queue.Work, page int) ticket.Warning {
 	file := "PDF"
-	if document.Canonical(w.Format) == document.JPEG {
+	if format := document.Canonical(w.Format); format == document.JPEG || format == document.TIFF {
 		file = "image"
 	}
 	return ticket.Warning{Code: warningLeftOut, Message: fmt.Sprintf(

@@ -112,7 +112,7 @@ func (d *Document) Inspect(ctx context.Context) (unscannable string, incomplete 
 	return a.Unscannable, a.Incomplete, err
 }
 
-// Incomplete returns a page of a PDF or JPEG of which a part is known to be left out, or 0. Unlike [Document.Inspect], it covers every page
+// Incomplete returns a page of a PDF, JPEG or TIFF of which a part is known to be left out, or 0. Unlike [Document.Inspect], it covers every page
 // that [Document.Print] has rendered so far.
 func (d *Document) Incomplete() int { return int(d.incomplete.Load()) }
 

@@ -91,6 +91,7 @@ func (d *pdf) list(page int, p place, s Sheet) ([]display.Item, bool) {
 		o.Holes = append(o.Holes, barcodes[0].Image.Box)
 	}
 	items, ok := d.content.List(o)
+	d.checkRendered(page)
 	return append(items, barcodes...), ok
 }
 

@@ -55,6 +55,13 @@ func (d *pdf) checkOmissions(page int) {
 	}
 }
 
+// checkRendered notes whether the loaded page was printed with a damaged image.
+func (d *pdf) checkRendered(page int) {
+	if d.sheet != nil && d.incomplete == 0 && d.content.RenderedDamage() {
+		d.incomplete = page
+	}
+}
+
 func pageFailure(err error) error {
 	switch {
 	case err == nil:
@@ -91,6 +98,7 @@ func (d *pdf) draw(page int, l Look, put sink) error {
 	case d.sheet != nil && missing.Page != 0:
 		return missing
 	}
+	defer d.checkRendered(page)
 	bandSize := d.bandSize(size, l.depth())
 	if d.sheet != nil && d.sheet.DPI <= maxCoarse {
 		undo := d.content.Snap(size)

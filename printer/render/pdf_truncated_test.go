@@ -80,6 +80,9 @@ func TestPDFTruncatedImages(t *testing.T) {
 	newLZW := func(w io.Writer) io.WriteCloser { return lzw.NewWriter(w, lzw.MSB, 8) }
 	flate, codes := deflated(192), encodedBy(newLZW, zeros(192))
 	check("/Filter /FlateDecode", flate[:len(flate)-4], flate[:4]) // the checksum is not needed
+	check("/Filter /Fl", flate[:len(flate)-4]+zeros(4), flate[:len(flate)-1]+"?")
+	packed := encodedBy(zlib.NewWriter, cmykJPEG())
+	check("/Filter [/FlateDecode /DCTDecode] /ColorSpace /DeviceCMYK", packed, packed[:len(packed)-1]+"?")
 	check("/Filter /FlateDecode /DecodeParms "+predictor, deflated(200), deflated(199))
 	check("/Filter [/ASCII85Decode /FlateDecode] /DecodeParms [null "+predictor+"]", wrapped(200), wrapped(199))
 	check("/Filter /LZWDecode", codes, codes[:len(codes)-5])
@@ -93,6 +96,8 @@ func TestPDFTruncatedImages(t *testing.T) {
 	} {
 		check(entries, data+"\r\n", data[:len(data)-4])
 	}
+	tiles := file("tiles.jp2")
+	check("/Filter /JPXDecode", tiles, tiles[:strings.LastIndex(tiles, "\xff\x90")]+"\xff\xd9")
 	cmyk := cmykJPEG()
 	check("/Filter /DCTDecode /ColorSpace /DeviceCMYK", cmyk[:len(cmyk)-2], cmyk[:len(cmyk)-4]+"\xff\xd9")
 	progressive := file("progressive.jpg")
@@ -110,16 +115,34 @@ func TestPDFTruncatedImages(t *testing.T) {
 		check("/ImageMask true /Filter /CCITTFaxDecode /DecodeParms << /Columns 8 "+parameters+" >>", data, data[:len(data)/4]+"\x00")
 	}
 
-	const eightByEight = "\x00\x00\x00\x08\x00\x00\x00\x08"
-	page, region := zeros(4)+"\x30\x00\x01\x00\x00\x00\x13"+eightByEight+zeros(11), eightByEight+zeros(9)+"\x01\xff"
+	rows := strings.Repeat("\x00\x01\x98", 8)
+	check("/ImageMask true /Filter /CCITTFaxDecode /DecodeParms << /Columns 8 >>", rows, strings.Replace(rows, "\x98", "\xb0", 1))
+
+	page, region := jbig2Page(), eightByEight+zeros(9)+"\x01\xff"
 	for _, rest := range []string{"\x00\x00\x00\x13" + region, "\xff\xff\xff\xff" + region + zeros(5) + "\x08"} { // with and without a length
 		data := page + "\x00\x00\x00\x01\x26\x00\x01" + rest
 		check("/ImageMask true /Filter /JBIG2Decode", data+"\r\n", data[:len(data)-1])
 		check("/ImageMask true /Filter /JBIG2Decode", data, data[:len(page)+6])
 	}
 
+	const endOfBlock = "\x00\x10\x01"
+	halftone := eightByEight + zeros(9) + "\x01" + eightByEight + zeros(12) + "\xff" + endOfBlock
+	patterns := "\x01\x08\x08\x00\x00\x00\x03"
+	whole := page + jbig2Segment(38, region) + jbig2Segment(16, patterns+"\xff") + jbig2Segment(22, halftone+"\xff"+endOfBlock)
+	for _, damaged := range []string{
+		jbig2Segment(37, region),                                   // an unknown type
+		jbig2Segment(38, eightByEight+eightByEight+"\x00\x01\xff"), // outside the page
+		jbig2Segment(38, region[:len(region)-1]+"\xf0"),
+		jbig2Segment(38, eightByEight+zeros(20)), // a pixel predicts itself
+		jbig2Segment(16, patterns+"\xf0"),
+		jbig2Segment(22, halftone+"\xf0"+endOfBlock),
+	} {
+		check("/ImageMask true /Filter /JBIG2Decode", whole, page+damaged)
+	}
+
 	large := zeros(25 << 20) // more than the largest JPEG that is passed to a printer
 	check("/Filter /FlateDecode", flate+large, deflated(191)+large)
+	check("/Filter [/FlateDecode /FlateDecode]", encodedBy(zlib.NewWriter, flate), encodedBy(zlib.NewWriter, flate+zeros(64<<20))) // too large to check
 }
 
 // PDFium stores an inline image, like an encrypted one, in another way than other streams.

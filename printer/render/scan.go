@@ -1,6 +1,7 @@
 package render
 
 import (
+	"cmp"
 	"encoding/binary"
 	"errors"
 	"image"
@@ -17,6 +18,8 @@ type scan struct {
 	source *source
 	order  binary.ByteOrder
 	pages  []scanned
+
+	incomplete int // the first decoded page in which fax rows were replaced; 0: none
 }
 
 type scanned struct {
@@ -119,6 +122,7 @@ func (d *scan) decode(page int) (image.Image, error) {
 	if err != nil {
 		return nil, failure.Damaged
 	}
+	dir.lostRows = func() { d.incomplete = cmp.Or(d.incomplete, page) }
 	picture, err := dir.decode()
 	if err != nil {
 		return nil, scanFailure(err)

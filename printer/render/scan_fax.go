@@ -45,6 +45,9 @@ func (d directory) decodeFax() (image.Image, error) {
 		if bad += n; err != nil || 100*bad > maxBadPercent*config.Height {
 			return nil, failure.Damaged
 		}
+		if n > 0 {
+			d.lostRows()
+		}
 	}
 	return picture, nil
 }

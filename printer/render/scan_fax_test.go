@@ -7,6 +7,7 @@ import (
 	"reflect"
 	"testing"
 
+	"printq/printer/document"
 	"printq/printer/internal/testrenderer"
 	"printq/printer/render"
 	"printq/printer/render/failure"
@@ -33,6 +34,14 @@ func TestFaxCodings(t *testing.T) {
 	for i, name := range codings {
 		if got, err := d.Draw(t.Context(), i+2, look); err != nil || !reflect.DeepEqual(got, want) {
 			t.Errorf("%s looks different: %v", name, err)
+		}
+	}
+	const group3, inItsData = 3, 3890
+	noisy := bytes.Clone(file)
+	noisy[inItsData] ^= 0x14
+	for want, file := range map[int][]byte{0: file, group3: noisy} {
+		if got := incompletePage(t, r, file, group3, document.PWG); got != want {
+			t.Errorf("the incomplete page is %d, want %d", got, want)
 		}
 	}
 	broken := bytes.Clone(file)

@@ -17,6 +17,8 @@ type directory struct {
 	tags
 	source *source
 	at     uint32
+
+	lostRows func() // called by decode when it has replaced corrupt rows of a fax
 }
 
 func (d *scan) directory(page int) (directory, error) {
@@ -25,7 +27,7 @@ func (d *scan) directory(page int) (directory, error) {
 	// The standard wants them in order, and so does package tiff.
 	sorted := slices.SortedStableFunc(slices.Chunk(t.fields, fieldSize), func(a, b []byte) int { return int(d.order.Uint16(a)) - int(d.order.Uint16(b)) })
 	t.fields = slices.Concat(sorted...)
-	return directory{t, d.source, at}, err
+	return directory{tags: t, source: d.source, at: at}, err
 }
 
 // first returns the first value of a field, or 0.

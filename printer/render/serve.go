@@ -103,10 +103,13 @@ func (e *engine) serve(p pipe, q request) error {
 	if err != nil {
 		return p.refuse(err)
 	}
-	if isPDF {
+	switch d := e.pages.(type) {
+	case *pdf:
 		a.Incomplete = d.incomplete
-	} else if photo, is := e.pages.(streamedPhoto); is {
-		a.Incomplete = photo.incomplete
+	case streamedPhoto:
+		a.Incomplete = d.incomplete
+	case *scan:
+		a.Incomplete = d.incomplete
 	}
 	return p.send(a)
 }

@@ -44,11 +44,11 @@ func (f Format) Decode(picture *image.Gray, data []byte) (bad int, err error) {
 	return f.decode(data, picture.Rect.Size(), func(y int) []byte { return picture.Pix[y*picture.Stride:] })
 }
 
-// Corrupt reports whether [Format.Decode] would fail for a picture of that size. It keeps only two rows of the picture.
+// Corrupt reports whether a picture of that size has a missing or invalid row. It keeps only two rows of the picture.
 func (f Format) Corrupt(data []byte, size image.Point) bool {
 	rows := make([]byte, 2*size.X)
-	_, err := f.decode(data, size, func(y int) []byte { return rows[y%2*size.X:] })
-	return err != nil
+	bad, _ := f.decode(data, size, func(y int) []byte { return rows[y%2*size.X:] })
+	return bad > 0
 }
 
 func (f Format) decode(data []byte, size image.Point, rowAt func(y int) []byte) (bad int, err error) {

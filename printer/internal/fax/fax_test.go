@@ -47,7 +47,7 @@ func TestDecode(t *testing.T) {
 		if want, _, lost := strings.Cut(strings.Join(rows, ""), "?"); !strings.HasPrefix(got, want) || bad != c.bad || lost != (err != nil) {
 			t.Errorf("%s: got %s, %d bad rows, %v", c.name, got, bad, err)
 		}
-		if corrupt := (Format{Coding: c.coding}).Corrupt(pack(c.bits), picture.Rect.Size()); corrupt != (err != nil) {
+		if corrupt := (Format{Coding: c.coding}).Corrupt(pack(c.bits), picture.Rect.Size()); corrupt != (c.bad > 0) {
 			t.Errorf("%s: Corrupt reports %t", c.name, corrupt)
 		}
 	}

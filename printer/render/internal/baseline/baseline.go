@@ -17,8 +17,8 @@ const MaxBytes, maxSide = 24 << 20, 16_384
 
 // Markers, from table B.1.
 const (
-	sof0, sof1, sof2, dht, rst0, sos, dqt, dri = 0xc0, 0xc1, 0xc2, 0xc4, 0xd0, 0xda, 0xdb, 0xdd
-	app0, app14, app15, com                    = 0xe0, 0xee, 0xef, 0xfe
+	sof0, sof1, sof2, dht, rst0, sos, dqt, dnl, dri = 0xc0, 0xc1, 0xc2, 0xc4, 0xd0, 0xda, 0xdb, 0xdc, 0xdd
+	app0, app14, app15, com                         = 0xe0, 0xee, 0xef, 0xfe
 
 	soi, eoi = "\xff\xd8", "\xff\xd9"
 )
@@ -70,15 +70,19 @@ func word(b []byte) int { return int(binary.BigEndian.Uint16(b)) }
 
 // read fills the header for the first scan, and returns the rest of the file.
 func (h *header) read(file []byte) (scan []byte, ok bool) {
-	if file, ok = bytes.CutPrefix(file, []byte(soi)); !ok {
-		return nil, false
-	}
+	before, file, _ := bytes.Cut(file, []byte(soi))
+	h.unusual = len(before) > 0
 	return h.readSegments(file)
 }
 
 // readSegments updates the header for the next scan, and returns the rest of the file.
 func (h *header) readSegments(file []byte) (scan []byte, ok bool) {
-	for ok = true; ok && len(file) >= 4 && file[0] == 0xff; {
+	for ok = true; ok; {
+		next := nextMarker(file)
+		if len(next) < 4 {
+			break
+		}
+		file, h.unusual = next, h.unusual || len(next) < len(file)
 		marker, end := file[1], 2+word(file[2:])
 		if end < 4 || end > len(file) {
 			break
@@ -96,6 +100,8 @@ func (h *header) readSegments(file []byte) (scan []byte, ok bool) {
 			h.interval = word(body)
 		case marker == app14 && len(body) >= 12 && string(body[:5]) == "Adobe":
 			h.rgb = h.rgb || body[11] != 1
+		case marker == dnl:
+			h.unusual = true
 		case marker == sos:
 			return file, h.readScan(body)
 		default:
@@ -123,8 +129,8 @@ func (h *header) readFrame(b []byte) bool {
 	if c := &h.components[0]; len(h.components) == 1 { // a single component is never interleaved
 		c.across, c.down = 1, 1
 	}
-	h.unusual = h.unusual || b[5] != 1 && b[5] != 3 || max(h.size.X, h.size.Y) > maxSide
-	return min(h.size.X, h.size.Y) > 0
+	h.unusual = h.unusual || b[5] != 1 && b[5] != 3 || max(h.size.X, h.size.Y) > maxSide || h.size.Y == 0
+	return h.size.X > 0
 }
 
 func (h *header) readQuantizers(b []byte) bool {
@@ -157,6 +163,9 @@ func (h *header) readScan(b []byte) bool {
 		return false
 	}
 	selectors, end := b[1:len(b)-3], b[len(b)-3:]
+	if !h.progressive && string(end) != allCoefficients { // decoders ignore it
+		h.unusual, end = true, []byte(allCoefficients)
+	}
 	h.scanned, h.band = nil, band{from: int(end[0]), to: int(end[1]), refines: end[2]>>4 != 0, last: end[2]&15 == 0}
 	for i := range h.components {
 		c := &h.components[i]
@@ -171,10 +180,7 @@ func (h *header) readScan(b []byte) bool {
 		h.unusual = h.unusual || h.quantizers[c.quantizer] == nil
 		h.scanned, selectors = append(h.scanned, c), selectors[2:]
 	}
-	if h.progressive {
-		return len(selectors) == 0 && h.band.valid(len(h.scanned))
-	}
-	return len(selectors) == 0 && string(end) == allCoefficients
+	return len(selectors) == 0 && (!h.progressive || h.band.valid(len(h.scanned)))
 }
 
 // write returns a JFIF header with the tables that are in use.

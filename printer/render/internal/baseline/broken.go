@@ -46,25 +46,6 @@ func BrokenTables(file []byte) bool {
 	return false
 }
 
-// Truncated reports whether a JPEG lacks its end marker. A sequential JPEG counts only if it is also [Damaged].
-func Truncated(file []byte, lines int) bool {
-	if bytes.HasSuffix(file, []byte(eoi)) || bytes.Contains(skipHeader(file), []byte(eoi)) {
-		return false
-	}
-	var h header
-	scan, ok := h.read(file)
-	return !ok || h.progressive || h.damaged(scan, lines)
-}
-
-// skipHeader skips the segments before the first scan, as far as it can follow them. They may hold a thumbnail with its own end marker.
-func skipHeader(file []byte) []byte {
-	file = bytes.TrimPrefix(file, []byte(soi))
-	for len(file) >= 4 && file[0] == 0xff && (sof0 <= file[1] && file[1] < rst0 || sos < file[1] && file[1] <= com) {
-		file = file[min(len(file), 2+word(file[2:])):]
-	}
-	return file
-}
-
 // skipTable reports whether a lenient decoder accepts the Huffman table at the beginning of b.
 func skipTable(b []byte) (usable bool, rest []byte) {
 	end, free := 17, 1

@@ -2,9 +2,13 @@ package baseline
 
 import (
 	"bytes"
+	"cmp"
 	"encoding/binary"
+	"image"
+	"image/jpeg"
 	"math"
 	"slices"
+	"sync"
 )
 
 const (
@@ -17,13 +21,23 @@ const (
 )
 
 // Damaged reports whether a sequential or progressive JPEG lacks a scan, or has a scan that is too short for the given number of lines, has
-// a gap of zeros that makes it too long, or has an invalid code or restart marker. It reports false for a header that it cannot follow.
+// a gap of zeros that makes it too long, or has an invalid code or restart marker. A header that it cannot follow counts as damage.
 // Unlike [Clean], it computes no coefficients, and accepts the oddities that decoders accept.
 func Damaged(file []byte, lines int) bool {
-	var h header
+	h := header{tables: standardTables()}
 	scan, ok := h.read(file)
-	return ok && h.damaged(scan, lines)
+	h.size.Y = cmp.Or(h.size.Y, lines) // a scanner may state the height only after the data
+	return !ok || h.damaged(scan, lines)
 }
+
+// standardTables returns the Huffman tables of annex K, which decoders assume if a file has none. Package jpeg writes these.
+var standardTables = sync.OnceValue(func() [2 * acClass]*table {
+	var file bytes.Buffer
+	_ = jpeg.Encode(&file, image.NewRGBA(image.Rect(0, 0, 1, 1)), nil) // writing to a buffer cannot fail
+	var h header
+	h.read(file.Bytes())
+	return h.tables
+})
 
 // damaged reads scans until every coefficient is complete.
 func (h *header) damaged(scan []byte, lines int) bool {
@@ -36,27 +50,20 @@ func (h *header) damaged(scan []byte, lines int) bool {
 		if !slices.ContainsFunc(h.components, func(c component) bool { return c.complete != math.MaxUint64 }) {
 			return false
 		}
-		rest, ok := skipScan(scan), false
-		if scan, ok = h.readSegments(rest); !ok {
-			return !hasScan(rest)
+		var ok bool
+		if scan, ok = h.readSegments(scan); !ok {
+			break
 		}
 	}
 	return true
 }
 
-// skipScan advances to the next marker that is not a restart marker.
-func skipScan(b []byte) []byte {
+// nextMarker advances to the next marker that is not a restart marker.
+func nextMarker(b []byte) []byte {
 	for len(b) >= 2 && (b[0] != 0xff || b[1] == 0 || b[1] == 0xff || b[1]&^7 == rst0) {
 		b = b[1:]
 	}
 	return b
-}
-
-// hasScan reports whether the header of a scan and some data come before the end marker.
-func hasScan(b []byte) bool {
-	b, _, _ = bytes.Cut(b, []byte(eoi))
-	_, b, _ = bytes.Cut(b, []byte{0xff, sos})
-	return len(b) >= 2 && len(b) > word(b)
 }
 
 // units returns how many minimum coded units the current scan has for the first lines of the image (section A.2).

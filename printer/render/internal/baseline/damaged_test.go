@@ -12,23 +12,29 @@ func TestDamaged(t *testing.T) {
 	half, zeros := len(scan)/2, strings.Repeat("\x00", 4096)
 	extended := strings.Replace(head, "\xff\xc0", "\xff\xc1", 1)
 	restart := func(with string) string { return strings.Replace(restarting(), "\xff\xd3", with, 1) }
+	noTables, padded := strings.Replace(head, "\xff\xc4", "\xff\xfe", 1), "\n"+strings.Replace(head, "\xff\xc4", "\x00\xff\xff\xc4", 1)
 	for want, files := range map[bool]map[string]string{
 		false: {
 			"whole":          head + scan + eoi + scan,
 			"extended":       extended + scan + eoi,
+			"no tables":      noTables + scan + eoi,
+			"padded header":  padded + scan + eoi,
 			"no end":         head + scan,
 			"padding":        head + scan + scan[:200] + zeros + eoi,
 			"restarts":       restarting(),
 			"padded restart": restart("\x00\xff\xff\xd3"),
 		},
 		true: {
-			"half":          head + scan[:half] + eoi,
-			"half extended": extended + scan[:half] + eoi,
-			"hole":          head + scan[:half] + zeros + scan[half+len(zeros):] + eoi,
-			"too long":      head + scan[:half] + zeros + scan[half:] + eoi,
-			"invalid code":  head + "\xff\x00\xff\x00" + scan + eoi,
-			"lost restart":  restart(""),
-			"wrong restart": restart("\xff\xd4"),
+			"half":            head + scan[:half] + eoi,
+			"half extended":   extended + scan[:half] + eoi,
+			"half, no tables": noTables + scan[:half] + eoi,
+			"half, padded":    padded + scan[:half] + eoi,
+			"arithmetic":      strings.Replace(head, "\xff\xc0", "\xff\xc9", 1) + scan + eoi,
+			"hole":            head + scan[:half] + zeros + scan[half+len(zeros):] + eoi,
+			"too long":        head + scan[:half] + zeros + scan[half:] + eoi,
+			"invalid code":    head + "\xff\x00\xff\x00" + scan + eoi,
+			"lost restart":    restart(""),
+			"wrong restart":   restart("\xff\xd4"),
 		},
 	} {
 		for name, file := range files {

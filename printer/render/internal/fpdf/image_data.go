@@ -25,11 +25,12 @@ func (d *Document) lastParameters(image handle) value {
 }
 
 // checkData applies check to the input of an image's last filter. check must not change or keep the data.
+// The result is true, which means damaged, if the data cannot be checked.
 func (l *library) checkData(image handle, check func([]byte) bool) bool {
 	stream := l.imageStream(image)
 	filters := stream.get("Filter")
 	if _, alone := l.lastFilter(image); alone || filters.kind != arrayEntry {
-		return l.err == nil && check(stream.rawData())
+		return l.err != nil || check(stream.rawData())
 	}
 	end := filters.at + valueAt + 4 // the last filter is briefly removed, so that PDFium applies only the others
 	defer l.poke(end, l.peek(end))
@@ -37,15 +38,15 @@ func (l *library) checkData(image handle, check func([]byte) bool) bool {
 	return l.checkDecoded(image, check)
 }
 
-// checkDecoded applies check to the result of decodedData. It returns false if there is no room for a copy.
+// checkDecoded applies check to the result of decodedData. It returns true if there is no room for a copy.
 func (l *library) checkDecoded(image handle, check func([]byte) bool) bool {
 	n := l.call(decodedData, image, 0, 0)
 	if n > maxCopy {
-		return false
+		return true
 	}
 	data := l.call("malloc", n+1)
 	defer l.call("free", data)
-	return data != 0 && l.call(decodedData, image, data, n) == n && check(l.bytes(data, n))
+	return data == 0 || l.call(decodedData, image, data, n) != n || check(l.bytes(data, n))
 }
 
 // rawData returns the decrypted data of a stream in PDFium's memory, where it may move with the next call. The API would make two copies.

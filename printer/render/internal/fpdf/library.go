@@ -51,7 +51,8 @@ func Open(implementation, reference any) *Document {
 	l.memory = memoryOf(implementation)
 	l.out = l.allocate(outSize)
 	opened := l.instance.Elem().FieldByName("documentRefs").MapIndex(reflect.ValueOf(reference))
-	return &Document{library: l, document: handle(opened.Elem().FieldByName("handle").Elem().Uint()), byPage: map[int]*notes{}}
+	document := handle(opened.Elem().FieldByName("handle").Elem().Uint())
+	return &Document{library: l, document: document, byPage: map[int]*notes{}, intact: map[handle]bool{}, intactGlyphs: map[fontCode]bool{}}
 }
 
 func memoryOf(implementation any) memory {

@@ -68,12 +68,12 @@ func placeOf(m matrix) (p picture.Place, upright bool) {
 
 // passJPEG lists an image without decoding it. PDFium has removed any encryption and other filters.
 func (l *lister) passJPEG(o handle, p picture.Place, size image.Point, components int) bool {
-	return components != 0 && keepsSamples(l.imageStream(o), components) && l.checkData(o, func(file []byte) bool {
+	return components != 0 && keepsSamples(l.imageStream(o), components) && !l.checkData(o, func(file []byte) bool {
 		item, ok := p.Pass(file, size, components)
 		if ok {
 			l.put(item)
 		}
-		return ok
+		return !ok
 	})
 }
 
@@ -114,6 +114,7 @@ func (l *lister) decodeImage(o handle, p picture.Place, stencil bool) bool {
 		return false
 	}
 	defer l.call("FPDFBitmap_Destroy", bitmap)
+	l.listed = append(l.listed, l.imageStream(o))
 	get := func(what string) handle { return l.call("FPDFBitmap_Get"+what, bitmap) }
 	size, stride := image.Pt(int(get("Width")), int(get("Height"))), int(get("Stride"))
 	depth := map[handle]int{bitmapGray: 1, bitmapBGR: 3, bitmapBGRx: 4}[get("Format")]

@@ -29,8 +29,12 @@ func (d *Document) omitsPath() (omits bool) {
 
 func (d *Document) omitsText() (omits bool) {
 	blank, inked, trials := map[*font]map[uint32]bool{}, map[*font]bool{}, 0
+	seen := map[*font]bool{}
 	d.walk(textObject, func(o object) {
 		f, colorless := d.fontOf(o.handle), d.colorless(o.handle, fillAt)
+		if f.type3 && !seen[f] {
+			seen[f], omits = true, omits || d.damagedGlyphs(f.handle)
+		}
 		switch {
 		case !colorless && (!f.type3 || inked[f] || trials == maxTrials):
 		case d.textMode(o.handle) != fillText, d.color(o.handle)[3] == 0:

@@ -2,11 +2,13 @@ package fpdf
 
 import (
 	"bytes"
+	"encoding/binary"
+	"math"
 
 	"printq/printer/render/internal/baseline"
 )
 
-// maxImages is how many different images of a page are checked.
+// maxImages is how many different images of a page are checked before it is rendered. [Document.RenderedDamage] checks the rest.
 const maxImages = 64
 
 // anyImage reports whether a visible image of the page, or its mask, is flawed.
@@ -18,32 +20,40 @@ func (d *Document) anyImage(flawed func(object) bool) (found bool) {
 			return
 		}
 		if b := d.bounds(o.handle).transform(o.toPage).intersect(d.clip(&o)); b.width() > 0 && b.height() > 0 {
-			seen[image.at], found = true, flawed(o) || d.checkStream(o, image.get("Mask"), flawed) || d.checkStream(o, image.get("SMask"), flawed)
+			seen[image.at], found = true, d.checkWithMask(o, image, flawed)
 		}
 	})
 	return found
 }
 
-// unreadable checks the headers of an image, and the end of a JPEG, JPEG 2000 or JBIG2 file.
+// unreadable checks the headers of an image.
 func (d *Document) unreadable(o object) bool {
 	switch filter, alone := d.lastFilter(o.handle); filter {
 	case "JPXDecode": // to open it, PDFium would decode all of it
-		return d.oversized(o) || d.checkData(o.handle, lacksCodestream)
+		return d.checkData(o.handle, lacksTiles)
 	case "LZWDecode": // likewise
 		return false
 	case "DCTDecode":
-		height := int(d.imageStream(o.handle).get("Height").number())
-		broken := func(file []byte) bool { return baseline.BrokenTables(file) || baseline.Truncated(file, height) }
-		return d.oversized(o) || !d.opens(o) || d.checkData(o.handle, broken)
-	case "JBIG2Decode":
-		return !d.opens(o) || d.lacksSegments(o)
+		return !d.opens(o) || d.checkData(o.handle, baseline.BrokenTables)
 	case "FlateDecode":
 		return !d.opens(o) || alone && d.checkData(o.handle, lacksZlibHeader)
 	}
 	return !d.opens(o)
 }
 
-// checkStream applies check to a stream that belongs to an image, such as its mask. The stream briefly takes the place of the image.
+// maskOf returns the mask that PDFium applies to an image.
+func maskOf(image value) value {
+	if soft := image.get("SMask"); soft.kind == streamEntry {
+		return soft
+	}
+	return image.get("Mask")
+}
+
+func (d *Document) checkWithMask(o object, image value, check func(object) bool) bool {
+	return d.checkStream(o, image, check) || d.checkStream(o, maskOf(image), check)
+}
+
+// checkStream applies check to a stream, which briefly takes the place of the stream of the image object o.
 func (d *Document) checkStream(o object, stream value, check func(object) bool) bool {
 	at := d.peek(o.handle+imageAt) + streamAt
 	if stream.kind != streamEntry {
@@ -54,19 +64,28 @@ func (d *Document) checkStream(o object, stream value, check func(object) bool) 
 	return check(o)
 }
 
-// oversized reports whether a decoder may ask for more than the module's address space of 2 GiB. Such a request fails before it reaches
-// the renderer's allocator, which would refuse the page.
-func (d *Document) oversized(o object) bool {
-	const maxPixels = 400 << 20
-	image := d.imageStream(o.handle)
-	return image.get("Width").number()*image.get("Height").number() > maxPixels
-}
-
-// lacksCodestream reports whether a JPEG 2000 file lacks its first markers (SOC and SIZ), or the end marker (EOC) after the header of its last
-// tile (SOT). Compressed data cannot contain the last two.
-func lacksCodestream(b []byte) bool {
-	lastTile := bytes.LastIndex(b, []byte("\xff\x90\x00\x0a"))
-	return !bytes.Contains(b, []byte("\xff\x4f\xff\x51")) || lastTile < 0 || !bytes.Contains(b[lastTile:], []byte("\xff\xd9"))
+// lacksTiles reports whether a JPEG 2000 file lacks its first markers (SOC and SIZ), the header of a tile (SOT), or the end marker (EOC).
+// Compressed data cannot contain the last two. PDFium's decoder leaves a missing tile blank without failing.
+func lacksTiles(b []byte) bool {
+	var siz struct {
+		_                        uint32
+		End, _, Tile, TileOrigin [2]uint32
+	}
+	_, b, _ = bytes.Cut(b, []byte("\xff\x4f\xff\x51"))
+	if _, err := binary.Decode(b, binary.BigEndian, &siz); err != nil {
+		return true
+	}
+	along := func(axis int) float64 {
+		return math.Ceil(float64(siz.End[axis]-siz.TileOrigin[axis]) / float64(siz.Tile[axis]))
+	}
+	tiles := map[uint16]bool{}
+	for {
+		_, next, _ := bytes.Cut(b, []byte("\xff\x90\x00\x0a"))
+		if len(next) < 2 {
+			return float64(len(tiles)) < along(0)*along(1) || !bytes.Contains(b, []byte("\xff\xd9"))
+		}
+		b, tiles[binary.BigEndian.Uint16(next)] = next, true
+	}
 }
 
 func lacksZlibHeader(b []byte) bool {

@@ -3,6 +3,9 @@ package fpdf
 import (
 	"bytes"
 	"cmp"
+	"encoding/binary"
+	"errors"
+	"hash/adler32"
 	"io"
 	"math"
 
@@ -11,26 +14,48 @@ import (
 	"printq/printer/render/internal/baseline"
 )
 
-// LacksSamples reports whether the page has an uncompressed, Flate, LZW, fax or JPEG image with less data than its size requires. PDFium paints
-// the rest white, gray or black. Unlike [Document.Omits], this decompresses the images.
-func (d *Document) LacksSamples() bool { return d.anyImage(d.lacksSamples) }
+// maxJPEGPixels keeps a decoder within the module's address space of 2 GiB. A larger request fails before it reaches the renderer's
+// allocator, which would refuse the page.
+const maxJPEGPixels = 400 << 20
+
+// LacksSamples reports whether the page has an image with damage that PDFium's decoders ignore. They paint what is missing white, gray
+// or black. Unlike [Document.Omits], this decompresses the images.
+func (d *Document) LacksSamples() bool { return d.anyImage(d.damaged) }
+
+// damaged is like lacksSamples, but remembers the images that are intact.
+func (d *Document) damaged(o object) bool {
+	number := d.peek(d.imageStream(o.handle).at + numberAt)
+	if number == 0 || !d.intact[number] {
+		d.intact[number] = !d.lacksSamples(o)
+	}
+	return !d.intact[number]
+}
 
 func (d *Document) lacksSamples(o object) bool {
 	image := d.imageStream(o.handle)
-	size := image.get("Height").number() * rowBytes(image.get("Width").number(), d.bitsPerPixel(image))
-	switch filter, _ := d.lastFilter(o.handle); filter {
-	case "FlateDecode": // PDFium would hold all of it in memory, which it does not need to for rendering
+	width, height := image.get("Width").number(), image.get("Height").number()
+	size := height * rowBytes(width, d.bitsPerPixel(image))
+	filter, alone := d.lastFilter(o.handle)
+	if !alone && d.element(image.get("Filter"), 0).spelling() == "FlateDecode" && !inflatesTo(image.rawData(), 0) {
+		return true
+	}
+	switch filter {
+	case "JPXDecode":
+		return d.checkData(o.handle, lacksTiles)
+	case "RunLengthDecode", "RL": // the decoder fails if data is missing
+		return false
+	case "FlateDecode", "Fl": // PDFium would hold all of it in memory, which it does not need to for rendering
 		size += d.predictorBytes(o.handle, size)
 		return d.checkData(o.handle, func(data []byte) bool { return !inflatesTo(data, int64(size)) })
-	case "DCTDecode":
-		height := int(image.get("Height").number())
-		return d.checkData(o.handle, func(file []byte) bool { return baseline.Damaged(file, height) })
-	case "CCITTFaxDecode":
+	case "DCTDecode", "DCT":
+		broken := func(file []byte) bool { return baseline.BrokenTables(file) || baseline.Damaged(file, int(height)) }
+		return width*height > maxJPEGPixels || d.checkData(o.handle, broken)
+	case "CCITTFaxDecode", "CCF":
 		return d.lacksFaxRows(o)
-	case "", "LZWDecode", "ASCII85Decode", "ASCIIHexDecode":
-		return float64(d.call(decodedData, o.handle, 0, 0)) < size
+	case "JBIG2Decode":
+		return d.damagedJBIG2(o)
 	}
-	return false // PDFium does not open a RunLength image that is too short
+	return float64(d.call(decodedData, o.handle, 0, 0)) < size
 }
 
 func rowBytes(pixels, bitsPerPixel float64) float64 { return math.Ceil(pixels * bitsPerPixel / 8) }
@@ -70,11 +95,17 @@ func (d *Document) predictorBytes(image handle, size float64) float64 {
 	return math.Ceil(size / rowBytes(get("Columns", 1), get("Colors", 1)*get("BitsPerComponent", 8)))
 }
 
-// inflatesTo reports whether a zlib stream yields at least size bytes. Like PDFium, it ignores the checksum.
+// inflatesTo reports whether a zlib stream yields at least size bytes and has the right checksum. Some programs omit the end of the
+// stream, or write zero as its checksum.
 func inflatesTo(data []byte, size int64) bool {
 	if lacksZlibHeader(data) {
 		return false
 	}
-	_, err := io.CopyN(io.Discard, flate.NewReader(bytes.NewReader(data[2:])), size)
-	return err == nil
+	rest, sum := bytes.NewBuffer(data[2:]), adler32.New()
+	n, err := io.CopyN(sum, flate.NewReader(rest), size+maxCopy)
+	if errors.Is(err, io.EOF) && rest.Len() >= adler32.Size {
+		stated := binary.BigEndian.Uint32(rest.Bytes())
+		return n >= size && (stated == 0 || stated == sum.Sum32())
+	}
+	return n == size || n > size && errors.Is(err, io.EOF)
 }

@@ -24,6 +24,10 @@ type Document struct {
 	stamps         []glyphStamp // of the page, from the bottom to the top
 	bare           bool         // Render leaves out the annotations
 
+	listed       []value         // the images of the page that List has decoded, bypassing PDFium's cache
+	intact       map[handle]bool // the images whose data has been checked, by object number
+	intactGlyphs map[fontCode]bool
+
 	// Unscannable names a barcode or MICR font that had to be replaced, on one of the pages so far.
 	Unscannable string
 	// Unsmoothed makes Render give each dot the shade of one pixel of an image, even if the PDF asks for interpolation.
@@ -48,6 +52,7 @@ func (d *Document) Load(number int) error {
 	d.call("FPDF_ClosePage", d.page) // only now, so that the fonts of both are not parsed again
 	d.byPage[number] = cmp.Or(d.byPage[number], &notes{})
 	d.page, d.notes, d.fonts, d.stamps = page, d.byPage[number], map[handle]*font{}, d.stamps[:0]
+	d.listed = nil
 	if page == 0 {
 		return cmp.Or(d.err, ErrPage)
 	}
