@@ -50,12 +50,7 @@ func (l *library) checkDecoded(image handle, check func([]byte) bool) bool {
 }
 
 // rawData returns the decrypted data of a stream in PDFium's memory, where it may move with the next call. The API would make two copies.
-// TestPDFTruncatedImages or TestPDFTruncatedInlineImage in package render fails if an offset has moved.
 func (v value) rawData() []byte {
-	const (
-		storageAt, inVector = 28, 1 // in a stream: whether its value is a vector, or a pointer to a reader
-		dataAt, sizeAt      = 4, 8  // in that reader
-	)
 	at := v.peek(v.at + valueAt)
 	if byte(v.peek(v.at+storageAt)) == inVector {
 		return v.bytes(at, v.peek(v.at+valueAt+4)-at)

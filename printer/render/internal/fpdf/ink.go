@@ -1,13 +1,5 @@
 package fpdf
 
-// The API gives colors only in RGB. TestBlackInk in package render fails if one of these offsets has moved.
-const (
-	componentsBefore, spaceAfter = 12, 4  // how far a color's components and its color space are from its kind
-	familyAt, definitionAt       = 20, 28 // in CPDF_ColorSpace
-
-	plainColor = 1
-)
-
 // Families of color spaces that have inks, from fpdf_edit.h.
 const deviceCMYK, separation, deviceN = 3, 8, 9
 

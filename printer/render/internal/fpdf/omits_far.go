@@ -1,11 +1,7 @@
 package fpdf
 
 // PDFium parses appearances, soft masks and pattern cells anew whenever it renders them, so their paths cannot be shortened.
-const (
-	maskMatrixAt = 20 // in the general state
-
-	maxStreams = 64 // masks and cells that are examined on a page
-)
+const maxStreams = 64 // masks and cells that are examined on a page
 
 type placedStream struct {
 	at     handle

@@ -1,12 +1,5 @@
 package fpdf
 
-// TestPDFUndecodableImages in package render fails if one of these offsets has moved.
-const (
-	fontDictionaryAt, glyphsAt = 104, 1252 // in CPDF_Type3Font; the second is a search tree of CPDF_Type3Char, which begins with its form
-	coloredAt                  = 8         // in CPDF_Type3Char: whether it has its own colors, and so is rendered like a form XObject
-	baseBefore                 = 8         // how far before a table of virtual functions the distance to the start of the object is
-)
-
 // A fontCode names a glyph by the address of its font's dictionary, which lasts as long as the document.
 type fontCode struct{ font, code handle }
 

@@ -2,9 +2,6 @@ package fpdf
 
 import "math"
 
-// In the general state. TestOverprint in package render fails if one has moved.
-const strokeOverprintAt, fillOverprintAt, overprintModeAt = 67, 68, 72
-
 // maxOverlaps limits how often an area is compared with a text on a page. The rest gets no warning.
 const maxOverlaps = 5_000_000
 

@@ -1,11 +1,7 @@
 package fpdf
 
-const (
-	shadingAt, shadingMatrixAt = 96, 100 // in CPDF_ShadingObject
-
-	// maxSurvey limits the objects, points and numbers that are examined on a page. The rest gets no warning.
-	maxSurvey = 200_000
-)
+// maxSurvey limits the objects, points and numbers that are examined on a page. The rest gets no warning.
+const maxSurvey = 200_000
 
 // A survey searches the patterns, gradients, masks and annotations of a page for parts that PDFium would render wrongly.
 type survey struct {

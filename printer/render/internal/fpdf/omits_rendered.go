@@ -2,13 +2,6 @@ package fpdf
 
 import "slices"
 
-// TestPDFUndecodableImages in package render fails if one of these offsets has moved.
-const (
-	imageCacheAt, cacheRootAt    = 184, 8 // from CPDF_Page to CPDF_PageImageCache, and on to its search tree of entries by stream
-	cachedBitmapAt, cachedMaskAt = 24, 28 // in an entry
-	numberAt                     = 8      // in CPDF_Object: its number, or 0 if it is inline
-)
-
 // RenderedDamage reports whether an image that was rendered or listed since Load could not be decoded, or has damaged data.
 //
 // PDFium skips an image without an error. But the page's cache has an entry for each image that it has tried to decode, including

@@ -5,12 +5,6 @@ import (
 	"slices"
 )
 
-const (
-	patternBefore             = 12     // how far the pointer to a color's pattern is before its kind
-	sourceAt, patternMatrixAt = 24, 28 // in CPDF_Pattern
-	annotationPageAt          = 8      // in CPDF_AnnotContext
-)
-
 // pattern returns the pattern with which an object is filled (fillAt) or stroked (strokeAt), or 0.
 func (l *library) pattern(object, paint handle) handle {
 	if colors := l.peek(object + colorsAt); l.err == nil && colors != 0 && l.colorKind(object, paint) == patternColor {

@@ -7,20 +7,8 @@ import (
 	"slices"
 )
 
-// PDFium's API does not tell which glyphs a text has, nor whether a color is really what gets painted. This file reads both from
-// its objects. The offsets are those of the build that go-pdfium embeds: TestStamps or TestList in package render fails if one has moved.
-const (
-	colorsAt, stateAt    = 12, 20   // in CPDF_PageObject: pointers to its colors and its general state
-	codesAt, positionsAt = 104, 128 // in CPDF_TextObject: vectors with an element for each character
-	fillAt, strokeAt     = 28, 48   // in the colors: a byte that says what kind of color it is
-	lineAt, miterAt      = 8, 12    // in CPDF_PageObject: a pointer to its line style; in that: the miter limit
-	clipTextsAt          = 20       // in the data of a clip: a vector of texts
-
-	// In the general state: the blend mode, the soft mask, the opacities of strokes and fills, and the transfer function.
-	blendAt, maskAt, strokeAlphaAt, fillAlphaAt, transferAt = 12, 16, 44, 48, 52
-
-	noColor, patternColor = 0, 2
-)
+// PDFium's API does not tell which glyphs a text has, nor whether a color is really what gets painted. It cannot name a layer or change
+// a path either. This file does all that in PDFium's memory.
 
 // peek returns the word at an address, or all ones if there is none.
 func (l *library) peek(at handle) handle {
@@ -91,9 +79,6 @@ func (l *library) clippedByText(object handle) bool {
 	return data != 0 && l.peek(data+clipTextsAt) != l.peek(data+clipTextsAt+4)
 }
 
-// rgbAt is where the colors have a word for the fill, and then one for the stroke. TestPDFOmissions fails if it has moved.
-const rgbAt = 8
-
 // colorless reports whether PDFium could not convert a color of an object. That paints nothing.
 func (l *library) colorless(object, paint handle) bool {
 	colors, at := l.peek(object+colorsAt), handle(rgbAt)
@@ -102,15 +87,6 @@ func (l *library) colorless(object, paint handle) bool {
 	}
 	return colors != 0 && l.peek(colors+at) == math.MaxUint32 && l.colorKind(object, paint) < patternColor
 }
-
-// The API cannot name a layer either. TestPDFForms fails if one of these offsets has moved.
-const (
-	dictionaryAt = 4 // in CPDF_AnnotContext
-	// In CPDF_ContentMarkItem, four words: the kind of its parameter, its name, the parameter's key, and the dictionary with that key.
-	markAt = 8
-
-	namedProperty = 1
-)
 
 // putInLayerOf marks an object with the entry OC of an annotation. The mark only borrows it, so the caller must call restore.
 func (l *library) putInLayerOf(annotation, object handle) (restore func()) {
@@ -124,22 +100,9 @@ func (l *library) putInLayerOf(annotation, object handle) (restore func()) {
 	return func() { set(0, name, 0, 0) }
 }
 
-// A CPDF_FormObject points to its content, and that to its dictionary. TestList fails if either has moved.
-const formAt, formDictionaryAt = 96, 56
-
 func (l *library) formDictionary(content handle) value {
 	return l.dictionary(l.peek(content + formDictionaryAt))
 }
-
-// Paths are read and changed in place: the API can only append to one, and cannot change a clip. TestFarPaths fails if one of these has moved.
-const (
-	clipAt, pathAt            = 4, 100 // in CPDF_PageObject and CPDF_PathObject: pointers to the data of its clip, and to its path
-	clipPathsAt, clipPathSize = 8, 8   // in the data of a clip: a vector whose elements begin with a pointer to a path
-	verticesAt, vertexSize    = 8, 12  // in a path: a vector of x, y, the kind, and whether it closes a figure
-	ownersAt                  = 4      // in a path: its reference count
-
-	lineVertex, curveVertex, moveVertex byte = 0, 1, 2
-)
 
 type vertex struct {
 	point

@@ -6,20 +6,8 @@ import (
 	"math"
 )
 
-// The API gives few dictionaries, so this file reads the objects that PDFium has parsed. TestListedImages or the tests of patterns in
-// package render fail if an offset has moved.
+// The API gives few dictionaries, so this file reads the objects that PDFium has parsed.
 const (
-	objectsAt, catalogAt = 12, 40  // in CPDF_Document: the search tree of its objects by number, and a dictionary
-	imageAt, streamAt    = 120, 36 // from CPDF_ImageObject to CPDF_Image, and on to its stream
-	entriesAt            = 32      // in a stream: its dictionary
-	rootAt               = 28      // in a dictionary: its search tree, whose nodes begin with their two children
-	keyAt, entryAt       = 16, 20  // in a node
-	lengthAt, lettersAt  = 4, 12   // in a key
-	valueAt              = 16      // in a Boolean, a number, a name or an array
-	targetAt             = 20      // in a reference: the number of the object
-
-	signed, fraction = 1, 2 // in the byte after a number
-
 	maxElements = 4096 // a longer array counts as empty
 	maxDepth    = 64   // of a search tree
 )
