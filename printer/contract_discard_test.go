@@ -98,7 +98,11 @@ func TestContractRaceWithCancelAll(t *testing.T) {
 	testsize.NeedFull(t, "it prints many runs of labels")
 	race := func(name, printers string, stop, meanwhile func(*route)) {
 		onZebras(t, name, printers, func(x *route) {
-			x.stopAt(9, func() { stop(x) })
+			label := 9
+			if strings.Contains(printers, "peels") { // only the first window is sent before printq knows of peel-off mode
+				label = 3
+			}
+			x.stopAt(label, func() { stop(x) })
 			x.beforeCancelAll(func() { meanwhile(x) })
 			x.callOff(x.lastAhead(), false)
 			time.Sleep(8 * time.Second)

@@ -71,7 +71,9 @@ func (c *Core) drained() *queuepb.Drain {
 	if d == (device.Drain{}) {
 		return nil
 	}
-	return &queuepb.Drain{Part: d.Part, Orphaned: d.Orphaned, First: d.First, Last: d.Last, Gone: d.Gone, Counted: d.Counted, StoppedAt: d.StoppedAt}
+	return &queuepb.Drain{
+		Part: d.Part, Orphaned: d.Orphaned, First: d.First, Last: d.Last, Gone: d.Gone, Counted: d.Counted, StoppedAt: d.StoppedAt, Intact: d.Intact,
+	}
 }
 
 // renew takes the label count after a window as the base of the next one.

@@ -76,7 +76,7 @@ func (t *transition) counterFacts(d *device, m *queuepb.Resume, j *job, replaced
 	return evidence.Facts{
 		Version: t.version, HasCounter: d.class() == Counted, Now: evidence.Reading{Known: m.Counts, Count: m.Counter},
 		CountsSides: d.has(CountsSides), CountsShort: d.has(CountsShort), NoReprint: d.has(NoReprint),
-		Replaced: replaced, Restarted: m.MayHaveRestarted && !stayedOn, CalledOff: d.stopsAJob(),
+		Replaced: replaced, Restarted: m.MayHaveRestarted && !stayedOn, CalledOff: d.stopsAJob() && !m.Drain.GetIntact(),
 	}
 }
 

@@ -209,6 +209,7 @@ var since = map[protoreflect.FullName]uint32{
 
 	"printq.queue.v1.JobMark.discarded": OwnerVersion,
 
+	"printq.queue.v1.Drain.intact":     OwnerVersion,
 	"printq.queue.v1.Drain.stopped_at": OwnerVersion,
 	"printq.queue.v1.Move.ask":         OwnerVersion,
 	"printq.queue.v1.Printed.reported": OwnerVersion,

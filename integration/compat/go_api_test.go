@@ -53,6 +53,7 @@ var decided = []string{
 	"./node/consensus.JobStatus.Layered",
 	"./node/consensus.MemberStatus.Behind",
 	"./printer.(*Driver).RunEmpty",
+	"./printer/device.Drain.Intact",
 	"./printer/device.Drain.StoppedAt",
 	"./printer/zpl.Status.PeelOff",
 	"./printer.(*Driver).Steps",

@@ -17,4 +17,6 @@ type Drain struct {
 	// StoppedAt is how many labels are out exactly, if the printer was told to drop the rest; 0: not known. Whoever knows of a
 	// spoiled label, or of a time in which nobody watched the printer, must ignore it.
 	StoppedAt uint32 `json:"stopped_at,omitempty"`
+	// Intact means that the printer still had single labels in its buffer, and has printed them without a fault or a command to drop them.
+	Intact bool `json:"intact,omitempty"`
 }

@@ -133,6 +133,7 @@ func (l *labelPrinter) expectEnd() {
 // result returns what was seen, once the printer is idle. If it counts labels, only the count shows that the last ones are out.
 func (d *drain) result(counts bool) device.Drain {
 	r := device.Drain{Gone: uint32(d.gone), Orphaned: !counts && !d.ends.IsZero() && (d.mixed || d.first == 0 && time.Now().After(d.ends))}
+	r.Intact = d.singles && midway(d.last) && !d.faulted && !d.canceled
 	if d.mixed || d.first == 0 {
 		return r
 	}

@@ -655,6 +655,7 @@ type Drain struct {
 	Counted       uint32                 `protobuf:"varint,4,opt,name=counted,proto3" json:"counted,omitempty"`
 	Part          uint32                 `protobuf:"varint,5,opt,name=part,proto3" json:"part,omitempty"`
 	Orphaned      bool                   `protobuf:"varint,6,opt,name=orphaned,proto3" json:"orphaned,omitempty"`
+	Intact        bool                   `protobuf:"varint,7,opt,name=intact,proto3" json:"intact,omitempty"`
 	StoppedAt     uint32                 `protobuf:"varint,8,opt,name=stopped_at,json=stoppedAt,proto3" json:"stopped_at,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -728,6 +729,13 @@ func (x *Drain) GetPart() uint32 {
 func (x *Drain) GetOrphaned() bool {
 	if x != nil {
 		return x.Orphaned
+	}
+	return false
+}
+
+func (x *Drain) GetIntact() bool {
+	if x != nil {
+		return x.Intact
 	}
 	return false
 }
@@ -2245,14 +2253,15 @@ const file_decisions_proto_rawDesc = "" +
 	"\tunwatched\x182 \x01(\bR\tunwatched\x12\x18\n" +
 	"\aaddress\x183 \x01(\tR\aaddress\x12\x18\n" +
 	"\adropped\x184 \x01(\bR\adropped\x12\x16\n" +
-	"\x06rested\x185 \x01(\bR\x06rested\"\xae\x01\n" +
+	"\x06rested\x185 \x01(\bR\x06rested\"\xc6\x01\n" +
 	"\x05Drain\x12\x14\n" +
 	"\x05first\x18\x01 \x01(\rR\x05first\x12\x12\n" +
 	"\x04last\x18\x02 \x01(\rR\x04last\x12\x12\n" +
 	"\x04gone\x18\x03 \x01(\rR\x04gone\x12\x18\n" +
 	"\acounted\x18\x04 \x01(\rR\acounted\x12\x12\n" +
 	"\x04part\x18\x05 \x01(\rR\x04part\x12\x1a\n" +
-	"\borphaned\x18\x06 \x01(\bR\borphaned\x12\x1d\n" +
+	"\borphaned\x18\x06 \x01(\bR\borphaned\x12\x16\n" +
+	"\x06intact\x18\a \x01(\bR\x06intact\x12\x1d\n" +
 	"\n" +
 	"stopped_at\x18\b \x01(\rR\tstoppedAt\"\x87\x01\n" +
 	"\x05Trace\x12\x10\n" +

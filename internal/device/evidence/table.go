@@ -79,7 +79,7 @@ var table = decision.Table[*count, outcome]{
 
 	// Could less have come out than was counted?
 	when("labels dropped", since(14), labels, rose, calledOff).Then(doubt(all, "stopped-unclear"),
-		"The count may include a spoiled label that printq dropped. Whoever sent that command may have died before recording it."),
+		"The count may include a spoiled label that printq dropped. Whoever sent that command may have died before recording it. A member rules that out if it finds single labels still printing."),
 	when("data dropped after one unit", since(13), short, oneMore).Unless(vouched, lagging).Then(doubt(all, "counter-short"),
 		"The loss may begin inside the only counted unit, whether or not the printer has restarted."),
 	when("sheets left inside", since(13), restarted, progress).Unless(vouched).Then(doubt(all, "sheets-under-way"),
