@@ -165,3 +165,38 @@ func (s *station) attendTo(id uint64) bool {
 func (s *station) sheetsOf(job uint64) int {
 	return len(slices.DeleteFunc(s.paper(), func(sheet uint64) bool { return sheet/100 != job }))
 }
+
+func defaultPrinterNamed(name string) defaultPrinter {
+	return defaultPrinters[slices.IndexFunc(defaultPrinters, func(p defaultPrinter) bool { return p.name == name })]
+}
+
+// slowLaserSeed gives a laser almost two seconds a page.
+const slowLaserSeed = 14
+
+func TestAgentStopsWhileLaserWarmsUp(t *testing.T) {
+	t.Parallel()
+	atStation(t, defaultPrinterNamed("uncounted"), atShop, queue.Version, slowLaserSeed, func(s *station) {
+		s.order(6, false)
+		time.Sleep(300 * time.Millisecond)
+		s.restartAgent()
+		if s.finishJobs(); len(s.questions) > 0 {
+			s.t.Error(s.questions)
+		}
+	})
+}
+
+// Leadership moves again while the laser still prints the pages of the first leader.
+func TestHandoversInQuickSuccession(t *testing.T) {
+	t.Parallel()
+	atStation(t, defaultPrinterNamed("laser"), direct, queue.Version, slowLaserSeed, func(s *station) {
+		s.keepBusy()
+		s.finishJobs()
+		for range 3 {
+			s.keepBusy()
+			s.restartLeader()
+		}
+		if s.finishJobs(); len(s.questions) > 0 {
+			s.t.Error(s.questions)
+		}
+	})
+}

@@ -125,6 +125,9 @@ func (l *loop) checkQuiet() {
 		if (l.drain || w.core.drain) && w.core.delaysStop(time.Now()) {
 			return
 		}
+		if !l.drain && w.core.awaitsCounter(time.Now()) {
+			return
+		}
 	}
 	for _, q := range l.quiet {
 		close(q)

@@ -16,6 +16,8 @@ const (
 	// longBatch is the remaining time of a batch above which no handover or stop waits for it. Otherwise the batch might end just
 	// after the wait, while no member watches.
 	longBatch = 15 * time.Second
+	// recentTakeover is for how long after a change of leader a laser may still be printing the previous leader's pages.
+	recentTakeover = 30 * time.Second
 )
 
 // windDown drains the device if the next leader would have to ask a person about the units in its printer.
@@ -39,6 +41,14 @@ func (c *Core) lacksCount() bool {
 		return w != nil && s.ready.attempt != 0 && !s.ready.Counts // as after a jam
 	}
 	return false
+}
+
+// awaitsCounter reports whether this leader has just taken over, and has yet to record what a laser has counted. WindDown waits for that,
+// because the next leader would not know that the printer has stayed on meanwhile.
+func (c *Core) awaitsCounter(now time.Time) bool {
+	w := c.drive.Oldest()
+	inherited := c.leads && w != nil && w.Batch == nil && !c.drive.Resumed
+	return inherited && now.Sub(c.takeover.since) < recentTakeover
 }
 
 // stopsLocally reports whether a job is being canceled, held or moved at a printer that tells only this member how far it came.

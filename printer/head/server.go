@@ -136,7 +136,7 @@ func (s *Server) Finish(ctx context.Context) {
 		s.shed(t)
 	}
 	s.mu.Unlock()
-	for waits := t != nil; waits; waits = s.status().Reason == "" {
+	for waits := t != nil; waits; waits = s.mayBePrinting(t) {
 		select {
 		case <-t.done:
 			return
@@ -145,6 +145,13 @@ func (s *Server) Finish(ctx context.Context) {
 		case <-time.After(Patience):
 		}
 	}
+}
+
+// mayBePrinting reports whether the task's printer has not stopped. A laser may be silent while it warms up for its first page.
+func (s *Server) mayBePrinting(t *task) bool {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return s.reason == "" || s.reason == "timed-out" && s.watchesPages(t)
 }
 
 // Close ends the unit under way and releases the printer and the store. A unit that is cut off is unclear in the mark.
