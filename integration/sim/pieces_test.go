@@ -64,7 +64,7 @@ var pieceBugs = []sourceBug{
 	pieceBug("unsent-count-accepted", `return 0, refuse("came-out-unsent",`, "return a.CameOut + j.LeftOut, nil", "without label"),
 	pieceBug("answer-needs-no-choice", `return 0, refuse("indivisible",`, "return out, nil", "repeats label"),
 	pieceBug("skipped-labels-counted", "return a.CameOut + j.LeftOut, nil\n\t}", "return a.CameOut, nil", "repeats label"),
-	pieceBug("discarded-batch-complete", "j.seek(most)", "most = p.in(j.Printed + 1)", "the log says"),
+	pieceBug("discarded-batch-complete", "if *m.PartAtMost == m.Part && most < sent", `if *m.PartAtMost == m.Part && most < sent && m.Failure == "" && t.stopAt(d, p.in(j.Printed+1)) { return }`, "the log says"),
 	pieceBug("bounds-taken-as-exact", "end.PartAtMost = new(uint32(s.PartAtMost))", "s.PartAtMost = s.Part", "the log says"),
 	pieceBug("doubt-ends-too-early", "j.InDoubt.LastPiece = most", "most = j.piecesOut()", "the log says"),
 	pieceBug("hold-inside-serial-numbers", `t.inDoubt(d, last, "stopped-in-batch")`, "t.endStopped(d); return", "repeats label"),
