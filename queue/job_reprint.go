@@ -54,7 +54,7 @@ func (t *transition) reprint(m *queuepb.Reprint) (id uint64, repeated bool, err 
 	if t.version >= PaperVersion {
 		j.LeftOut = j.pieces().position(j.Start, j.StartPiece)
 		j.Warnings = slices.DeleteFunc(slices.Clone(j.Warnings), warnsOfLoss)
-		j.Warnings = slices.DeleteFunc(j.Warnings, warnsOfLateCancel)
+		j.Warnings = slices.DeleteFunc(j.Warnings, warnsOfLateStop)
 		j.forgetUnconfirmed()
 	}
 	t.result.Retain = append(t.result.Retain, extentsOf(j.Document)...)

@@ -164,7 +164,7 @@ func (t *transition) writeDone(d *device, j *job, attempt uint64, printer string
 // complete ends a job when everything is out.
 func (t *transition) complete(d *device) {
 	j := d.job
-	t.noteLateCancel(d)
+	t.noteLateStop(d)
 	t.unbind(d, "completed")
 	t.to(j, Completed, t.completedAs(j))
 }

@@ -170,8 +170,8 @@ func (s *State) sentence(j *job, w wait) (sentence, next string) {
 	case waitClosing:
 		return d.advise("waiting for an earlier attempt to be closed at the device")
 	case waitStopping:
-		if d.cancelMayBeLate(j) {
-			return d.advise("stopping: the printer already has the whole job, so the cancel may be too late")
+		if d.stopMayBeLate(j) {
+			return d.advise("stopping: the printer already has the whole job, so the " + j.stopping() + " may be too late")
 		}
 		return d.advise("stopping: waiting for the device to finish the page")
 	case waitExpired:

@@ -1,0 +1,26 @@
+package queue
+
+import (
+	"slices"
+
+	"printq/queue/queuepb"
+)
+
+// warningsTooLate has the codes of the warnings on a job that completed although somebody had canceled, held or moved it.
+var warningsTooLate = [...]string{stopCancel: "cancel-too-late", stopHold: "hold-too-late", stopMove: "move-too-late"}
+
+func warnsOfLateStop(w *queuepb.Warning) bool {
+	return slices.Contains(warningsTooLate[stopCancel:], w.Code)
+}
+
+// noteLateStop gives that warning to the device's job, which is about to complete, if it was asked to stop.
+func (t *transition) noteLateStop(d *device) {
+	if j := d.job; t.version >= OwnerVersion && j.Stopping != notStopping {
+		t.addWarning(d, j, warningsTooLate[j.Stopping], "the "+j.stopping()+" came too late: the printer already had the whole job")
+	}
+}
+
+// stopMayBeLate reports whether a job is being stopped although the device has received all of it.
+func (d *device) stopMayBeLate(j *job) bool {
+	return j.Stopping != notStopping && (j != d.job || d.Sent >= j.total())
+}
