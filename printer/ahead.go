@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"printq/printer/device"
+	"printq/printer/internal/risk"
 	"printq/queue"
 	"printq/queue/queuepb"
 )
@@ -37,7 +38,7 @@ func (c *Core) outcome(w *queue.Work) (o device.Outcome, known bool) {
 	case i >= 0:
 		return s.outcomes[i].Outcome, true
 	case s.printed == progress{w.Attempt, 1}:
-		return device.Outcome{End: device.Completed, PassedOn: s.onlySent(w)}, true
+		return device.Outcome{End: device.Completed, PassedOn: s.onlySent(w), Unwatched: c.risk.Of(w.Attempt) == risk.Unwatched}, true
 	case unprinted(s.labels.beyond(w.Attempt, 0)):
 		return device.Outcome{End: device.Untouched, Detail: s.failed.reason}, true
 	case s.unclear == w.Attempt && s.failed.attempt == w.Attempt:
@@ -97,7 +98,7 @@ func (p *planner) recordAhead() bool {
 	w := p.drive.Oldest()
 	o, known := p.outcome(w)
 	switch {
-	case !known:
+	case !known, !p.toldRiskAhead():
 	case o.End == device.Completed:
 		p.end(w, &queuepb.Done{Units: 1, OnlySent: o.PassedOn})
 	case o.End == device.Untouched: // an older cluster takes this for a doubt

@@ -60,7 +60,7 @@ func (c *Core) noteRecent(op *Operation, r Result) {
 			if c.session.printed != (progress{w.Attempt, 1}) {
 				c.stats.Units++
 			}
-			c.noteOutcome(w.Attempt, device.Outcome{End: device.Completed, PassedOn: m.OnlySent})
+			c.noteOutcome(w.Attempt, device.Outcome{End: device.Completed, PassedOn: m.OnlySent, Unwatched: m.Unwatched})
 		}
 	}
 	if op.Kind == PrintUnit && op.Follows && r.Err != nil && r.Intake.Room == 0 {

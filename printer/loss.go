@@ -17,7 +17,7 @@ import (
 
 var riskWarnings = [...]ticket.Warning{
 	risk.Unwatched: {Code: queue.WarningUnwatched, Message: "printq did not watch the printer the whole time that pages were inside: " +
-		"if it jammed or lost power meanwhile, check that no page is missing"},
+		"if it jammed or lost power meanwhile, or somebody pressed Cancel, check that no page is missing"},
 	risk.Disconnected: {Code: queue.WarningConnectionLost, Message: "the connection broke in the middle of the job, and the printer " +
 		"may have dropped what it had received: check that no page is missing"},
 	risk.Jammed: {Code: queue.WarningJammed, Message: "paper was stuck in the middle of the job, and the printer " +
@@ -177,6 +177,9 @@ func (c *Core) askPages(o *device.Opening) {
 // toldRisk reports whether the log has the warning of the current attempt's risk, and proposes it if not. That must come before anything
 // that may end the attempt, even the device's answer to a claim. An older cluster takes warnings only after that answer.
 func (p *planner) toldRisk() bool {
+	if !p.toldRiskAhead() {
+		return false
+	}
 	w := p.drive.Work
 	if w == nil || !p.risk.For(w.Attempt).Warns() {
 		return true
@@ -185,6 +188,21 @@ func (p *planner) toldRisk() bool {
 		return true
 	}
 	return p.recorded(w, p.withRisk(w, slices.Clone(w.Warnings)))
+}
+
+// toldRiskAhead is like toldRisk, for the jobs ahead.
+func (p *planner) toldRiskAhead() bool {
+	if !p.drive.WarnsAhead || p.session.token != p.drive.Token {
+		return true
+	}
+	for _, w := range p.streamedAhead() {
+		o, _ := p.outcome(w)
+		needed := (o.Unwatched || findMark(p.session.state.Recent, w).Unwatched) && !slices.ContainsFunc(w.Warnings, isRisk)
+		if needed && !p.recorded(w, append(slices.Clone(w.Warnings), riskWarnings[risk.Unwatched])) {
+			return false
+		}
+	}
+	return true
 }
 
 // withRisk adds the warning of the attempt's risk, unless the list has it. It leaves out printer-unwatched beside a more specific one.

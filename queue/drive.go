@@ -41,6 +41,8 @@ type Drive struct {
 	// Traits is what printing has shown about the printer. KeepsTraits reports that the log takes a report of them.
 	Traits      Traits
 	KeepsTraits bool
+	// WarnsAhead means that the log accepts a Warn for a job ahead.
+	WarnsAhead bool
 	// About is the device's last description of itself.
 	About string
 	// Reason is what the device last reported, as an IPP printer-state-reasons keyword, or why it is stopped. Detail
@@ -197,6 +199,7 @@ func (s *State) Drive(id uint64) Drive {
 	drive.Wanted, drive.Confirms = d.wanted(), Feedback(d.Feedback) == Confirms
 	drive.Stalled, drive.CalledOff = d.Stalled, d.CalledOff
 	drive.Traits, drive.KeepsTraits = Traits(d.Traits), s.version >= PaperVersion
+	drive.WarnsAhead = s.version >= OwnerVersion
 	drive.About, drive.Address, drive.Unfinished = d.About, d.Address, d.unfinished()
 	drive.ahead = d.worksAhead()
 	if len(d.Abandoned) > 0 {

@@ -37,6 +37,9 @@ func checkWarnings(list []*queuepb.Warning) error {
 // warn replaces the warnings of the job that a device is about to print. A warning of lost pages may come before the Resume that
 // ends the attempt.
 func (t *transition) warn(m *queuepb.Warn) error {
+	if t.version >= OwnerVersion {
+		defer t.devices[m.Device].focus(m.Attempt)()
+	}
 	d, err := t.deviceWithToken(m.Device, m.Token)
 	if early := err == nil && t.version >= PaperVersion && d.job != nil && d.Attempt == m.Attempt && !d.job.isCheck(); !early {
 		d, err = t.deviceAtAttempt(m.Device, m.Token, m.Attempt)

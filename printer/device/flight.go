@@ -41,6 +41,8 @@ type JobMark struct {
 	Out     bool   `json:"out,omitempty"`
 	// OnlySent is Sent.NoPaper.
 	OnlySent bool `json:"only_sent,omitempty"`
+	// Unwatched is as in Outcome.
+	Unwatched bool `json:"unwatched,omitempty"`
 	// Discarded means that the printer has dropped the job before it began to print.
 	Discarded bool `json:"discarded,omitempty"`
 }

@@ -71,6 +71,8 @@ type Outcome struct {
 	Rejected bool
 	// PassedOn means that the device has handed the job to something that does not report back, or shows no paper for it.
 	PassedOn bool
+	// Unwatched means that a job ahead has left a stopped printer, where somebody may have canceled it.
+	Unwatched bool
 	// Sides is as in Sent.
 	Sides int
 	// Detail is the device's explanation, if it gives one.

@@ -111,7 +111,6 @@ func (l *labelCounter) poll(s *sending) error {
 	if l.counted, err = l.judge(r, l.stillFor(r)); l.counted {
 		l.calibrate(s.ctx, r.count)
 		l.run.unwatched = l.run.unwatched || l.mayLackLabel(r.count) || l.d.traits.MayCountOthers() || l.rushed && l.d.odometer.trails
-		l.sighted.emptied = l.sighted.emptied && l.mayLackLabel(r.count)
 		s.noPaper = r.count == l.base.count
 		l.base, l.d.odometer.settled, l.d.odometer.allOut = r, r, true
 	}
@@ -158,7 +157,7 @@ func (l *labelCounter) judge(r labelReading, still time.Duration) (bool, error) 
 	case counted < due:
 		l.noteShortage()
 		return false, device.Lost(fmt.Sprintf("the printer is idle and has counted %d of %d labels", counted, due))
-	case l.lost && (!l.d.countsOnlyPaper() || counted > due+int64(l.interruptions)):
+	case l.sighted.panel.canceled, l.lost && (!l.d.countsOnlyPaper() || counted > due+int64(l.interruptions)):
 		return false, errVanished
 	case l.lost && (l.bounds.Recalls || counted < due+int64(l.interruptions)): // a spoiled label may stand in for one that was canceled
 		return false, errVanished

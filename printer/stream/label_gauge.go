@@ -143,7 +143,7 @@ func (l *labelCounter) spoiled() int64 {
 
 // mayLackLabel reports whether the window's final count could hide a canceled label, as by a spoiled one in its place.
 func (l *labelCounter) mayLackLabel(count uint64) bool {
-	unexplained := l.sighted.slipped || !l.sampling.shortFrom.IsZero()
+	unexplained := !l.sampling.shortFrom.IsZero()
 	if unexplained && l.halted && !l.d.countsOnlyPaper() {
 		return true
 	}

@@ -121,8 +121,8 @@ func (l *labelPrinter) unitsOut(s *sending, all bool) (units int) {
 	if units, s.part = l.bounds.split(); all {
 		units, s.part = len(l.bounds.units), 0
 	}
-	if all && l.sighted.emptied {
-		s.risk = risk.Unwatched
+	if l.sighted.panel.suspect > l.run.earlier && (all || !l.lost) {
+		s.risk, s.noPaper = risk.Unwatched, true
 	}
 	s.noPaper = s.noPaper || l.run.unwatched
 	return s.w.From + max(0, units-l.run.earlier)
@@ -208,6 +208,8 @@ func (l *labelPrinter) receive(s zpl.Status) {
 	}
 	if s.Idle() || l.run.active && (!s.Stopped() || l.run.several()) && 2*l.interval > idleInterval {
 		l.interval = idleInterval
+	} else if s.Reason() == labelWaits { // to see the next label print
+		l.interval = settleInterval
 	} else {
 		l.interval = min(max(2*l.interval, firstInterval), maxInterval)
 	}

@@ -18,7 +18,7 @@ type silentStop struct {
 
 // noteSilentStop takes an answer to ~HS or ~HQES.
 func (l *labelPrinter) noteSilentStop(s zpl.Status) {
-	x, each := &l.sighted.silent, max(cmp.Or(l.d.labels.labelTime/2, shortestLabel), time.Microsecond)
+	x, each := &l.sighted.silent, l.d.leastLabelTime()
 	switch {
 	case !s.ErrorsOnly:
 		if !x.seen.IsZero() {
@@ -42,7 +42,6 @@ func (l *labelPrinter) endSilentStop(now zpl.Status, since int) {
 	if now.Paused {
 		since = 0
 	}
-	l.sighted.emptied = b.Labels > 0 && !hasLabels(now) && since == 0
 	if l.d.countsLabels() && l.d.countsOnlyPaper() || b.Recalls || now.Full { // the count decides, or the answer does not show how many labels are left
 		return
 	}

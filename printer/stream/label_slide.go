@@ -157,8 +157,7 @@ func (l *labelPrinter) firstAhead(s *sending) (device.Outcome, bool) {
 }
 
 func (l *labelPrinter) aheadOut(s *sending, all bool) (device.Outcome, bool) {
-	if last := len(s.ahead) == 1 && s.begun == s.w.From; all && last && l.sighted.emptied { // a job ahead cannot get a warning
-		return device.Outcome{End: device.Aborted, Detail: string(errVanished)}, true
-	}
-	return device.Outcome{End: device.Completed, PassedOn: l.run.unwatched}, all || l.bounds.least > l.run.earlier-len(s.ahead)
+	earlier := l.run.earlier - len(s.ahead)
+	suspect := l.sighted.panel.suspect > earlier
+	return device.Outcome{End: device.Completed, PassedOn: l.run.unwatched || suspect, Unwatched: suspect}, all || l.bounds.least > earlier
 }

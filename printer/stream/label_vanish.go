@@ -41,10 +41,9 @@ type sighting struct {
 	heard   time.Time // the last answer of any kind
 	stopped time.Time // the first answer of the present stop; zero: the printer runs
 	stops   int       // labelPrinter.interruptions at the last answer to ~HS
-	slipped bool      // a label left the printer during a stop, and may have been canceled
 	away    bool      // since the last answer to ~HS, it was silent for long enough to restart
 	silent  silentStop
-	emptied bool // it had no label left after such a stop: the last one has either just finished, or was canceled
+	panel   panelWatch
 
 	ran      time.Duration // for which it has printed
 	finished bool          // a label has gone during the present pause
@@ -94,7 +93,8 @@ func (l *labelPrinter) sight(s zpl.Status) {
 	x.blinked = x.blinked || now.Sub(cmp.Or(x.heard, l.lastAsked)) > shortestLabel
 	if l.noteSilentStop(s); !s.ErrorsOnly {
 		l.lost = l.lost || l.vanished(s)
-		x.slipped, x.stops = x.slipped || l.slipped(s), l.interruptions
+		l.watchPanel(s)
+		x.stops = l.interruptions
 		l.d.labels.showsOneLabel = l.d.labels.showsOneLabel || l.bounds.Labels == 1 && s.Labels == 1 && x.Labels == 0
 		l.d.labels.omitsCurrent = l.d.labels.omitsCurrent || s.Formats == 0 && s.Labels > fewLabels
 		x.finished = x.Paused && s.Paused && (x.finished || s.Labels < x.Labels || s.Formats < x.Formats && x.Labels > 0)
@@ -157,16 +157,6 @@ func (l *labelPrinter) noteLabelTime(now zpl.Status) {
 // timeToPause returns how long a paused printer may take to finish its label. One that goes later was canceled.
 func (d *Device) timeToPause() time.Duration {
 	return min(max(2*cmp.Or(d.labels.labelTime, longestLabel), time.Second), longestLabel)
-}
-
-// slipped reports whether an answer has fewer labels than the one before, with a stop in between.
-func (l *labelPrinter) slipped(now zpl.Status) bool {
-	before, b := &l.sighted, &l.bounds
-	unseenStop := before.stops < l.interruptions && (l.status.ErrorsOnly || !spoils(now))
-	if !before.Stopped() && !unseenStop {
-		return false
-	}
-	return !hasLabels(now) || now.Formats+now.Labels < before.Formats+before.Labels || before.Labels > 0 && b.begun(now) > b.begun(before.Status)
 }
 
 // mostOut returns how many labels were out at most at the last answer. The bounds allow for a printer that counts the current

@@ -1,0 +1,132 @@
+package printer
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"printq/integration/emulator"
+	"printq/integration/testsize"
+)
+
+const sentUnwatched = "sent +printer-unwatched"
+
+// The last label of a job is canceled, and a blank one makes up the count.
+func TestFeedStandsInForNoCanceledLabel(t *testing.T) {
+	t.Parallel()
+	singles, batch := strings.Repeat("^XA^FDa^FS^XZ", 3), "^XA^FDa^FS^PQ3^XZ"
+	pause := func(x *route) { x.zebra.DuringPage(2, x.zebra.Offline) }
+	spoil := func(x *route) {
+		x.zebra.DuringPage(3, func() { time.AfterFunc(250*time.Millisecond, x.zebra.PaperOut) })
+	}
+	for name, c := range map[string]struct {
+		doc  string
+		stop func(*route)
+		peel time.Duration
+		want string
+	}{
+		"paused":          {singles, pause, 0, "held"},
+		"paused in batch": {batch, pause, 0, sentUnwatched},
+		"empty":           {singles, spoil, 0, sentUnwatched},
+		"empty, answers":  {singles, spoil, 0, "held"},
+		"label waits":     {batch, func(*route) {}, 8 * time.Second, sentUnwatched},
+	} {
+		model := func(o *emulator.Options) {
+			o.Thermal.CountsFeeds, o.Thermal.CountsSpoiled, o.Thermal.PeelTime, o.SilentWhenStopped = true, true, c.peel, name == "empty"
+		}
+		for _, cancels := range []bool{false, true} {
+			withCounter(t, fmt.Sprint(name, ", canceled ", cancels), model, func(x *route) {
+				x.submitSheets(1, 1, 0)
+				x.wantResult(1, "confirmed")
+				c.stop(x)
+				x.submitZPL(c.doc)
+				want := "confirmed"
+				x.awaitSheets(3)
+				if time.Sleep(5 * time.Second); cancels {
+					x.zebra.CancelFormat()
+					want = c.want
+					time.Sleep(time.Second)
+				}
+				if x.zebra.PaperIn(); cancels {
+					x.zebra.Feed()
+				}
+				time.Sleep(time.Second)
+				x.zebra.Online()
+				time.Sleep(time.Minute)
+				if got := x.resultOf(2); !strings.HasPrefix(got, want) {
+					x.t.Errorf("the job is %s, want %s", got, want)
+				}
+			})
+		}
+	}
+}
+
+func TestBatchIsCanceledJustBeforeThePauseEnds(t *testing.T) {
+	t.Parallel()
+	for _, name := range []string{"counts on receipt", "no count"} {
+		for left, want := range map[int]string{1: sentUnwatched, 3: "held"} {
+			model := func(o *emulator.Options) { wrongCounters[name](o); o.PageTime = time.Second }
+			withCounter(t, fmt.Sprint(name, ", ", left, " left"), model, func(x *route) {
+				x.zebra.AfterPages(2, x.zebra.Offline)
+				x.submitZPL(fmt.Sprintf("^XA^FDa^FS^PQ%d^XZ", 2+left))
+				x.awaitSheets(2)
+				time.Sleep(5*time.Second + time.Microsecond) // between two questions
+				x.zebra.CancelFormat()
+				x.zebra.Online()
+				time.Sleep(time.Minute)
+				if got := x.resultOf(1); !strings.HasPrefix(got, want) {
+					x.t.Errorf("the job is %s, want %s", got, want)
+				}
+			})
+		}
+	}
+}
+
+func TestContractOnlyTheSpoiledLabelIsCanceled(t *testing.T) {
+	t.Parallel()
+	const label = 9
+	for _, event := range []string{"repeated", "canceled", "canceled before a failover"} {
+		failover := strings.HasSuffix(event, "failover")
+		if failover && !testsize.Full() {
+			continue
+		}
+		onZebras(t, event, "zebra count zebra,answers count,answers", func(x *route) {
+			if x.stopAt(label, x.zebra.PaperOut); event != "repeated" {
+				x.zebra.CancelFormat()
+			}
+			if x.zebra.PaperIn(); failover {
+				time.Sleep(500 * time.Millisecond)
+				x.lead()
+			}
+			time.Sleep(time.Minute)
+			for job := uint64(1); job <= runOfJobs; job++ {
+				got := x.resultOf(job)
+				silent, out := got == "sent" || got == "confirmed", slices.Contains(x.sheets(), job)
+				needless := event == "repeated" && !silent || !failover && job > label && got == sentUnwatched
+				if silent && !out || needless {
+					x.t.Errorf("job %d is %s, with labels %v", job, got, x.sheets())
+				}
+			}
+		})
+	}
+}
+
+// The roll ends before the printer has shown the latest format, so its buffer is as full after the cancel as before.
+func TestContractNewFormatHidesNoCanceledOne(t *testing.T) {
+	t.Parallel()
+	onZebras(t, "one job", "zebra count", func(x *route) {
+		x.onWrite.Store(new(func(data string) string {
+			if strings.Contains(data, "^FDsheet9") {
+				x.zebra.PaperOut()
+			}
+			return data
+		}))
+		x.submitSheets(1, 9, 0)
+		time.Sleep(20 * time.Second)
+		x.zebra.CancelFormat()
+		x.zebra.PaperIn()
+		x.wantResult(1, sentUnwatched)
+	})
+}
