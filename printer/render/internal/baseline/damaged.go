@@ -18,11 +18,13 @@ const (
 	maxSurplus = 64
 	// minGap is how many zeros in a row may be a lost sector.
 	minGap = 512
+	// wideBand is half the coefficients of a block.
+	wideBand = 32
 )
 
 // Damaged reports whether a sequential or progressive JPEG lacks a scan, or has a scan that is too short for the given number of lines, has
-// a gap of zeros that makes it too long, or has an invalid code or restart marker. A header that it cannot follow counts as damage.
-// Unlike [Clean], it computes no coefficients, and accepts the oddities that decoders accept.
+// a gap of zeros that decodes to noise or makes it too long, or has an invalid code or restart marker. A header that it cannot follow
+// counts as damage. Unlike [Clean], it computes no coefficients, and accepts the oddities that decoders accept.
 func Damaged(file []byte, lines int) bool {
 	h := header{tables: standardTables()}
 	scan, ok := h.read(file)
@@ -101,7 +103,27 @@ func (h *header) covers(scan []byte, lines int) bool {
 	// A run of zeros can decode to extra blocks, which leaves data unread. Some scanners also write surplus data, so unread data counts
 	// as damage only after such a run.
 	read := scan[:len(scan)-len(s.scan)-len(s.data[s.at/8:])]
-	return lines != h.size.Y || s.skipPadding() || !bytes.Contains(read, make([]byte, minGap))
+	suspect := h.zerosAreNoise() || lines == h.size.Y && !s.skipPadding()
+	return !suspect || !hasGap(read)
+}
+
+// zerosAreNoise reports whether zeros in the current scan decode to blocks that repeat one nonzero coefficient up to the highest
+// frequency, which no real image has. With other tables, zeros can be a flat area. In a narrow band, they can be a regular pattern.
+func (h *header) zerosAreNoise() bool {
+	if h.band.refines || h.band.to-h.band.from < wideBand {
+		return false
+	}
+	return slices.ContainsFunc(h.scanned, func(c *component) bool { return h.tables[c.ac].find(0).symbol&15 != 0 })
+}
+
+// hasGap reports whether a scan has at least minGap zeros in a row, other than padding before a marker.
+func hasGap(scan []byte) bool {
+	for gap := make([]byte, minGap); ; {
+		_, rest, found := bytes.Cut(scan, gap)
+		if scan = bytes.TrimLeft(rest, "\x00"); len(scan) < 2 || scan[0] != 0xff || scan[1] == 0 {
+			return found
+		}
+	}
 }
 
 // A skipper passes over the blocks of a scan.
