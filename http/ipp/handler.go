@@ -76,7 +76,7 @@ type Options struct {
 	Version string
 	// Announces mopria-certified, which Windows asks for, although printq is not certified.
 	ClaimMopria bool
-	// Tracker is told of failed jobs whose clients have left without waiting for the result. nil: none.
+	// Tracker is told of slow and failed jobs whose clients have left without waiting for the result. nil: none.
 	Tracker unstored.Tracker
 	// nil: slog.Default().
 	Logger *slog.Logger
@@ -170,7 +170,10 @@ func (h *Handler) ServeHTTP(w nethttp.ResponseWriter, r *nethttp.Request) {
 		err = w.Refused()
 	}
 	a, err := h.serveWatched(r, q, err)
-	if err != nil {
+	if err == nil {
+		from.untrack()
+	} else {
+		defer from.untrack() // after reportFailure
 		turn.From(r.Context()).Leave()
 		a = errorResponse(err)
 		q.signIn = a.status == goipp.StatusErrorNotAuthenticated

@@ -17,7 +17,7 @@ func (h *Handler) printJob(ctx context.Context, q *request, t target) (*response
 	if err != nil {
 		return nil, err
 	}
-	q.sender.printer = job.printer
+	q.sender.trackWait(h.options.Tracker, job.printer)
 	h.lineUp(ctx, job.printer)
 	doc, err := h.receive(ctx, q, c, h.uploadFor(0), &job.Request)
 	if err != nil {

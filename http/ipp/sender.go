@@ -23,6 +23,7 @@ type sender struct {
 	sent    time.Time      // when the request reached this host
 	printer string         // once it is known to exist
 	gaps    httpwire.Gaps
+	untrack func() // ends trackWait
 
 	mu        sync.Mutex                // guards the fields below
 	inTransit func() (yes, broken bool) // of the request; nil: the client is not being watched
@@ -31,7 +32,7 @@ type sender struct {
 }
 
 func newSender(r *nethttp.Request) *sender {
-	s := &sender{request: r, conn: httpwire.From(r.Context())}
+	s := &sender{request: r, conn: httpwire.From(r.Context()), untrack: func() {}}
 	if s.conn != nil {
 		s.socket = s.conn.Conn
 		if r.Header.Get("Expect") != "" && r.ProtoAtLeast(1, 1) && r.ContentLength != 0 {
@@ -105,14 +106,28 @@ func (h *Handler) watch(q *request) (ctx context.Context, stop func()) {
 		cancel()
 		watcher.Wait()
 		s.departure()
+		s.mu.Lock()
+		defer s.mu.Unlock()
 		s.inTransit = nil
 	}
 }
 
+// trackWait lets a Print-Job for printer raise an alarm if the member stops while the client may assume success.
+func (s *sender) trackWait(t unstored.Tracker, printer string) {
+	s.printer = printer
+	s.untrack = unstored.Watch(t, s.host(), printer+" over IPP", s.sent, func() bool {
+		return s.departure().Unaware() || s.gaps.MayHideClose(s.socket)
+	})
+}
+
+func (s *sender) host() string {
+	host, _, _ := net.SplitHostPort(s.request.RemoteAddr)
+	return host
+}
+
 // reportFailure logs a Print-Job whose refusal has been written, and tracks it if the client may assume success.
 func (h *Handler) reportFailure(w nethttp.ResponseWriter, s *sender, err error) {
-	host, _, _ := net.SplitHostPort(s.request.RemoteAddr)
-	d := s.departure()
+	host, d := s.host(), s.departure()
 	h.options.Logger.Warn("cannot take a job over ipp", "printer", s.printer, "host", host, "disconnected", d != httpwire.Connected, "error", err)
 	if s.printer == "" || h.options.Tracker == nil {
 		return

@@ -6,6 +6,7 @@ import (
 	nethttp "net/http"
 	"net/http/httptest"
 	"strings"
+	"sync/atomic"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -23,8 +24,9 @@ import (
 // An electingNode has no leader for a time after each proposal. It also counts alarms.
 type electingNode struct {
 	*nodetest.Node
-	outage time.Duration
-	alarms int
+	outage  time.Duration
+	alarms  int
+	waiting atomic.Int32
 }
 
 func (n *electingNode) Propose(ctx context.Context, cmd *queuepb.Command, payload []byte) (node.Answer, error) {
@@ -35,6 +37,36 @@ func (n *electingNode) Propose(ctx context.Context, cmd *queuepb.Command, payloa
 }
 
 func (n *electingNode) Track(_, _ string) func(error) { return func(error) { n.alarms++ } }
+
+func (n *electingNode) Waiting(_, _ string, _ time.Time) func() {
+	n.waiting.Add(1)
+	return func() { n.waiting.Add(-1) }
+}
+
+// The member may stop at any time, so a job is on record while it waits, unless its client would notice the failure.
+func TestWaitingJobIsOnRecord(t *testing.T) {
+	for waits, want := range map[time.Duration]int32{time.Millisecond: 1, time.Hour: 0} {
+		for _, outage := range []time.Duration{5 * time.Second, time.Hour} {
+			synctest.Test(t, func(t *testing.T) {
+				n := &electingNode{Node: newNode("office"), outage: outage}
+				h, err := New(Options{Node: n, Access: nodetest.Open(n.Node), Tracker: n, Logger: slog.New(slog.DiscardHandler)})
+				if err != nil {
+					t.Fatal(err)
+				}
+				raw, _ := message(goipp.OpPrintJob, "office").EncodeBytes()
+				ctx, leave := context.WithTimeout(t.Context(), waits)
+				defer leave()
+				during := make(chan int32, 1)
+				time.AfterFunc(time.Second, func() { during <- n.waiting.Load() })
+				r := httptest.NewRequestWithContext(ctx, nethttp.MethodPost, "/", strings.NewReader(string(raw)+"label"))
+				h.ServeHTTP(&idleConnection{ResponseRecorder: httptest.NewRecorder()}, r)
+				if got, after := <-during, n.waiting.Load(); got != want || after != 0 {
+					t.Errorf("the client waits %v of %v: %d jobs on record and then %d, want %d and 0", waits, outage, got, after, want)
+				}
+			})
+		}
+	}
+}
 
 // The same label comes twice, and its client leaves before the response each time.
 func TestClientLeavesBeforeResponse(t *testing.T) {

@@ -84,7 +84,7 @@ type Options struct {
 	DrainTimeout time.Duration
 	// RepeatWindow is the age up to which a job may be repeated. 0: 10 min.
 	RepeatWindow time.Duration
-	// Tracker is told of failed jobs whose clients have left without waiting for the result. nil: none.
+	// Tracker is told of slow and failed jobs whose clients have left without waiting for the result. nil: none.
 	Tracker unstored.Tracker
 	// Logger is slog.Default() if nil.
 	Logger *slog.Logger

@@ -49,8 +49,8 @@ const maxBuffered = 16 << 20
 func (n *session) refuseData(cause error, mayPrint bool) error {
 	if n.options.Tracker != nil {
 		n.SetIdle(wire.PromptClose / 2)
-		if _, err := n.r.Discard(maxBuffered); err == io.EOF || n.departure().Unaware() {
-			n.track(cause, mayPrint || n.departure() == wire.GaveUp) // such a client may send it again by itself
+		if unread, err := n.r.Discard(maxBuffered); err == io.EOF || n.departure().Unaware() {
+			n.track(cause, mayPrint || n.departure() == wire.GaveUp, unread) // such a client may send it again by itself
 		}
 		n.SetIdle(n.options.IdleTimeout)
 	}
@@ -60,10 +60,21 @@ func (n *session) refuseData(cause error, mayPrint bool) error {
 // trackCutOff tracks an incomplete job if a reset has cut it off. A client causes that by closing with unread acknowledgements.
 func (n *session) trackCutOff(cause error) {
 	if _, refused := errors.AsType[refusal](cause); !refused && n.options.Tracker != nil && wire.HangupOf(n.Conn.Conn).Reset {
-		n.track(cause, false)
+		n.track(cause, false, n.r.Buffered())
 	}
 }
 
-func (n *session) track(cause error, mayPrint bool) {
+// trackWait lets the current job raise an alarm if the member stops while the client may assume success.
+func (n *session) trackWait() (stop func()) {
+	return unstored.Watch(n.options.Tracker, n.Host(), n.printer+" over LPD", n.jobSent, func() bool {
+		return n.departure().Unaware() || n.gaps.MayHideClose(n.Conn.Conn)
+	})
+}
+
+// track reports a failed job. The unread bytes of its connection may contain more jobs.
+func (n *session) track(cause error, mayPrint bool, unread int) {
+	if unread > 0 {
+		cause = unstored.WithLaterJobs(cause)
+	}
 	n.options.Tracker.Track(n.Host(), n.printer+" over LPD")(unstored.Failed(cause, n.jobSent, mayPrint))
 }

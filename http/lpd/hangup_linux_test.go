@@ -2,7 +2,10 @@ package lpd_test
 
 import (
 	"context"
+	"errors"
+	"fmt"
 	"log/slog"
+	"strings"
 	"testing"
 	"time"
 
@@ -15,6 +18,8 @@ import (
 )
 
 type lostJobs chan string
+
+func (lostJobs) Waiting(_, _ string, _ time.Time) func() { return func() {} }
 
 func (l lostJobs) Track(host, _ string) func(error) { return func(error) { l <- host } }
 
@@ -149,6 +154,8 @@ func TestIncompleteJob(t *testing.T) {
 
 type failures chan error
 
+func (failures) Waiting(_, _ string, _ time.Time) func() { return func() {} }
+
 func (f failures) Track(_, _ string) func(error) { return func(err error) { f <- err } }
 
 func TestFailureSaysWhenSentAndWhetherItMayPrint(t *testing.T) {
@@ -170,6 +177,75 @@ func TestFailureSaysWhenSentAndWhetherItMayPrint(t *testing.T) {
 		if age := at.Sub(f.Sent()); age < 0 || age > time.Minute || f.MayPrint() != mayPrint {
 			t.Errorf("%v: sent %v before its proposal; may print: %v", cause, age, f.MayPrint())
 		}
+	}
+}
+
+// waitingJobs closes waiting when a job is recorded as waiting.
+type waitingJobs struct {
+	failures
+	waiting chan struct{}
+}
+
+func (w waitingJobs) Waiting(_, _ string, _ time.Time) func() {
+	close(w.waiting)
+	return func() {}
+}
+
+// A client sends jobs without reading acknowledgements. The commit of the first lasts until that job is on record.
+func TestWaitingJobAndThoseBehindIt(t *testing.T) {
+	const many = 600 // more than the server reads at once
+	for name, c := range map[string]struct {
+		jobs int
+		err  error
+	}{
+		"one job":                         {1, node.ErrUnknown},
+		"three jobs":                      {3, node.ErrUnknown},
+		"reset, and the first commits":    {3, nil},
+		"the close is behind unread data": {many, node.ErrUnknown},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			n, w, proposed := tcpservertest.New("labels"), waitingJobs{make(failures, 1), make(chan struct{})}, make(chan bool, 1)
+			closed := make(chan struct{})
+			n.OnPropose = func(_ context.Context, cmd *queuepb.Command, commit func() (node.Answer, error)) (node.Answer, error) {
+				if cmd.GetSubmit() == nil {
+					return commit()
+				}
+				proposed <- true
+				if <-closed; c.err != nil {
+					return node.Answer{}, c.err
+				}
+				return commit()
+			}
+			addr, _ := serve(t, n, func(o *lpd.Options) { o.Tracker = w })
+			client := dial(t, addr)
+			job := fmt.Sprintf("\x02%d cfA001host\n%s\x00\x036 dfA001host\n^XA^XZ\x00", len(labelControl(1)), labelControl(1))
+			client.send("\x02labels\n%s", strings.Repeat(job, c.jobs))
+			if c.err == nil {
+				<-proposed
+				_ = client.SetLinger(0)
+				client.Close()
+			} else if c.jobs != many {
+				client.CloseWrite()
+			}
+			select {
+			case <-w.waiting:
+			case <-time.After(10 * time.Second):
+				t.Error("the waiting job is not on record")
+			}
+			if c.jobs == many {
+				client.CloseWrite()
+			}
+			close(closed)
+			select {
+			case err := <-w.failures:
+				if later := errors.As(err, new(interface{ DropsLaterJobs() })); later != (c.jobs > 1) {
+					t.Errorf("later jobs are reported: %t", later)
+				}
+			case <-time.After(10 * time.Second):
+				t.Error("no failure is reported")
+			}
+		})
 	}
 }
 

@@ -27,6 +27,7 @@ type job struct {
 	inMemory int64 // bytes of files
 	firstTry time.Time
 	memory   memlimit.Reservation
+	untrack  func() // ends trackWait
 }
 
 func (j *job) empty() bool { return j.control == nil && len(j.files) == 0 }
@@ -76,6 +77,9 @@ func (n *session) deliver(ctx context.Context, c *committed) (more bool, err err
 	}
 	if err := n.acknowledge(); err != nil {
 		n.endStreak()
+		if next, _ := n.r.Peek(1); len(next) == 1 && (next[0] == subControl || next[0] == subData) {
+			n.trackCutOff(err) // the client has sent another job without waiting
+		}
 		return false, err
 	}
 	missed := left == wire.GaveUp && (wire.Bounced(n.Conn.Conn) || !wire.Acknowledged(n.Conn.Conn)) // or it has closed only its sending side
@@ -99,7 +103,7 @@ func (n *session) deliver(ctx context.Context, c *committed) (more bool, err err
 
 // receiveJob takes one job. It returns nil if the client has no more jobs.
 func (n *session) receiveJob(ctx context.Context) (_ *committed, err error) {
-	j, began := &job{files: map[string]*tcpserver.Document{}}, false
+	j, began := &job{files: map[string]*tcpserver.Document{}, untrack: func() {}}, false
 	j.memory = memlimit.Reservation{Pool: &n.documents, Bytes: unstored.JobBytes, Owner: n.Host() + " " + n.printer}
 	defer func() {
 		j.memory.Release()
@@ -107,6 +111,7 @@ func (n *session) receiveJob(ctx context.Context) (_ *committed, err error) {
 		if began && err != nil {
 			n.trackCutOff(err)
 		}
+		j.untrack()
 	}()
 	for {
 		line, err := n.line()
@@ -144,6 +149,7 @@ func (n *session) receiveFile(ctx context.Context, j *job, f file) error {
 	var noSpace error
 	if j.empty() {
 		n.jobSent = time.Now().Add(-wire.HangupOf(n.Conn.Conn).Age)
+		j.untrack = n.trackWait()
 		noSpace = n.checkSpace()
 		j.firstTry = n.refused.firstTry(refusedJob{n.Host(), n.printer, f.name}, noSpace != nil, n.options.RepeatWindow)
 	}
@@ -164,6 +170,9 @@ func (n *session) receiveFile(ctx context.Context, j *job, f file) error {
 	}
 	// The job waits before its data, while the client would still notice a refusal.
 	if turn.From(ctx).Await(ctx) != nil {
+		if n.r.Buffered() > 0 { // this client has not waited
+			return n.refuseData(errNoTurn, false)
+		}
 		return refuse("%w", errNoTurn)
 	}
 	if f.size == 0 || f.size > unstored.SmallJob {

@@ -137,3 +137,30 @@ func TestWaitForSpaceCountsTowardsTheTTL(t *testing.T) {
 		}
 	}
 }
+
+type failures chan error
+
+func (f failures) Track(_, _ string) func(error) { return func(err error) { f <- err } }
+
+func TestFailureCoversLaterJobs(t *testing.T) {
+	const label, receipt = "^XA^FDx^FS^XZ", "\x1b@x\n\x1dV\x00"
+	for _, c := range []struct {
+		end           raw.End
+		printer, sent string
+		want          bool
+	}{
+		{"", "labels", label + label, false},
+		{"", "labels", label + "~HS" + label, true},
+		{raw.EndAtLabel, "labels", label + label, true},
+		{raw.EndAtLabel, "missing", label + label, true},
+		{raw.EndAtCut, "labels", receipt + receipt, true},
+	} {
+		n, failed := tcpservertest.New("labels"), make(failures, 1)
+		n.Fail("Propose", node.ErrUnknown)
+		addr, _ := serve(t, n, func(o *raw.Options) { o.End, o.Printer, o.Tracker = c.end, c.printer, failed })
+		_, _ = print(t, addr, []byte(c.sent))
+		if errors.As(<-failed, new(interface{ DropsLaterJobs() })) != c.want {
+			t.Errorf("end=%s, %q for %s: want %t", c.end, c.sent, c.printer, c.want)
+		}
+	}
+}

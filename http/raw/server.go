@@ -126,6 +126,9 @@ func (s *Server) receiveJobs(ctx context.Context, c *tcpserver.Conn, n *session,
 		}
 		done := s.track(c.Host())
 		id, err := s.submit(ctx, n, job, cmp.Or(name, "raw from "+c.Host()), body)
+		if err != nil && (n.end != "" || n.r.Buffered() > 0) { // a status query also ends a job
+			err = unstored.WithLaterJobs(err)
+		}
 		if done(err); err != nil {
 			return s.refusals.add(c, err)
 		}
@@ -143,6 +146,9 @@ func (s *Server) track(host string) (done func(error)) {
 
 // refuse counts and tracks a job of c that is not committed, and returns the cause.
 func (s *Server) refuse(c *tcpserver.Conn, cause error) error {
+	if s.options.End != "" {
+		cause = unstored.WithLaterJobs(cause)
+	}
 	defer s.track(c.Host())(cause)
 	return s.refusals.add(c, cause)
 }

@@ -2,9 +2,12 @@ package unstored
 
 import "time"
 
-// A Tracker raises an alarm about jobs that were not committed. It has the method of raw.Tracker.
+// A Tracker raises an alarm about jobs that were not committed.
 type Tracker = interface {
+	// Track is the method of raw.Tracker.
 	Track(host, printer string) (done func(error))
+	// Waiting records a job, so that it raises the alarm if the member stops before done is called.
+	Waiting(host, printer string, sent time.Time) (done func())
 }
 
 // Failed adds what the alarm must say to the error of a job: when it was sent, and whether any part of it may still print.
@@ -19,3 +22,11 @@ type failure struct {
 func (f *failure) Unwrap() error   { return f.error }
 func (f *failure) Sent() time.Time { return f.sent }
 func (f *failure) MayPrint() bool  { return f.mayPrint }
+
+// WithLaterJobs marks the error of a job whose connection may carry more jobs, which will never be read.
+func WithLaterJobs(err error) error { return laterJobs{err} }
+
+type laterJobs struct{ error }
+
+func (l laterJobs) Unwrap() error { return l.error }
+func (laterJobs) DropsLaterJobs() {}

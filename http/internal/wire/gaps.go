@@ -2,6 +2,7 @@ package wire
 
 import (
 	"context"
+	"net"
 	"sync"
 	"time"
 
@@ -47,6 +48,9 @@ func (g *Gaps) Backlog(age time.Duration) bool {
 	defer g.mu.Unlock()
 	return !g.resumed.IsZero() && age < time.Since(g.resumed)+CloseLag
 }
+
+// MayHideClose reports whether the server has left data in c unread for a long time. The client's close may be queued behind that data.
+func (g *Gaps) MayHideClose(c net.Conn) bool { return g.Idle() > PromptClose && hasUnread(c) }
 
 // AwaitQueuedClose lets a close arrive that may have waited behind the data.
 func (g *Gaps) AwaitQueuedClose(ctx context.Context) {

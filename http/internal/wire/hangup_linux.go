@@ -24,3 +24,13 @@ func HangupOf(c net.Conn) (h Hangup) {
 	})
 	return h
 }
+
+// hasUnread reports whether data waits in the socket of c.
+func hasUnread(c net.Conn) (yes bool) {
+	askSocket(c, func(fd int) bool {
+		n, err := unix.IoctlGetInt(fd, unix.SIOCINQ)
+		yes = err == nil && n > 0
+		return err == nil
+	})
+	return yes
+}

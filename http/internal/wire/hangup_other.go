@@ -6,3 +6,5 @@ import "net"
 
 // HangupOf knows nothing outside Linux.
 func HangupOf(net.Conn) Hangup { return Hangup{} }
+
+func hasUnread(net.Conn) bool { return false }

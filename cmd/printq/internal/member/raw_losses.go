@@ -10,7 +10,9 @@ import (
 )
 
 // checkFirst is the advice for a job that may still print.
-const checkFirst = "it can still appear among the printer's jobs until the cluster has accepted a later job, so check then before it is sent again"
+const checkFirst = "wait until the cluster has accepted a new job. Then check the printer's job list, and resend only what is missing"
+
+const laterJobsLost = "any later jobs on the same connection will not print"
 
 // A jobFailure is the error of a raw, LPD or IPP job, with what its server knows about the job.
 type jobFailure interface {
@@ -24,6 +26,7 @@ type losses struct {
 	certain, uncertain uint32    // jobs that will not print, and jobs that may
 	latest             time.Time // when the last of them was sent
 	interrupted        bool      // an unknown number of jobs were under way when the member stopped
+	later              bool      // an unknown number of jobs were left unread behind a failed job
 }
 
 // lossOf describes one job that has just failed.
@@ -32,16 +35,18 @@ func lossOf(err error) losses {
 	if f, ok := errors.AsType[jobFailure](err); ok {
 		sent, mayPrint = f.Sent(), f.MayPrint()
 	}
+	later := errors.As(err, new(interface{ DropsLaterJobs() }))
 	if mayPrint {
-		return losses{uncertain: 1, latest: sent}
+		return losses{uncertain: 1, latest: sent, later: later}
 	}
-	return losses{certain: 1, latest: sent}
+	return losses{certain: 1, latest: sent, later: later}
 }
 
 func (l *losses) add(more losses) {
 	l.certain += more.certain
 	l.uncertain += more.uncertain
 	l.interrupted = l.interrupted || more.interrupted
+	l.later = l.later || more.later
 	if more.latest.After(l.latest) {
 		l.latest = more.latest
 	}
@@ -64,6 +69,9 @@ func (l losses) describe() string {
 	if l.count() > 0 {
 		parts = append(parts, "the latest was sent at "+l.latest.UTC().Format(rawTimeLayout))
 	}
+	if l.later {
+		parts = append(parts, laterJobsLost)
+	}
 	if l.interrupted {
 		parts = append(parts, "jobs that were arriving when this member stopped may still print")
 	}
@@ -72,20 +80,20 @@ func (l losses) describe() string {
 
 // In the file, the counts follow the sender's name, where older releases read them as part of the name. A name without counts stands
 // for interrupted jobs.
-const lossesFormat = " [%d %d %d %t]"
+const lossesFormat = " [%d %d %d %t %t]"
 
 func (l losses) encode() string {
 	if l.count() == 0 {
 		return ""
 	}
-	return fmt.Sprintf(lossesFormat, l.certain, l.uncertain, l.latest.Unix(), l.interrupted)
+	return fmt.Sprintf(lossesFormat, l.certain, l.uncertain, l.latest.Unix(), l.interrupted, l.later)
 }
 
 // cutLosses splits the result of encode from the end of a name.
 func cutLosses(text string) (name string, l losses) {
 	name, _, _ = strings.Cut(text, " [")
 	var latest int64
-	if _, err := fmt.Sscanf(text[len(name):], lossesFormat, &l.certain, &l.uncertain, &latest, &l.interrupted); err != nil {
+	if _, err := fmt.Sscanf(text[len(name):], lossesFormat, &l.certain, &l.uncertain, &latest, &l.interrupted, &l.later); err != nil {
 		return text, losses{interrupted: true}
 	}
 	l.latest = time.Unix(latest, 0)

@@ -22,7 +22,8 @@ import (
 )
 
 // A rawRecord keeps a file with the senders of raw jobs that are not stored: those under way, and those that were refused. Raw senders
-// often ignore a reset. So if the member stops, its next run raises an alarm that names them.
+// often ignore a reset. So if the member stops, its next run raises an alarm that names them. The same goes for IPP and LPD
+// clients that do not wait for the result.
 type rawRecord struct {
 	path    string
 	logger  *slog.Logger
@@ -106,10 +107,22 @@ func openRawRecord(path string, logger *slog.Logger) *rawRecord {
 
 // Track implements raw.Tracker.
 func (r *rawRecord) Track(host, printer string) (done func(error)) {
+	return r.begin(senderName(host, printer), time.Now())
+}
+
+// Waiting records a slow IPP or LPD job until done is called.
+func (r *rawRecord) Waiting(host, printer string, sent time.Time) (done func()) {
+	end := r.begin(senderName(host, printer), sent)
+	return func() { end(nil) }
+}
+
+func (r *rawRecord) begin(name string, sent time.Time) (done func(error)) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	name := senderName(host, printer)
 	s := r.sender(name)
+	if sent.Before(s.since) {
+		s.since = sent
+	}
 	if s.open++; s.open == 1 {
 		r.wake()
 	}
@@ -218,7 +231,9 @@ func (r *rawRecord) run(ctx context.Context) {
 	select {
 	case <-r.changed:
 	case <-ctx.Done():
-		return
+		if len(r.changed) == 0 {
+			return
+		}
 	}
 	tick := time.NewTicker(rawSyncInterval)
 	defer tick.Stop()

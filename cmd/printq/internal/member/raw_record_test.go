@@ -156,3 +156,26 @@ func TestAlarmCountsLostAndUncertainJobs(t *testing.T) {
 		}
 	})
 }
+
+type failureWithLaterJobs struct{ error }
+
+func (failureWithLaterJobs) DropsLaterJobs() {}
+
+func TestAlarmAfterStopCoversWaitingAndLaterJobs(t *testing.T) {
+	path, logger := filepath.Join(t.TempDir(), "record"), slog.New(slog.DiscardHandler)
+	r, cause, sent := openRawRecord(path, logger), failureWithLaterJobs{node.ErrFull}, time.Unix(0, 0)
+	r.Waiting("ward", "bands over IPP", sent)
+	r.Waiting("ward", "bands over LPD", sent)()
+	r.Track("lab", "bands")(cause)
+	ctx, stop := context.WithCancel(t.Context())
+	stop()
+	r.run(ctx)
+	got := strings.Join(openRawRecord(path, logger).alarms(nil), "")
+	if !strings.Contains(got, laterJobsLost+"), from ward for bands over IPP since 1970") || strings.Contains(got, "over LPD") {
+		t.Errorf("the alarm after a restart is %q", got)
+	}
+	last := map[string]raw.Refusals{"bands": {Count: 1, Time: sent, Cause: cause}}
+	if got := rawAlarms(last, sent)[0]; !strings.Contains(got, laterJobsLost) {
+		t.Errorf("the alarm for the last refusal is %q", got)
+	}
+}

@@ -34,8 +34,12 @@ func rawAlarms(byPrinter map[string]raw.Refusals, now time.Time) (alarms []strin
 	for _, printer := range slices.Sorted(maps.Keys(byPrinter)) {
 		if r := byPrinter[printer]; r.Count > 0 && now.Sub(r.Time) < rawAlarmTime {
 			outcome, advice := "was refused", ""
-			if lossOf(r.Cause).mayPrint() {
+			loss := lossOf(r.Cause)
+			if loss.mayPrint() {
 				outcome, advice = "was left unconfirmed", ". It may still print: "+checkFirst
+			}
+			if loss.later {
+				advice += ". Also, " + laterJobsLost
 			}
 			alarms = append(alarms, fmt.Sprintf("a raw job from %s for %s %s at %s (%d since the start), and its sender may not know: %v%s",
 				r.Host, printer, outcome, r.Time.UTC().Format("15:04:05 UTC"), r.Count, r.Cause, advice))
