@@ -110,7 +110,7 @@ func (v *vigil) checkProgress() {
 	jobs := slices.Collect(h.state.LiveJobs(0))
 	for _, t := range w.trays {
 		d := h.drive(t.deviceID())
-		if d == nil || !h.works(*d) || t.starting() || !w.couldPrint(t) || !h.hasWork(d, jobs) {
+		if d == nil || !h.works(*d) || t.starting() || !w.couldPrint(t) || !h.hasWork(t, d, jobs) {
 			v.waiting[t.number] = 0
 		} else if v.waiting[t.number] += time.Second; v.waiting[t.number] > printsWithin {
 			w.violated(defectInvariant, "device %d has printed nothing for %v, although a healthy majority could print there (%v): %s",
@@ -122,11 +122,16 @@ func (v *vigil) checkProgress() {
 // starting reports whether a device has yet to come back from a loss of power.
 func (t *tray) starting() bool { return t.down || t.plain != nil && t.plain.booting() }
 
-// hasWork reports whether a device has a job or should get one. The wait for the answer to a submit counts.
-func (h *committedLog) hasWork(d *queue.Drive, jobs []*queue.Job) bool {
+// hasWork reports whether a device has a job or should get one. The wait for the answer to a submit counts, unless another device
+// of the pool has printed that job.
+func (h *committedLog) hasWork(t *tray, d *queue.Drive, jobs []*queue.Job) bool {
+	awaited := func(s *submission) bool {
+		return s.job == 0 && s.printer == d.Printer &&
+			!slices.ContainsFunc(h.w.paper.sheets, func(out sheet) bool { return out.job == s.loggedJob && out.tray != t.number })
+	}
 	return d.Oldest() != nil || !reserved(d, jobs) && h.takesTurns(d.Device) && (slices.ContainsFunc(jobs, func(j *queue.Job) bool {
 		return h.free(j) && (j.Device == 0 || j.Device == d.Device && d.Oldest() == nil) && h.routes.host(j.Printer) == d.Printer && h.mayGet(d, j)
-	}) || slices.ContainsFunc(h.w.clients.submissions, func(s *submission) bool { return s.job == 0 && s.printer == d.Printer }))
+	}) || slices.ContainsFunc(h.w.clients.submissions, awaited))
 }
 
 // couldPrint reports whether the rule promises that a working device prints.
