@@ -32,7 +32,7 @@ type Server struct {
 	// spaceRetries counts the retries of jobs that wait for disk space.
 	spaceRetries atomic.Uint64
 	// memory bounds the buffers of jobs that are not committed.
-	memory memlimit.Pool
+	memory *memlimit.Pool
 }
 
 // New returns a server that is not serving yet.
@@ -42,7 +42,7 @@ func New(o Options) (*Server, error) {
 	if err := o.fill(); err != nil {
 		return nil, err
 	}
-	return &Server{options: o, finder: finder, node: unguarded, lines: new(turn.Lines), memory: memlimit.Pool{Guaranteed: unstored.GuaranteedJobs}}, nil
+	return &Server{options: o, finder: finder, node: unguarded, lines: new(turn.Lines), memory: &memlimit.Pool{Guaranteed: unstored.GuaranteedJobs}}, nil
 }
 
 // Serve takes jobs on l until ctx ends, and closes l. Idle connections are then reset. Jobs in progress have

@@ -29,7 +29,7 @@ type unstoredJob struct {
 
 func (s *Server) newUnstoredJob(printer, host string) *unstoredJob {
 	j := &unstoredJob{server: s, printer: printer, host: host, began: time.Now(), spaceRetries: s.spaceRetries.Load()}
-	j.memory = memlimit.Reservation{Pool: &s.memory, Bytes: unstored.JobBytes, Owner: host}
+	j.memory = memlimit.Reservation{Pool: s.memory, Bytes: unstored.JobBytes, Owner: host}
 	if p, err := s.node.Printer(printer); err == nil {
 		j.lastCancel = unstored.LastCancel(p, host)
 	}
