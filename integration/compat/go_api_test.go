@@ -28,6 +28,7 @@ var decided = []string{
 	"./integration/emulator.Thermal.CountsNothing",
 	"./integration/emulator.Thermal.CountsOnReceipt",
 	"./integration/emulator.Thermal.CountsTwice",
+	"./integration/emulator.Thermal.PeelTime",
 	"./integration/emulator.Thermal.SkipsEmptyFeed",
 	"./integration/sim.Defect.Flaps",
 	"./integration/sim.Defect.Owner",
