@@ -130,3 +130,24 @@ func TestContractNewFormatHidesNoCanceledOne(t *testing.T) {
 		x.wantResult(1, sentUnwatched)
 	})
 }
+
+func TestCancelAtThePanelWithoutAWindow(t *testing.T) {
+	t.Parallel()
+	p := runPrinters()["status=zpl"]
+	p.model.PageTime, p.model.Thermal.CountsSpoiled = time.Second, true
+	for _, way := range []string{direct, atShop} {
+		t.Run(way, func(t *testing.T) {
+			onWay(t, way, p.model, p.options, func(x *route) {
+				x.zebra.DuringPage(3, x.zebra.PaperOut)
+				x.submitRun(5)
+				time.Sleep(20 * time.Second)
+				x.zebra.CancelFormat()
+				x.zebra.PaperIn()
+				time.Sleep(time.Minute)
+				if got := x.resultOf(1); got != sentUnwatched {
+					x.t.Errorf("the job is %s, want %s", got, sentUnwatched)
+				}
+			})
+		})
+	}
+}
