@@ -73,7 +73,7 @@ func (l losses) describe() string {
 		parts = append(parts, laterJobsLost)
 	}
 	if l.interrupted {
-		parts = append(parts, "jobs that were arriving when this member stopped may still print")
+		parts = append(parts, "jobs that were arriving when this member stopped may be lost, or may still print")
 	}
 	return " (" + strings.Join(parts, "; ") + ")"
 }

@@ -149,7 +149,7 @@ func TestAlarmCountsLostAndUncertainJobs(t *testing.T) {
 		want(r.alarms(last), counts+advice)
 		want(restarted().alarms(nil), counts+advice)
 		r.Track("ward", "bands")
-		want(restarted().alarms(nil), counts+"; jobs that were arriving when this member stopped may still print"+advice)
+		want(restarted().alarms(nil), counts+"; jobs that were arriving when this member stopped may be lost, or may still print"+advice)
 
 		if got := rawAlarms(last, time.Now())[0]; strings.Contains(got, "refused") || !strings.HasSuffix(got, checkFirst) {
 			t.Errorf("the alarm for a job that may print is %q", got)
