@@ -151,3 +151,60 @@ func TestCancelAtThePanelWithoutAWindow(t *testing.T) {
 		})
 	}
 }
+
+// A new leader or agent sees the printer only now and then while it is paused.
+func TestFeedStandsInForNoInheritedLabel(t *testing.T) {
+	t.Parallel()
+	model := func(o *emulator.Options) { o.Thermal.CountsFeeds, o.PageTime = true, time.Second }
+	for name, submit := range map[string]func(*route){
+		"batch":  func(x *route) { x.submitZPL("^XA^FDa^FS^PQ4^XZ") },
+		"labels": func(x *route) { x.submitZPL(strings.Repeat("^XA^FDa^FS^XZ", 5)) },
+		"jobs": func(x *route) {
+			for range 5 {
+				x.submitZPL("^XA^FDa^FS^XZ")
+			}
+		},
+	} {
+		withCounter(t, name, model, func(x *route) {
+			x.submitSheets(1, 1, 0)
+			x.wantResult(1, "confirmed")
+			x.zebra.DuringPage(3, x.zebra.Offline)
+			submit(x)
+			x.awaitSheets(4)
+			time.Sleep(time.Second)
+			x.replaceSender()
+			for _, press := range []func(){x.zebra.CancelFormat, x.zebra.Feed, x.zebra.Online} {
+				time.Sleep(2 * time.Second)
+				press()
+			}
+			time.Sleep(time.Minute)
+			canceled := uint64(2)
+			if name == "jobs" {
+				canceled = 5
+			}
+			if got := x.resultOf(canceled); got != sentUnwatched && !strings.HasPrefix(got, "held") {
+				x.t.Errorf("the job is %s, want a doubt or a warning", got)
+			}
+		})
+	}
+}
+
+func TestFeedStandsInForNoInheritedLabelInPeelOffMode(t *testing.T) {
+	t.Parallel()
+	model := func(o *emulator.Options) { o.Thermal.CountsFeeds, o.Thermal.PeelTime = true, 8*time.Second }
+	for cancels, want := range map[bool]string{false: "confirmed", true: sentUnwatched} {
+		withCounter(t, want, model, func(x *route) {
+			x.submitSheets(1, 1, 0)
+			x.wantResult(1, "confirmed")
+			x.submitZPL("^XA^FDa^FS^PQ3^XZ")
+			x.awaitSheets(3)
+			x.lead()
+			if time.Sleep(4 * time.Second); cancels {
+				x.zebra.CancelFormat()
+				x.zebra.Feed()
+			}
+			time.Sleep(time.Minute)
+			x.wantResult(2, want)
+		})
+	}
+}

@@ -55,10 +55,10 @@ func (r recent) isOut(attempt uint64) bool {
 }
 
 // confirmAhead records that the n jobs before the newest are out.
-func (r *recent) confirmAhead(n int, onlySent bool) {
+func (r *recent) confirmAhead(n int, unwatched bool) {
 	for i := 1; i <= n && i < len(r); i++ {
 		if !r[i].Out {
-			r[i].Out, r[i].OnlySent = true, onlySent
+			r[i].Out, r[i].OnlySent, r[i].Unwatched = true, unwatched, unwatched
 		}
 	}
 }

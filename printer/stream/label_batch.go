@@ -100,6 +100,8 @@ type drain struct {
 	pace     int        // the most labels that have gone between two answers
 	singles  bool       // they are counted single labels, which a running printer may finish after a cancel or hold
 	faulted  bool       // the printer has stopped, and not only for a label to be peeled off
+	waiting  int        // formats that it had at the last answer, if a label waited to be peeled off
+	slipped  bool       // a format has ended while a label waited
 	canceled bool       // the printer was told to drop them
 	// The earliest time at which the batch that this device was last seen to print can have ended; zero: there was none.
 	ends time.Time
@@ -107,6 +109,10 @@ type drain struct {
 
 func (d *drain) note(s zpl.Status) {
 	d.faulted = d.faulted || s.Stopped() && s.Reason() != labelWaits
+	d.slipped = d.slipped || s.Waiting && heldFormats(s) < d.waiting && !d.canceled
+	if d.waiting = 0; s.Waiting {
+		d.waiting = heldFormats(s)
+	}
 	if d.moved = false; !midway(s) {
 		if s.Labels == 1 && d.last.Labels == 2 && !d.canceled && (!d.last.Stopped() || d.last.Reason() == labelWaits) {
 			d.running = !s.Stopped() // the last label has followed the one before it
@@ -120,6 +126,10 @@ func (d *drain) note(s zpl.Status) {
 	d.mixed = d.mixed || s.Formats > 1 || d.first > 0 && (s.Labels > d.last.Labels || s.Labels == 0 && d.last.Labels > fewLabels)
 	d.first, d.last, d.running = cmp.Or(d.first, s.Labels), s, !s.Stopped()
 }
+
+// panelMayBeUsed reports whether somebody may have canceled a label, and fed a blank one that makes up the count. A stopped printer is
+// asked too rarely to rule that out.
+func (d *drain) panelMayBeUsed() bool { return d.faulted || d.slipped }
 
 // expectEnd notes when the batch may end, in case the connection breaks. It allows for twice the speed so far.
 func (l *labelPrinter) expectEnd() {
