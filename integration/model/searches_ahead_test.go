@@ -92,7 +92,8 @@ var (
 		{"ahead: a follower keeps its counter after a doubt", keepsCounter, falseRecord, zebra.with(bounds{terms: 1, drops: 1, facts: commands{byForce(cancel(1))}})},
 		{"ahead: the last page is never torn", neverTorn, falseRecord, laser.with(bounds{terms: 1, lost: 1, tears: true})},
 		{"ahead: the due count is not voided", keepsDue, falseRecord, zebra.with(bounds{terms: 1, drops: 1, lost: 1})},
-		{"ahead: a follower has no due count", lastIsAlone, falseRecord, heldBehindRepeat},
+		// From version 14, the hold alone puts that label in doubt.
+		{"ahead: a follower has no due count", lastIsAlone, falseRecord, heldBehindRepeat.at(queue.PaperVersion)},
 		{"ahead: torn just before a failover, and not promised", none, falseRecord, laser.with(bounds{terms: 2, lost: 1, tears: true})},
 		{"ahead: a repeated label hides a dropped one, unless each is seen in the buffer", none, falseRecord, zebra.with(bounds{terms: 1, drops: 1, repeats: 1})},
 	}
