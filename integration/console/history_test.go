@@ -77,7 +77,7 @@ func (d *desk) finished(id uint64) {
 // asAna sends a request from the page, in which Ana is signed in, and returns the response.
 func (d *desk) asAna(method, path, body string) string {
 	d.T.Helper()
-	return evaluate[string](d.b, fmt.Sprintf(`import("./server.js").then(({call}) => call(%q, %q, {body: %q || undefined, change: false, read: (answer) => answer.text()}))`, method, path, body))
+	return evaluate[string](d.b, fmt.Sprintf(`import("./server.js").then(({call}) => call(%q, %q, {body: %q || undefined, change: false, slow: true, read: (answer) => answer.text()}))`, method, path, body))
 }
 
 // become opens a page for somebody else.
