@@ -17,7 +17,7 @@ const minMemoryLimit = 320 << 20
 // A small heap may grow by busyGrowth percent while collections follow each other within busyTime. Each one also scans the
 // program's tables, however few jobs there are.
 const (
-	smallHeap  = 32 << 20 // bytes
+	smallHeap  = 48 << 20 // bytes
 	busyGrowth = 300
 	busyTime   = 5 * time.Second
 )
