@@ -45,7 +45,7 @@ func (s delayer) Delay(c *tcpserver.Conn) func(context.Context, *tcpserver.Conn)
 	}
 }
 
-// cutOff takes the error that has ended a session between jobs. It returns an error if further jobs may have been lost.
+// cutOff examines the error that ended a session between jobs. It returns an error if further jobs may have been lost.
 func (s *session) cutOff(err error) error {
 	if err == io.EOF && errors.Is(s.writeErr, syscall.ECONNRESET) { // the write has taken the error of the reset
 		err = s.writeErr

@@ -394,7 +394,7 @@ func planted(name string) bool { return activeBug == name }
 
 var packageClause = regexp.MustCompile(`(?m)^package (\w+)`)
 
-// TestPlacesOfBugs lets the quick run notice that a change has removed the place of a planted bug.
+// TestPlacesOfBugs checks, in the quick run, that the source text which each planted bug replaces still exists.
 func TestPlacesOfBugs(t *testing.T) {
 	_, missing := plantedSources(t)
 	for name := range missing {

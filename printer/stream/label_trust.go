@@ -66,7 +66,7 @@ func (l *labelCounter) noteMismatch() {
 	l.d.traits = l.d.traits&^queue.LabelsAddUp | queue.LabelsDiffer
 }
 
-// noteShortage takes a count that is too low. That is no fault of the count if the printer's state also says that labels are missing.
+// noteShortage records a count that is too low. That is no fault of the count if the printer's state also says that labels are missing.
 func (l *labelCounter) noteShortage() {
 	skipped := !l.idle.busy && (l.d.labels.showsOneLabel || l.d.has(queue.CountsPrinted) && l.d.has(queue.LabelsAddUp))
 	if !l.lost && !skipped {
@@ -74,7 +74,7 @@ func (l *labelCounter) noteShortage() {
 	}
 }
 
-// noteSurplus takes a count that is too high. Any of the extra counts could stand in for a missing label.
+// noteSurplus records a count that is too high. Any of the extra counts could stand in for a missing label.
 func (l *labelCounter) noteSurplus(extra int64) {
 	l.run.unwatched = true
 	switch tried := l.d.has(queue.LabelsAddUp); {
