@@ -1,8 +1,11 @@
 package printer
 
 import (
+	"errors"
 	"fmt"
+	"io"
 	"net"
+	"regexp"
 	"strings"
 	"sync/atomic"
 	"testing"
@@ -11,6 +14,8 @@ import (
 	"printq/integration/emulator"
 	"printq/integration/testsize"
 	"printq/internal/device/language"
+	"printq/internal/device/ql"
+	"printq/internal/ticket"
 	"printq/printer/device"
 	"printq/printer/head"
 	"printq/printer/stream"
@@ -123,14 +128,20 @@ func onURI(t *testing.T, way, uri string, plugIn func(l *fakeLog, spare bool) (*
 	})
 }
 
+// driverJob returns compressed labels as a driver writes them. Only the first label has the modes.
+func driverJob(first, last int, modes string) string {
+	data := ql.Reset + "\x1bia\x01\x1biS" + modes + "M\x02"
+	for n := first; n <= last; n++ {
+		data += fmt.Sprintf("\x1biz\x4e\x0b\x3e\x1d\x01\x00\x00\x00%c\x00g\x00\x5b\x59sheet%-85d\x0c", min(n-first, 1), n)
+	}
+	return data[:len(data)-1] + "\x1a\x1bia\xff"
+}
+
 // submitQL submits one document with the labels from first to last.
 func (x *route) submitQL(first, last, copies int) {
-	data := ""
-	for n := first; n <= last; n++ {
-		data += fmt.Sprintf(qlLabel, n)
-	}
+	data := driverJob(first, last, "")
 	x.submitDocument(&queuepb.Submit{
-		Printer: "p", Format: language.QL, Units: 1, Pages: uint32(last - first + 1), Copies: uint32(copies),
+		Printer: "p", Format: language.QL, Units: uint32(last - first + 1), Pages: uint32(last - first + 1), Copies: uint32(copies),
 		Intake: &queuepb.Intake{Edition: queue.Edition(queue.Version)},
 	}, data)
 }
@@ -282,15 +293,17 @@ func TestContractQLStartsLate(t *testing.T) {
 		labels   int
 		shown    string
 	}{
-		"copies":    {delays: delays{late, 5 * late, late}, submit: copies, labels: 3, shown: "sent"},
-		"batch":     {delays: delays{late, 5 * late, late}, submit: twoJobs, labels: 4, shown: "sent"},
-		"one phase": {submit: twoJobs, labels: 4, shown: "sent"},
-		"roll ends": {delays: delays{late}, submit: func(x *route) { x.zebra.LoadRoll(0); x.submitQL(1, 1, 1) }, shown: "held (doubt"},
-		"no first":  {delays: delays{never}, submit: copies, shown: "held (doubt"},
-		"no second": {delays: delays{late, never}, submit: batch, labels: 1, shown: "held (doubt"},
-		"no third":  {delays: delays{late, late, never}, submit: batch, labels: 2, shown: "held (doubt"},
-		"no phases": {delays: delays{3 * late, late, late}, noPhases: true, options: "&confirm=off", submit: copies, labels: 3, shown: "sent"},
-		"failover":  {delays: delays{late, late, late}, submit: func(x *route) { copies(x); time.Sleep(time.Second); x.lead() }, labels: 1, shown: "held (doubt"},
+		"copies":      {delays: delays{late, 5 * late, late}, submit: copies, labels: 3, shown: "sent"},
+		"batch":       {delays: delays{late, 5 * late, late}, submit: twoJobs, labels: 4, shown: "sent"},
+		"no delay":    {submit: twoJobs, labels: 4, shown: "sent"},
+		"idle inside": {delays: delays{0, 0, 10 * late}, submit: twoJobs, labels: 3, shown: "held (doubt"},
+		"cancel":      {submit: func(x *route) { x.submitQL(1, 9, 1); time.Sleep(1500 * time.Millisecond); x.cancelJob(false) }, labels: 2, shown: "canceled"},
+		"roll ends":   {delays: delays{late}, submit: func(x *route) { x.zebra.LoadRoll(0); x.submitQL(1, 1, 1) }, shown: "held (doubt"},
+		"no first":    {delays: delays{never}, submit: copies, shown: "held (doubt"},
+		"no second":   {delays: delays{late, never}, submit: batch, labels: 1, shown: "held (doubt"},
+		"no third":    {delays: delays{late, late, never}, submit: batch, labels: 2, shown: "held (doubt"},
+		"no phases":   {delays: delays{3 * late, late, late}, noPhases: true, options: "&confirm=off", submit: copies, labels: 3, shown: "sent"},
+		"failover":    {delays: delays{late, late, late}, submit: func(x *route) { copies(x); time.Sleep(time.Second); x.lead() }, labels: 1, shown: "held (doubt"},
 	} {
 		for _, kind := range []string{"usb", "snmp"} {
 			if c.noPhases && kind == "usb" {
@@ -311,7 +324,7 @@ func TestContractQLStartsLate(t *testing.T) {
 					}
 					if c.shown == "sent" {
 						warnings := (&shift{route: x}).jobRecord(1).Warnings
-						if uncounted := name == "one phase"; uncounted != (len(warnings) > 0) {
+						if len(warnings) > 0 {
 							x.t.Errorf("the job has the warnings %v", warnings)
 						}
 						x.wantNeverStopped()
@@ -321,6 +334,110 @@ func TestContractQLStartsLate(t *testing.T) {
 		}
 	}
 }
+
+// If printq cannot see a label print, no later job may erase it.
+func TestContractQLKeepsSentLabels(t *testing.T) {
+	t.Parallel()
+	for _, options := range []string{"status=ql&confirm=off", "speaks=ql&media=62x29mm"} {
+		for _, way := range []string{direct, atShop} {
+			t.Run(options+"/"+way, func(t *testing.T) {
+				link := newQLLink(t, "usb")
+				link.uri, link.model.Thermal.StartDelays[0] = stationSocket+options, 45*time.Second
+				link.run(t, way, func(x *route) {
+					x.submitQL(1, 2, 1)
+					x.submitForRoll(3, smallLabels) // not compressed
+					x.submitQL(4, 4, 1)
+					time.Sleep(2 * time.Minute)
+					x.wantSheets(4, 0)
+				})
+			})
+		}
+	}
+	t.Run("after a cancel", func(t *testing.T) {
+		link := newQLLink(t, "usb")
+		link.uri, link.model.Thermal.StartDelays[0] = link.uri+"&confirm=off", 100*time.Second
+		link.run(t, direct, func(x *route) {
+			x.submitQL(1, 5, 1)
+			time.Sleep(9 * time.Second)
+			x.cancelJob(false)
+			x.submitQL(2, 2, 1)
+			time.Sleep(2 * time.Minute)
+			x.wantSheets(2, 0)
+		})
+	})
+	t.Run("after a doubt", func(t *testing.T) {
+		link := newQLLink(t, "usb")
+		link.uri, link.model.Thermal.StartDelays[0] = link.uri+"&confirm=off", 35*time.Second
+		link.run(t, direct, func(x *route) {
+			x.submitQL(1, 2, 1)
+			time.Sleep(11 * time.Second)
+			x.lead()
+			time.Sleep(5 * time.Second)
+			here, there := net.Pipe()
+			x.conns <- there
+			here.Write([]byte(qlLabel[:20])) // a torn label
+			here.Close()
+			x.cancelJob(false)
+			x.submitQL(3, 3, 1)
+			time.Sleep(2 * time.Minute)
+			x.wantSheets(3, 0)
+			x.wantNeverStopped()
+		})
+	})
+}
+
+func TestQLCuts(t *testing.T) {
+	const each, second, atEnd, none = "\x1biM\x40", "\x1biM\x40\x1biA\x02", "\x1biK\x08", "\x1biK\x00"
+	for _, c := range []struct {
+		data          string
+		units, copies int
+		option, want  string
+	}{
+		{driverJob(1, 3, each), 3, 1, "", "1|2|3|"},
+		{driverJob(1, 3, second+atEnd), 3, 2, "", "12|3|12|3|"},
+		{driverJob(1, 3, second+none), 3, 1, "", "12|3"},
+		{driverJob(1, 3, atEnd), 3, 2, "", "123|123|"},
+		{driverJob(1, 3, none), 3, 1, "", "123"},
+		{driverJob(1, 3, second) + driverJob(4, 6, atEnd), 6, 1, "", "12|3|456|"},
+		{driverJob(1, 5, second), 3, 1, "page-ranges=2-4", "23|4|"},
+		{driverJob(1, 3, atEnd), 3, 1, "page-delivery=reverse-order", "321|"},
+		{driverJob(1, 2, atEnd), 2, 2, ticket.Collate + "=" + ticket.Uncollated, "1122|"},
+		{driverJob(1, 2, each), 1, 1, "", "refused"},
+		{driverJob(1, 1, each) + "?", 1, 1, "", "refused"},
+	} {
+		name, value, selects := strings.Cut(c.option, "=")
+		r, err := newUnitReader(struct {
+			*strings.Reader
+			io.Closer
+		}{Reader: strings.NewReader(c.data)}, &queue.Work{
+			Format: language.QL, Edition: queue.Edition(queue.Version), Units: c.units, Copies: c.copies, Selects: selects, Options: map[string]string{name: value},
+		})
+		if err != nil {
+			t.Fatal(err)
+		}
+		r.ql = "QL-720NW"
+		got := ""
+		for n := range c.units * c.copies {
+			piece, err := r.unit(n+1, true)
+			if errors.Is(err, device.ErrFormat) {
+				got += "refused"
+				break
+			}
+			label, _ := io.ReadAll(piece.Body)
+			m := labelAlone.FindSubmatch(label)
+			if m == nil {
+				t.Fatalf("%s: label %d is %q", c.want, n+1, label)
+			}
+			if got += string(m[3]); m[1][0]|m[2][0] != 0 {
+				got += "|"
+			}
+		}
+		expect(t, got, c.want)
+	}
+}
+
+// labelAlone matches a label of driverJob as a job of its own, and captures its two cut flags and its number.
+var labelAlone = regexp.MustCompile(`^\x1bia\x01\x1biz.{8}\x00\x00\x1biM(.)\x1biA\x01\x1biK(.)M\x02g\x00..sheet(\d) {84}\x1a$`)
 
 func TestContractQLSpeed(t *testing.T) {
 	t.Parallel()
@@ -354,7 +471,8 @@ func TestQLShifts(t *testing.T) {
 				var attended [4]int
 				for seed := range shifts {
 					link := newQLLink(t, kind)
-					p := defaultPrinter{uri: link.uri, model: link.model, format: language.QL, sheet: qlLabel, oneSheet: true}
+					p := defaultPrinter{uri: link.uri, model: link.model, format: language.QL}
+					p.job = func(first, last int) string { return driverJob(first, last, "") }
 					atStation(t, p, way, queue.Version, uint64(seed), func(s *station) {
 						link.printer.Store(s.zebra)
 						for event := range attended {

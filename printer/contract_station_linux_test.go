@@ -32,10 +32,11 @@ type defaultPrinter struct {
 	name, uri     string
 	model         emulator.Options
 	format        string
-	sheet, batch  string        // patterns for one sheet, and for a quantity of identical ones
-	ttl           time.Duration // of each job
-	oneSheet      bool          // in each job
-	asksAfterKill bool          // it reports only on the leader's connection, and has no counter
+	sheet, batch  string                       // patterns for one sheet, and for a quantity of identical ones
+	job           func(first, last int) string // replaces sheet if a job is more than its sheets
+	ttl           time.Duration                // of each job
+	oneSheet      bool                         // in each job
+	asksAfterKill bool                         // it reports only on the leader's connection, and has no counter
 }
 
 const stationSocket = "socket://127.0.0.1?"
@@ -254,6 +255,9 @@ func (s *station) order(sheets int, batch bool) {
 		for n := range uint64(sheets) {
 			data, s.ordered = data+fmt.Sprintf(s.printer.sheet, first+n), append(s.ordered, first+n)
 		}
+	}
+	if s.printer.job != nil {
+		data = s.printer.job(int(first), int(first)+sheets-1)
 	}
 	intake := &queuepb.Intake{Edition: queue.Edition(s.version())}
 	_, found, err := document.Read(strings.NewReader(data), document.Hints{Edition: intake.Edition, Speaks: []string{s.printer.format}}, io.ReadAll)

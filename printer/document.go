@@ -109,7 +109,7 @@ func (r *documentReader) part(op *Operation, number int, ended bool) (piece devi
 		if r.units, err = newUnitReader(r.document, op.Work); err != nil {
 			return piece, err
 		}
-		r.token, r.units.rawText = op.Token, op.rawText
+		r.token, r.units.rawText, r.units.ql = op.Token, op.rawText, op.ql
 	}
 	piece, err = r.units.unit(number, ended)
 	return op.onBlankLabel(number, piece), err

@@ -54,6 +54,8 @@ type Operation struct {
 	Layout string
 	// framed says that the device gets PJL before the document, and rawText that it gets text unchanged.
 	framed, rawText bool
+	// ql is the model and the roll if the device is a Brother QL.
+	ql string
 	// slidesLabels is device.State.SlidesLabels.
 	slidesLabels bool
 	// rewrite is the URI option. fixedWindow says that the device gets several units at once, whatever they contain.

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"io"
 
+	"printq/internal/device/ql"
 	"printq/printer/device"
 	"printq/printer/document"
 	"printq/queue"
@@ -26,6 +27,9 @@ type unitReader struct {
 	labels *document.LabelSetup // nil: the units are not labels
 
 	rawText bool // see device.Choices
+
+	ql      string    // see Operation.ql
+	qlPages []ql.Page // nil: not read yet
 }
 
 // newUnitReader returns a unitReader for a device that has received nothing of the job.
@@ -74,6 +78,9 @@ func (r *unitReader) unit(number int, ended bool) (piece device.Piece, err error
 // wholeUnit is like unit, but includes the labels that came out in an earlier attempt.
 func (r *unitReader) wholeUnit(number int, ended bool) (piece device.Piece, err error) {
 	w := r.work
+	if r.splitsQL() {
+		return r.qlLabel(number)
+	}
 	if r.joined() {
 		return r.join(number-1, number)
 	}

@@ -47,7 +47,7 @@ func (t *transition) noteSpoiled(d *device) {
 // maxFill is the most that a driver adds to a document that ends inside an image. It must cover ending.MaxFill.
 const maxFill = 1 << 20
 
-// noteTorn records whether the attempt that ends now may leave a part of a receipt on the roll.
+// noteTorn records whether the attempt that ends now may leave a part of a receipt on the roll, or of a label in a Brother QL.
 func (t *transition) noteTorn(d *device, a *queuepb.Attempt) {
 	switch {
 	case t.version < PaperVersion:
@@ -62,7 +62,8 @@ func (t *transition) noteTorn(d *device, a *queuepb.Attempt) {
 	case t.version >= OwnerVersion && d.job.isCheck() && a.Outcome != "completed":
 		d.Torn = true
 	case a.Printed > a.From:
-		d.Torn = a.Printed%d.job.Units != 0 && a.Outcome != outcomeContinued
+		wholeLabels := t.version >= OwnerVersion && d.lists(formatQL) // a needless reset could erase them
+		d.Torn = a.Printed%d.job.Units != 0 && a.Outcome != outcomeContinued && !wholeLabels
 		d.TornBytes = 0
 	}
 }

@@ -102,8 +102,6 @@ func flaws(found document.Found) []Warning {
 		return []Warning{{Code: Flaw + "unfinished", Message: "this EPS figure may not print, since it has no showpage: save it as a PDF"}}
 	case found.Unfinished && language.Of(found.Format).Paper == language.Receipts:
 		return []Warning{{Code: Flaw + "unfinished", Message: "the receipt ends inside an image: send all the data of each image"}}
-	case found.Unfinished && found.Format == language.QL:
-		return []Warning{{Code: Flaw + "unfinished", Message: "the last label will not print: it lacks its print command"}}
 	case found.Unfinished:
 		return []Warning{{Code: Flaw + "unfinished", Message: "the last label may not print: end its print command with a line feed, and complete each image and form"}}
 	}

@@ -56,7 +56,7 @@ func newScanner(edition uint32, format string) scanner {
 		return &whole{count: new(pclCounter)}
 	case language.QL:
 		if edition >= layersEdition {
-			return &whole{count: new(qlCounter)}
+			return new(qlScanner)
 		}
 	case JPEG, PNG:
 		return &whole{count: fixed(1)}

@@ -62,6 +62,10 @@ func runsOf(info Info, s scanner) []Run {
 		case len(r.before) < maxRuns:
 			return append(r.before, r.last)
 		}
+	case *qlScanner:
+		if info.Pages > info.Units {
+			return []Run{{1, info.Pages, oneDocument}}
+		}
 	case *whole:
 		if c, ok := s.count.(interface{ run() Run }); ok {
 			if r := c.run(); r.Pieces > 0 {

@@ -15,11 +15,23 @@ func TestQLDocuments(t *testing.T) {
 		_, found, err := Read(strings.NewReader(data), Hints{Edition: layersEdition, Speaks: []string{language.QL, OctetStream}}, io.ReadAll)
 		return found, err
 	}
-	if f, err := read(label + "\x0c" + label + "\x1a"); err != nil || f.Info != (Info{Format: language.QL, Pages: 2, Units: 1}) || f.Unfinished {
+	if f, err := read(label + "\x0c" + label + "\x1a"); err != nil || f.Info != (Info{Format: language.QL, Pages: 2, Units: 2}) || !f.Separable {
 		t.Errorf("two labels: %+v, %v", f, err)
 	}
-	if f, err := read(label); err != nil || !f.Unfinished {
-		t.Errorf("a label without its end: %+v, %v", f, err)
+	for data, want := range map[string]string{
+		label:                  "ends inside label 1",
+		label + "\x0c\x1bi":    "ends inside label 2",
+		label + label + "\x1a": "label 1 is incomplete at byte 24",
+		label + "\x0c\x1biX":   "command (1B 69 58) at byte 23",
+	} {
+		if _, err := read(data); !errors.Is(err, ErrUnreadable) || !strings.Contains(err.Error(), want) {
+			t.Errorf("%q: got %v, want %q", data, err, want)
+		}
+	}
+	for _, data := range []string{label, label + "\x0c" + label + "\x1a"} {
+		if _, f, err := Read(strings.NewReader(data), Hints{Edition: layersEdition, Declared: language.QL}, io.ReadAll); err != nil || f.Units != 1 || f.Separable {
+			t.Errorf("for an unknown printer: %+v, %v", f, err)
+		}
 	}
 	for _, other := range []string{"^XA^FDa^FS^XZ", "\x1b@a\n\x1dV\x00"} {
 		if _, err := read(other); !errors.Is(err, ErrUnreadable) {

@@ -10,8 +10,6 @@ import (
 	"slices"
 	"strings"
 	"sync"
-
-	"printq/internal/device/language"
 )
 
 // ErrUnreadable means that the printer would print garbage, or nothing. The error that wraps it names the cause and the remedy.
@@ -145,6 +143,9 @@ func (d detector) finish(format string, pjl header, count *Counter, tail []byte)
 	}
 	_, _ = count.Write(tail)
 	info = infoOf(format, count)
+	if s, ok := count.scan.(*qlScanner); ok {
+		return d.finishQL(info, s)
+	}
 	switch {
 	case format == Text && (d.wide || count.scan.broken()), languages[format] != "" && (pjl.asksForCopies() || pjl.size > len(pjl.preamble) && !pjl.exits):
 		info.Pages, info.Units = 0, 1
@@ -180,9 +181,6 @@ func (f *Found) noteFlaws(s scanner, head, tail []byte) {
 		f.Unfinished = isFigure(head) && !bytes.Contains(head, []byte("showpage")) && !bytes.Contains(tail, []byte("showpage"))
 	case PDF:
 		f.Portfolio = s.(*whole).count.(*pdfCounter).portfolio
-	case language.QL:
-		c, ok := s.(*whole).count.(*qlCounter)
-		f.Unfinished = ok && c.Open && !c.Unknown
 	case ZPL:
 		f.Unfinished = s.(*labelScanner).unfinished()
 	}

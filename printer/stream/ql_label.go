@@ -1,74 +1,62 @@
 package stream
 
 import (
+	"cmp"
 	"time"
 
 	"printq/internal/device/dialect"
 	"printq/internal/device/ql"
+	"printq/internal/wait"
 	"printq/printer/device"
 	"printq/printer/internal/motion"
 )
 
-// This file has the rules by which a stateWatcher follows a unit through a Brother QL.
+// This file follows a label through a Brother QL. Each unit is one label.
 
-const (
-	// qlStartTime is how long a QL may look idle before it begins a label that it has received.
-	qlStartTime = 30 * time.Second
-	// qlBlindTime replaces qlStartTime with confirm=off, where every label may take that long.
-	qlBlindTime = 10 * time.Second
-	// qlShortestLabel is the least printing time for each label, if several labels share a phase.
-	qlShortestLabel = 500 * time.Millisecond
-)
+// qlBlindTime replaces ql.StartTime with confirm=off, where every label may take that long.
+const qlBlindTime = 10 * time.Second
 
-const errNotSeen = device.Lost("the printer was not seen to print every label (if they always come out, add confirm=off to the device URI)")
+const errNotSeen = device.Lost("the printer was not seen to print the label (if labels always come out, add confirm=off to the device URI)")
 
-// qlPhases describes the printing phases that a QL has shown for one unit.
-type qlPhases struct {
-	count    int
-	total    time.Duration
-	last     time.Time // when the printer was last busy
-	separate bool      // it has paused between two phases, so it does not print its labels in one
+// seesLabels reports whether a label counts as sent only after the QL was seen to print it.
+func (o *Options) seesLabels() bool { return o.asksQL() && !o.noConfirm }
+
+// resetQL returns the reset before an attempt's first label, or nil. A reset drops a torn label, but also whole ones. So a printer
+// that may still hold sent labels is reset only after a doubt.
+func (s *sending) resetQL(number int) []byte {
+	if o, j := &s.d.o, s.w.Job; o.speaksQL() && number == j.Start+1 && (o.seesLabels() || j.Torn) {
+		return []byte(ql.Reset)
+	}
+	return nil
 }
 
-// preamble drops what a broken connection has left of a label. It is sent once for an attempt, because it also cancels whole labels.
-func (p *stateWatcher) preamble() []byte {
-	if !p.d.o.asksQL() || p.wasReset {
+// awaitSentLabels gives such a printer time to print those labels before the reset.
+func (s *sending) awaitSentLabels() error {
+	if s.d.o.seesLabels() || s.resetQL(s.w.From+1) == nil {
 		return nil
 	}
-	p.wasReset = true
-	return []byte(ql.Reset)
+	for began := time.Now(); time.Since(began) < ql.StartTime; {
+		s.progress.advance() // the printer is not stalled
+		if err := cmp.Or(s.check(), wait.Sleep(s.ctx, writeSlice)); err != nil {
+			return err
+		}
+		if s.stopping() {
+			return errStopped
+		}
+	}
+	return nil
 }
 
 func (p *stateWatcher) shortfall() error { return p.loss }
 
-// notePhase counts and times the printing phases. Call it before now is stored in p.status.
-func (p *stateWatcher) notePhase(now dialect.State) {
-	switch seen := &p.phases; {
-	case p.status.Busy:
-		seen.total, seen.last = seen.total+time.Since(p.heard), time.Now()
-	case now.Busy:
-		seen.separate = seen.separate || seen.count > 0 && time.Since(seen.last) >= showTime
-		seen.count, seen.last = seen.count+1, time.Now()
-	}
-}
-
-// restedAt reports whether, at time t, no further phase of the unit is expected.
+// restedAt reports whether, at time t, the label has begun or is overdue.
 func (p *stateWatcher) restedAt(s *sending, t time.Time) bool {
-	if s.ql == nil || !s.ql.Unknown && p.phases.count >= max(s.ql.Labels, 1) {
-		return true
-	}
-	rest := min(t.Sub(p.phases.last), t.Sub(s.progress.advanced))
-	return rest >= qlStartTime || p.d.o.noConfirm && rest >= qlBlindTime
+	rest := t.Sub(s.progress.advanced)
+	return s.ql == nil || !p.started.IsZero() || rest >= ql.StartTime || p.d.o.noConfirm && rest >= qlBlindTime
 }
 
-// missesLabels reports whether the phases that a QL has shown cannot account for all labels of the unit.
-func (p *stateWatcher) missesLabels(s *sending) bool {
-	if s.ql == nil || p.d.o.noConfirm {
-		return false
-	}
-	seen, labels := p.phases, max(s.ql.Labels, 1)
-	return seen.count < labels && (seen.separate || seen.total < time.Duration(labels)*qlShortestLabel)
-}
+// missesLabel reports whether a QL has yet to show that it prints the label.
+func (p *stateWatcher) missesLabel() bool { return p.d.o.seesLabels() && p.started.IsZero() }
 
 // lossAtQL returns why an answer puts the unit in doubt, or nil. A QL discards its buffer at any error.
 func (p *stateWatcher) lossAtQL(now dialect.State) error {
@@ -84,7 +72,7 @@ func (p *stateWatcher) lossAtQL(now dialect.State) error {
 
 // pollQL reports whether the printer may be asked now. On USB, it must get nothing while it prints.
 func (p *stateWatcher) pollQL(s *sending) bool {
-	if printing := p.phases.total + time.Since(p.heard); p.status.Busy && int(printing/labelTime) <= s.ql.Labels {
+	if p.status.Busy && time.Since(p.started) < 2*labelTime {
 		motion.Note(s.ctx)
 	}
 	switch {

@@ -114,12 +114,23 @@ func wrongRoll(needed, loaded ql.Roll) *device.Trouble {
 	return &device.Trouble{Reason: "media-needed", Detail: fmt.Sprintf("the job needs %v, but the printer has %v", name, loaded)}
 }
 
-// admit takes the next bytes of a unit for a QL, and returns an error if they are for another roll.
+// admit takes the next bytes of a unit for a QL, and returns an error if they are for another roll, or cannot be followed.
+// Only an older leader sends an agent a unit that is not one label.
 func (s *sending) admit(number int, data []byte) error {
 	if s.ql == nil {
 		return nil
 	}
-	if s.ql.Scan(data); s.ql.Needed == (ql.Roll{}) {
+	s.ql.Scan(data)
+	flaw := s.ql.Err
+	if s.ql.Labels > 1 {
+		flaw = ql.ErrNotSplit
+	}
+	switch {
+	case flaw != nil && s.begun < number:
+		return documentError{fmt.Errorf("%w: %w", device.ErrFormat, flaw)}
+	case flaw != nil:
+		return documentError{flaw}
+	case s.ql.Needed == (ql.Roll{}):
 		return nil
 	}
 	wrong := wrongRoll(s.ql.Needed, s.ql.Loaded)

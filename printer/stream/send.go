@@ -110,6 +110,9 @@ func (d *Device) checkConnection(w *device.Window) error {
 // run sends the window and waits until all that was sent is out. A documentError is returned after that, if the units
 // before it could be finished.
 func (s *sending) run() error {
+	if err := s.awaitSentLabels(); err != nil {
+		return err
+	}
 	if len(s.ahead) == 0 {
 		if err := s.monitor.awaitReady(s); err != nil {
 			return err

@@ -12,7 +12,6 @@ import (
 	"printq/internal/wait"
 	"printq/printer/device"
 	"printq/printer/internal/motion"
-	"printq/printer/internal/risk"
 )
 
 // A stateWatcher is the monitor of a dialect that only reports the state. A window is out when the printer is idle again.
@@ -30,10 +29,9 @@ type stateWatcher struct {
 	lost         bool          // its labels have vanished
 	wiped        bool          // with lost: it may have restarted
 
-	atQL     *sending // the window at a Brother QL, once the printer is ready for it; else nil
-	loss     error    // why its label is in doubt
-	phases   qlPhases // of that window
-	wasReset bool     // the preamble was sent
+	atQL    *sending  // the window at a Brother QL, once the printer is ready for it; else nil
+	loss    error     // why its label is in doubt
+	started time.Time // when that label was first seen to print; zero: not yet
 }
 
 func newStateWatcher(d *Device, c *connection) *stateWatcher {
@@ -85,7 +83,9 @@ func (p *stateWatcher) checkPrintable(ctx context.Context) error {
 func (p *stateWatcher) receive(s dialect.State) {
 	if w := p.atQL; w != nil && w.begun > w.sent.Out {
 		p.loss = cmp.Or(p.loss, p.lossAtQL(s))
-		p.notePhase(s)
+		if s.Busy && p.started.IsZero() {
+			p.started = time.Now()
+		}
 	} else if !p.lost && p.vanished(s) {
 		p.lost, p.wiped = true, p.away()
 	}
@@ -106,7 +106,7 @@ func (p *stateWatcher) awaitReady(s *sending) error {
 				p.began, p.labelsBefore, p.inchesBefore = time.Now(), s.tracker.LineLabels, s.tracker.LineInches
 			}
 			if p.d.o.asksQL() {
-				p.atQL, p.phases, s.ql = s, qlPhases{}, &ql.Scanner{Loaded: p.d.o.override(p.status.QL).Roll}
+				p.atQL, p.started, s.ql = s, time.Time{}, &ql.Scanner{Loaded: p.d.o.override(p.status.QL).Roll}
 			}
 			return err
 		}
@@ -137,10 +137,7 @@ func (p *stateWatcher) afterUnit(s *sending, number int) (err error) {
 func (p *stateWatcher) rested(s *sending) bool { return p.idle.done() && p.restedAt(s, p.heard) }
 
 func (p *stateWatcher) out(s *sending) int {
-	if p.rested(s) && !p.missesLabels(s) && !s.discarded && !s.partial && !p.lost && p.loss == nil {
-		if s.ql != nil && p.phases.count < s.ql.Labels && !p.d.o.noConfirm { // they may have shared a phase, or the last ones are missing
-			s.risk = risk.Unwatched
-		}
+	if p.rested(s) && !p.missesLabel() && !s.discarded && !s.partial && !p.lost && p.loss == nil {
 		return s.begun
 	}
 	return s.w.From
@@ -162,7 +159,7 @@ func (p *stateWatcher) poll(s *sending) error {
 		return errStopped
 	case p.lost && p.idle.answers > 0:
 		return errVanished
-	case p.rested(s) && p.missesLabels(s):
+	case p.rested(s) && p.missesLabel():
 		return errNotSeen
 	case s.ql != nil && !p.pollQL(s):
 	case s.ql != nil && p.answered() && p.idle.answers == 1: // the next label waits for the second answer

@@ -152,7 +152,7 @@ func (s *sending) header(number int, head []byte) (header []byte, used int) {
 		before, used = s.monitor.beforeUnit(head)
 	}
 	rawLines := s.d.o.RawLines || setting.Raw(s.w.Job.Options)
-	lead := slices.Concat(s.monitor.preamble(), s.cutTorn(number))
+	lead := slices.Concat(s.monitor.preamble(), s.resetQL(number), s.cutTorn(number))
 	return slices.Concat(lead, s.job.begin(s.w, number, head, rawLines, s.answers()), head[:used], s.track(before), s.beginLabel()), used
 }
 

@@ -47,4 +47,4 @@ func qlState(block []byte) *State {
 }
 
 // qlJob has one label, because the beginning of the next one would cancel it.
-func qlJob(j Job) string { return j.Rendered[j.Sheets[0]] }
+func qlJob(j Job) string { return ql.Reset + j.Rendered[j.Sheets[0]] }

@@ -4,12 +4,16 @@ import (
 	"encoding/binary"
 	"image"
 	"strings"
+	"time"
 )
+
+// StartTime is how long a QL may look idle before it begins a label that it has received.
+const StartTime = 30 * time.Second
 
 var (
 	// Padding completes a row that a broken connection has cut off. Elsewhere the printer skips it.
 	Padding = strings.Repeat("\x00", 400)
-	// Reset drops an incomplete label. It also cancels a label that is printing.
+	// Reset drops an incomplete label. It also cancels whole labels that are not printed yet.
 	Reset = Padding + "\x1b@"
 )
 
@@ -45,10 +49,13 @@ const (
 	tape, dieCut = 0x0a, 0x0b
 	// The printer compares these parts of ESC i z with its roll.
 	checkKind, checkWidth, checkLength = 0x02, 0x04, 0x08
+	autoCut                            = 0x40       // in ESC i M
+	cutAtEnd, twoColors                = 0x08, 0x01 // in ESC i K
+	uncompressed                       = "M\x00"
 )
 
 func (p Printer) header(rows int) []byte {
-	const preferQuality, autoCut, cutAtEnd, twoColors = 0x40, 0x40, 0x08, 0x01
+	const preferQuality = 0x40
 	var kind, feed, mode byte = dieCut, 0, cutAtEnd
 	if p.Roll.Length == 0 {
 		kind, feed = tape, FeedRows
@@ -58,8 +65,16 @@ func (p Printer) header(rows int) []byte {
 	}
 	data := append([]byte(p.model().setup+"\x1biz"), preferQuality|checkKind|checkWidth|checkLength, kind, byte(p.Roll.Width), byte(p.Roll.Length))
 	data = append(binary.LittleEndian.AppendUint32(data, uint32(rows)), 0, 0)
-	if p.Model != "QL-500" {
-		data = append(data, 0x1b, 'i', 'M', autoCut, 0x1b, 'i', 'A', 1, 0x1b, 'i', 'K', mode)
+	if p.hasCutter() {
+		data = append(data, cutCommands(autoCut, 1, mode)...)
 	}
-	return append(data, 0x1b, 'i', 'd', feed, 0)
+	data = append(data, 0x1b, 'i', 'd', feed, 0)
+	if p.model().compresses { // the previous label may have been compressed
+		data = append(data, uncompressed...)
+	}
+	return data
+}
+
+func cutCommands(various, every, expanded byte) []byte {
+	return []byte{0x1b, 'i', 'M', various, 0x1b, 'i', 'A', every, 0x1b, 'i', 'K', expanded}
 }

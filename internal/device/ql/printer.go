@@ -12,11 +12,12 @@ import (
 const DPI = 300
 
 type model struct {
-	name    string
-	code    string // at offset 3 of the status
-	minRows int    // of a label on tape
-	wide    bool   // the head has 1296 dots instead of 720
-	setup   string // the commands that begin each label
+	name       string
+	code       string // at offset 3 of the status
+	minRows    int    // of a label on tape
+	wide       bool   // the head has 1296 dots instead of 720
+	setup      string // the commands that begin each label
+	compresses bool   // it knows the command M
 }
 
 const (
@@ -26,24 +27,24 @@ const (
 
 // models begins with the one that is assumed. The QL-550 reports the code of the QL-500, which has no cutter.
 var models = []model{
-	{"QL-720NW", "47", 150, false, rasterMode},
-	{"QL-500", "0O", 295, false, ""},
-	{"QL-550", "0O", 295, false, ""},
-	{"QL-560", "41", 295, false, ""},
-	{"QL-570", "42", 150, false, ""},
-	{"QL-580N", "43", 150, false, rasterMode},
-	{"QL-600", "4G", 150, false, rasterMode},
-	{"QL-650TD", "0Q", 295, false, rasterMode},
-	{"QL-700", "45", 150, false, ""},
-	{"QL-710W", "46", 150, false, rasterMode},
-	{"QL-800", "48", 150, false, rasterMode + notify},
-	{"QL-810W", "49", 150, false, rasterMode + notify},
-	{"QL-820NWB", "4A", 150, false, rasterMode + notify},
-	{"QL-1050", "0P", 295, true, rasterMode},
-	{"QL-1060N", "44", 295, true, rasterMode},
-	{"QL-1100", "4C", 301, true, rasterMode + notify},
-	{"QL-1110NWB", "4D", 301, true, rasterMode + notify},
-	{"QL-1115NWB", "4E", 301, true, rasterMode + notify},
+	{"QL-720NW", "47", 150, false, rasterMode, true},
+	{"QL-500", "0O", 295, false, "", false},
+	{"QL-550", "0O", 295, false, "", false},
+	{"QL-560", "41", 295, false, "", false},
+	{"QL-570", "42", 150, false, "", false},
+	{"QL-580N", "43", 150, false, rasterMode, true},
+	{"QL-600", "4G", 150, false, rasterMode, false},
+	{"QL-650TD", "0Q", 295, false, rasterMode, true},
+	{"QL-700", "45", 150, false, "", false},
+	{"QL-710W", "46", 150, false, rasterMode, true},
+	{"QL-800", "48", 150, false, rasterMode + notify, false},
+	{"QL-810W", "49", 150, false, rasterMode + notify, true},
+	{"QL-820NWB", "4A", 150, false, rasterMode + notify, true},
+	{"QL-1050", "0P", 295, true, rasterMode, true},
+	{"QL-1060N", "44", 295, true, rasterMode, true},
+	{"QL-1100", "4C", 301, true, rasterMode + notify, true},
+	{"QL-1110NWB", "4D", 301, true, rasterMode + notify, true},
+	{"QL-1115NWB", "4E", 301, true, rasterMode + notify, true},
 }
 
 // ParseModel returns the name of a model that was typed in any case, with or without "QL-".
@@ -104,5 +105,7 @@ func (p Printer) head() (row, shift int) {
 	}
 	return 90, 0
 }
+
+func (p Printer) hasCutter() bool { return p.Model != "QL-500" }
 
 func (p Printer) takes(s size) bool { return s.width > 0 && (s.width <= 62 || p.model().wide) }

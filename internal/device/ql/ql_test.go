@@ -60,7 +60,7 @@ func TestLabelFitsItsRoll(t *testing.T) {
 	for _, roll := range []Roll{{Width: 12, Length: 12}, {Width: 62, Red: true}, {Width: 104, Length: 164}} {
 		s := Scanner{Loaded: roll}
 		s.Scan(Printer{"QL-1100", roll}.Label(image.Pt(732, 100), func(int, int) bool { return true }))
-		if s.Labels != 1 || s.Open || s.Unknown || s.Needed != (Roll{}) {
+		if s.Labels != 1 || s.Finish() != nil || s.Needed != (Roll{}) {
 			t.Errorf("%v: %+v", roll, s)
 		}
 	}
@@ -70,10 +70,10 @@ func FuzzScanner(f *testing.F) {
 	f.Add([]byte("\x00\x1b@\x1biz\x4e\x0b\x3e\x1d\x01\x00\x00\x00\x00\x00g\x00\x02\x1a\x0c\x1a\x1biUJ"), uint8(20))
 	f.Fuzz(func(t *testing.T, data []byte, at uint8) {
 		var whole, parts Scanner
-		whole.Scan(data)
-		parts.Scan(data[:min(int(at), len(data))])
-		parts.Scan(data[min(int(at), len(data)):])
-		if fmt.Sprint(whole) != fmt.Sprint(parts) {
+		pages := whole.Scan(data)
+		first := parts.Scan(data[:min(int(at), len(data))])
+		second := parts.Scan(data[min(int(at), len(data)):])
+		if fmt.Sprint(whole, pages) != fmt.Sprint(parts, append(first, second...)) {
 			t.Errorf("at once: %+v; in two parts: %+v", whole, parts)
 		}
 	})

@@ -3,13 +3,18 @@ package ql
 import (
 	"bytes"
 	"cmp"
+	"errors"
+	"fmt"
 )
+
+// ErrNotSplit means that a unit has several labels.
+var ErrNotSplit = errors.New("its labels were not counted for a Brother QL when it was submitted: submit it again to this printer")
 
 // Begins reports whether data begins like a document for a QL.
 func Begins(data []byte) bool {
 	var s Scanner
 	s.Scan(data[:min(len(data), 4<<10)])
-	return s.Open || s.Labels > 0
+	return s.named
 }
 
 // A Scanner follows the commands of a document. It stops at one that it does not know.
@@ -17,10 +22,15 @@ type Scanner struct {
 	// Loaded is set by the caller. Needed is the first other roll that a label asks for, or zero.
 	Loaded, Needed Roll
 	Labels         int
-	// Open means that a label has begun and lacks its print command. Unknown means that the Scanner has stopped.
-	Open, Unknown bool
+	// Err says why the Scanner has stopped.
+	Err error
 
 	asked   Roll   // by the last ESC i z
+	named   bool   // there was such a command
+	open    bool   // a label has begun, and lacks its print command
+	inRows  bool   // that label has rows
+	page    Page   // that label, or the next one
+	off     int64  // of the current command
 	command []byte // so far
 	skip    int    // bytes of a row
 }
@@ -29,46 +39,95 @@ type Scanner struct {
 var lengths = map[string]int{
 	"\x00": 1, "\x0c": 1, "\x1a": 1, "Z": 1, "M": 2, "g": 3, "w": 3, "\x1b": 2, "\x1b@": 2, "\x1bi": 3, "\x1biS": 3, "\x1biz": 13, "\x1bid": 5,
 	"\x1bia": 4, "\x1bi!": 4, "\x1biM": 4, "\x1biA": 4, "\x1biK": 4, "\x1biU": 4, "\x1biUJ": 18, "\x1biUw": 132,
+	"\x1biD": 4, "\x1biR": 4,
 }
 
-// Scan takes the next bytes.
-func (s *Scanner) Scan(data []byte) {
-	for len(data) > s.skip && !s.Unknown {
+// Scan takes the next bytes, and returns the labels that end in them.
+func (s *Scanner) Scan(data []byte) (pages []Page) {
+	for len(data) > s.skip && s.Err == nil {
 		s.command, data, s.skip = append(s.command, data[s.skip]), data[s.skip+1:], 0
 		name := s.command[:1]
 		for len(name) < len(s.command) && bytes.HasPrefix([]byte("\x1biU"), name) {
 			name = s.command[:len(name)+1]
 		}
-		length := lengths[string(name)]
-		if s.Unknown = length == 0; len(s.command) == length {
-			s.obey(string(name), s.command[len(name):])
-			s.command = s.command[:0]
+		switch lengths[string(name)] {
+		case 0:
+			s.Err = fmt.Errorf("it has an unknown Brother raster command (% X) at byte %d", name, s.off)
+		case len(s.command):
+			pages = s.obey(string(name), pages)
+			s.off, s.command = s.off+int64(len(s.command)+s.skip), s.command[:0]
 		}
 	}
 	s.skip = max(0, s.skip-len(data))
+	return pages
 }
 
-func (s *Scanner) obey(name string, args []byte) {
-	switch name {
-	case "\x1biz":
-		if s.asked, s.Open = s.Loaded, true; args[0]&checkWidth != 0 {
-			s.asked.Width = int(args[2])
-		}
-		if kind := args[0]&checkKind != 0; kind && args[1] == tape {
-			s.asked.Length = 0
-		} else if args[0]&checkLength != 0 || kind && s.Loaded.Length == 0 {
-			s.asked.Length = int(args[3])
-		}
-	case "g", "w":
-		asked := cmp.Or(s.asked, s.Loaded)
-		s.skip, asked.Red = int(args[1]), name == "w"
-		if asked != s.Loaded && (asked.Red != s.Loaded.Red || asked.size() != s.Loaded.size()) {
-			s.Needed = cmp.Or(s.Needed, asked)
-		}
-		s.Open = s.Open || s.Labels > 0
-	case "\x0c", "\x1a":
-		if s.Open {
-			s.Labels, s.Open = s.Labels+1, false
-		}
+// Finish returns an error unless the bytes so far are one or more whole labels.
+func (s *Scanner) Finish() error {
+	switch {
+	case s.Err != nil:
+		return s.Err
+	case s.open || len(s.command) > 0:
+		return fmt.Errorf("it ends inside label %d", s.Labels+1)
+	case s.Labels == 0:
+		return errors.New("it has no label")
 	}
+	return nil
+}
+
+// obey processes the current command. If that ends a label, it appends the label to pages.
+func (s *Scanner) obey(name string, pages []Page) []Page {
+	if name == "\x1biz" {
+		s.ask(s.command[len(name):])
+	}
+	switch prints, mode := name == "\x0c" || name == "\x1a", s.page.named(name); {
+	case name == "\x00", name == "\x1biz" && s.inRows: // the ptouch driver repeats it in a very long label
+	case name == "g", name == "w", name == "Z":
+		s.row(name)
+	case prints && s.inRows:
+		return append(pages, s.endLabel(name[0] == printLast))
+	case s.inRows, prints && s.open:
+		s.Err = fmt.Errorf("label %d is incomplete at byte %d", s.Labels+1, s.off)
+	case name == "\x1b@":
+		s.page, s.asked = Page{}, Roll{}
+	case mode != nil:
+		*mode = string(s.command)
+	}
+	return pages
+}
+
+// ask takes the arguments of ESC i z.
+func (s *Scanner) ask(args []byte) {
+	if s.asked, s.named, s.open = s.Loaded, true, true; args[0]&checkWidth != 0 {
+		s.asked.Width = int(args[2])
+	}
+	if kind := args[0]&checkKind != 0; kind && args[1] == tape {
+		s.asked.Length = 0
+	} else if args[0]&checkLength != 0 || kind && s.Loaded.Length == 0 {
+		s.asked.Length = int(args[3])
+	}
+}
+
+func (s *Scanner) row(name string) {
+	if !s.inRows {
+		s.page.Off, s.open, s.inRows = s.off, true, true
+	}
+	asked := cmp.Or(s.asked, s.Loaded)
+	if name != "Z" { // a blank row has neither dots nor a color
+		s.skip, asked.Red = int(s.command[2]), name == "w"
+	} else if s.page.expanded != "" {
+		asked.Red = argument(s.page.expanded, 0)&twoColors != 0
+	}
+	if asked != s.Loaded && (asked.Red != s.Loaded.Red || asked.size() != s.Loaded.size()) {
+		s.Needed = cmp.Or(s.Needed, asked)
+	}
+}
+
+func (s *Scanner) endLabel(last bool) Page {
+	s.Labels, s.open, s.inRows = s.Labels+1, false, false
+	if s.page.Last {
+		s.page.Number = 0
+	}
+	s.page.Len, s.page.Number, s.page.Last = s.off-s.page.Off, s.page.Number+1, last
+	return s.page
 }

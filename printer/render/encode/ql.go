@@ -15,7 +15,7 @@ func newQL(s Setup) (language, error) {
 	return brotherQL{ql.Parse(s.QL).OrUsualRoll()}, nil
 }
 
-func (brotherQL) header() []byte { return []byte(ql.Reset) }
+func (brotherQL) header() []byte { return nil }
 func (brotherQL) footer() []byte { return nil }
 
 func (l brotherQL) page(w *bufio.Writer, p *picture, _ bool) {

@@ -7,6 +7,7 @@ import (
 	"image/png"
 	"os"
 	"os/exec"
+	"slices"
 	"strings"
 	"testing"
 
@@ -83,8 +84,24 @@ func TestQLReadersOnPtouch(t *testing.T) {
 	label := pipe(raster, filter, "QL Align=Right BytesPerLine=90 PixelXfer=ULP TransferMode=1 LabelPreamble MediaType=Labels AutoCut")
 	wantMarkedBarcode(t, label, squareOnLabel.Sub(image.Pt(7, 0))) // this driver leaves 18 dots unused instead of 12, and its page is a dot wider
 	s := ql.Scanner{Loaded: ql.Roll{Width: 62}}
-	if s.Scan(label); !ql.Begins(label) || s.Labels != 1 || s.Unknown || s.Needed != (ql.Roll{Width: 62, Length: 29}) {
+	if s.Scan(label); !ql.Begins(label) || s.Labels != 1 || s.Finish() != nil || s.Needed != (ql.Roll{Width: 62, Length: 29}) {
 		t.Errorf("the scanner has found %+v", s)
+	}
+
+	// Each label of a job keeps its dots when it is sent alone.
+	raster = append(raster, raster[len("RaS3"):]...)
+	for _, transfer := range []string{"ULP", "RLE"} {
+		job := pipe(raster, filter, "QL Align=Right BytesPerLine=90 TransferMode=1 LabelPreamble MediaType=Labels PrintDensity=3 PixelXfer="+transfer)
+		pages := new(ql.Scanner).Scan(job)
+		if len(pages) != 2 {
+			t.Fatalf("%s: %d labels, want 2", transfer, len(pages))
+		}
+		for _, p := range pages {
+			before, after := ql.Printer{}.Around(p)
+			if alone := slices.Concat(before, job[p.Off:p.Off+p.Len], after); !bytes.Equal(emulator.QLPicture(alone).Pix, emulator.QLPicture(label).Pix) {
+				t.Errorf("%s: label %d has other dots", transfer, p.Number)
+			}
+		}
 	}
 }
 
