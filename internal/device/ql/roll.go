@@ -23,7 +23,7 @@ type Roll struct {
 type size struct {
 	width, length int // in millimeters, as the roll is sold
 	dots, rows    int // of the printable area
-	offset        int // the unused dots at the start of a row
+	offset        int // the unused dots at the start of a row, without the shift of a wide head
 }
 
 var sizes = []size{
@@ -37,14 +37,14 @@ var sizes = []size{
 	{38, 90, 413, 991, 12},
 	{39, 48, 425, 495, 6},
 	{52, 29, 578, 271, 0},
-	{54, 29, 598, 271, 60},
+	{54, 29, 602, 271, 59},
 	{58, 58, 618, 618, 51},
-	{60, 86, 672, 954, 18},
+	{60, 86, 672, 954, 24},
 	{62, 29, 696, 271, 12},
 	{62, 100, 696, 1109, 12},
 	{102, 51, 1164, 526, 12},
 	{102, 152, 1164, 1660, 12},
-	{103, 164, 1200, 1822, 12},
+	{103, 164, 1200, 1822, -6},
 	{12, 0, 106, 0, 29},
 	{29, 0, 306, 0, 6},
 	{38, 0, 413, 0, 12},
@@ -52,7 +52,7 @@ var sizes = []size{
 	{54, 0, 590, 0, 0},
 	{62, 0, 696, 0, 12},
 	{102, 0, 1164, 0, 12},
-	{103, 0, 1200, 0, 12},
+	{103, 0, 1200, 0, -6},
 }
 
 // roll returns what a printer reports for a size.
