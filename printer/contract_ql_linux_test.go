@@ -158,6 +158,11 @@ func TestContractQLWaits(t *testing.T) {
 			x.lead() // nothing is announced, so nothing comes into doubt
 			x.shows(needsRoll)
 			expect(x.t, x.drive().Detail, "the job needs 62x29mm labels, but the printer has "+name)
+			x.mu.Lock()
+			shown := x.state.Wait(1)
+			x.mu.Unlock()
+			expect(x.t, shown.Summary, "needs 62x29mm labels, not "+name)
+			expect(x.t, shown.NextStep, "replace the "+name+" with 62x29mm labels")
 			x.zebra.ChangeRoll(smallLabels)
 			x.shows("sent")
 			x.wantSheets(1, 0)
@@ -370,7 +375,7 @@ func TestContractQLKeepsSentLabels(t *testing.T) {
 		link.uri, link.model.Thermal.StartDelays[0] = link.uri+"&confirm=off", 35*time.Second
 		link.run(t, direct, func(x *route) {
 			x.submitQL(1, 2, 1)
-			time.Sleep(11 * time.Second)
+			time.Sleep(15 * time.Second)
 			x.lead()
 			time.Sleep(5 * time.Second)
 			here, there := net.Pipe()

@@ -47,13 +47,23 @@ func Trouble(reason string) string { return troubles[strings.TrimSuffix(reason, 
 // and if only the detail can tell.
 func Cure(reason, detail string) string {
 	trouble, usual := troubles[strings.TrimSuffix(reason, "-error")]
-	switch {
+	switch needed, loaded := rollsIn(reason, detail); {
+	case loaded != "":
+		return "replace the " + loaded + " with " + needed
 	case !Blocking(reason), reason == "other", reason == Reserved, reason == waitsForMember, reason == Offline && detail != "" && PlainDetail(detail) != noAnswer:
 		return ""
 	case usual:
 		return trouble.cure
 	}
 	return checkPanel
+}
+
+// rollsIn returns the two rolls that a Brother QL names if it has the wrong one. It has no display that could ask for a roll.
+func rollsIn(reason, detail string) (needed, loaded string) {
+	if rolls, ok := strings.CutPrefix(detail, "the job needs "); ok && reason == "media-needed" {
+		needed, loaded, _ = strings.Cut(rolls, ", but the printer has ")
+	}
+	return needed, loaded
 }
 
 // PlainDetail rewords the detail of an [Offline] device. A network error becomes "does not answer", and any advice after it stays.

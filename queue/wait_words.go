@@ -97,6 +97,9 @@ func (s *State) Wait(id uint64) Wait {
 	}
 	if d := w.device; d != nil && !d.Stopped && w.other == nil && w.cause != "" && w.cause != waitExpired {
 		x.Summary = cmp.Or(Trouble(d.shownReason()), x.Summary)
+		if needed, loaded := rollsIn(d.newestTrouble()); loaded != "" && d == j.device {
+			x.Summary = "needs " + needed + ", not " + loaded
+		}
 	}
 	if j.state() == Pending && host != j.printer.home() && j.Reserved == 0 && !j.isCheck() {
 		x.Sentence = "redirected to " + host.Name + ": " + x.Sentence
