@@ -146,9 +146,17 @@ func (l *loop) worker(id uint64) *worker {
 	return w
 }
 
+func (l *loop) cores(yield func(*Core) bool) {
+	for _, w := range l.workers {
+		if !yield(w.core) {
+			return
+		}
+	}
+}
+
 // step asks the core of a device what to do next, and does it.
 func (l *loop) step(w *worker) {
-	l.compareRefusals(w.core)
+	w.core.CompareRefusals(l.cores)
 	l.steps.Add(1) // one event may release many devices, and each may take seconds
 	l.expectSite(w)
 	l.noteUnfinished(w)

@@ -1,6 +1,7 @@
 package printer
 
 import (
+	"iter"
 	"time"
 
 	"printq/internal/ticket"
@@ -34,7 +35,7 @@ type rollRefusal struct {
 	need  rollNeed
 	until time.Time
 
-	// The loop sets these from the other devices of the pool.
+	// CompareRefusals sets these from the other devices of the pool.
 	waitsElsewhere bool // one of them has a job with this need, and has refused it too
 	maySwap        bool // one of them has refused a job with another need, so it may have the roll for this one
 }
@@ -68,15 +69,16 @@ func sameRoll(a, b device.State) bool {
 	return a.Drawing.QL == b.Drawing.QL && a.Learned == b.Learned && a.About == b.About
 }
 
-// compareRefusals tells a device that has refused a job what the other devices of its pool have refused.
-func (l *loop) compareRefusals(c *Core) {
+// CompareRefusals tells a device that has refused a job what the other devices of its pool have refused.
+// Call it before Step, with the cores of all devices.
+func (c *Core) CompareRefusals(all iter.Seq[*Core]) {
 	own := &c.wrongRoll
 	if own.err == nil {
 		return
 	}
 	own.waitsElsewhere, own.maySwap = false, false
-	for _, w := range l.workers {
-		switch other := w.core; {
+	for other := range all {
+		switch {
 		case other == c, other.wrongRoll.err == nil, other.drive.Printer != c.drive.Printer:
 		case other.wrongRoll.need != own.need:
 			own.maySwap = true

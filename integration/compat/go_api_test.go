@@ -55,6 +55,7 @@ var decided = []string{
 	"./integration/emulator.Thermal.StartDelays",
 	"./integration/emulator.Thermal.USB",
 	"./integration/emulator.Thermal.Wide",
+	"./printer.(*Core).CompareRefusals",
 	"./printer/device.Drawing.QL",
 	"./printer/render.Sheet.QL",
 	"./printer/render/encode.Setup.QL",

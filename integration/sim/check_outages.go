@@ -42,6 +42,9 @@ func (h *committedLog) observeEnd(old *queue.Drive, w *queue.Work) {
 	a.ended, a.recorded = h.last(), int(j.Attempts[i].Printed)
 	h.endLabels(j.Id, a, j.Attempts[i])
 	a.pagesPerUnit = w.Pages / w.Units
+	if a.tray.roll.refused == w.Attempt && j.Attempts[i].Outcome == "yielded" {
+		h.w.counts.add("roll: job given back")
+	}
 	if a.tray.broken() {
 		h.w.counts.add("attempt ended at a broken device: " + j.Attempts[i].Outcome)
 	}

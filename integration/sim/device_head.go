@@ -48,6 +48,10 @@ func (t *tray) printOnHead(r request) {
 		t.answer(r, t.execute(r))
 		return
 	}
+	if err := t.checkRoll(r.op); err != nil {
+		t.answer(r, printer.Result{ID: r.op.ID, Err: err})
+		return
+	}
 	t.head.unwanted = false
 	if t.beginUnit(r); r.inRun() {
 		t.joinRun(r)

@@ -27,6 +27,7 @@ type tray struct {
 	rolledBackAt uint64
 	behind       bool
 	outage
+	roll           roll
 	identity       string
 	fence          device.Fence
 	highestToken   queue.Token // the highest one under which it accepted a request
@@ -66,6 +67,9 @@ func (w *World) addTray(kind DeviceKind) int {
 	w.place(t)
 	t.limitJobs()
 	t.attach()
+	if w.plan.Rolls {
+		t.attendRoll(0)
+	}
 	w.trays = append(w.trays, t)
 	return number
 }
@@ -238,6 +242,7 @@ func (t *tray) execute(r request) printer.Result {
 			Mark: f.Mark, Epoch: w.mutant.epoch(f.Epoch), Cluster: f.Cluster, High: f.High, Identity: t.identity, Formats: w.formats(t),
 			TakesAhead: t.headWindow() > 0,
 		}
+		t.openRoll(&result.State)
 		result.State.Traces, result.State.AllTraces = t.recall(r.op.Opening)
 	case printer.CloseAttempt:
 		result.Err = w.mutant.close(f, r.op.Closing)

@@ -174,8 +174,17 @@ func (s *simDriver) revoke() {
 	}
 }
 
+func (s *simDriver) cores(yield func(*printer.Core) bool) {
+	for _, id := range s.deviceIDs() {
+		if !yield(s.handlers[id].core) {
+			return
+		}
+	}
+}
+
 // step asks a device's core what to do next, and does it.
 func (s *simDriver) step(h *deviceHandler) {
+	h.core.CompareRefusals(s.cores)
 	todo := h.core.Step(epoch.Add(s.w.now))
 	term := s.term
 	s.w.vigil.noteDecisions(h.tray, len(todo.Decisions))

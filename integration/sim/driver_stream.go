@@ -39,6 +39,10 @@ func (s *simDriver) beginPlain(h *deviceHandler, x *execution, p *plainPrinter, 
 		p.checkSet(op, op.From, op.To)
 		x.sent, x.acknowledged, x.out = op.From, op.From, op.From
 		x.to, x.slides = op.To, op.MaySlide && p.slides()
+		if err := p.tray.checkRoll(op); err != nil {
+			s.finish(h, x, printer.Result{ID: op.ID, Sent: x.progress(), Err: err})
+			return
+		}
 		if s.w.plan.Ahead {
 			if x.capacity = p.capacity(); !s.join(h, x) {
 				return
@@ -84,13 +88,14 @@ func (s *simDriver) dial(h *deviceHandler, x *execution, p *plainPrinter, r requ
 			result := printer.Result{ID: op.ID}
 			if p.maybeDistrust(); op.Kind == printer.OpenDevice {
 				result.State = p.state()
+				p.tray.openRoll(&result.State)
 				result.State.Drain = drained()
 				result.State.Drain.Intact = intact()
 				p.tellRestart(h, op.Opening, &result.State)
 				p.checkDue(op.Opening.Batch, &result.State)
 			} else if p.distrusted && h.drive.Class == queue.Counted {
 				result.Err = fmt.Errorf("%w: the label count is no longer trusted", device.ErrRefused)
-			} else {
+			} else if result.Err = p.tray.checkRoll(op); result.Err == nil {
 				result = p.ready(op)
 				l.countDue, l.bootID = p.counter, result.Ready.BootID
 			}

@@ -24,6 +24,8 @@ type Plan struct {
 	Labels bool `json:",omitempty"`
 	// Lasers makes the blind printers PJL lasers without a counter. It needs the newest Version.
 	Lasers bool `json:",omitempty"`
+	// Rolls makes blind printers and heads Brother QLs, and each job needs one of three rolls. It needs the newest Version.
+	Rolls bool `json:",omitempty"`
 	// Mechanics gives the printers that take streams a paper path, and lets the windows of counted ones slide.
 	Mechanics bool `json:",omitempty"`
 	// Ahead lets jobs of one sheet follow each other into the printers (rule R36), and single labels slide. It needs Mechanics.
