@@ -154,7 +154,7 @@ func (l *List) finishQueue(q *cupsQueue) {
 			l.warn(q.Place, "the resolution %s is not imported: printq renders square dots, at 203 dpi unless the device has dpi=", resolution)
 		}
 	}
-	if speaks := uri.Get(q.Cells[deviceColumn], "speaks"); speaks != "" {
+	if speaks, _, _ := strings.Cut(uri.Get(q.Cells[deviceColumn], "speaks"), ","); speaks != "" {
 		q.Cells[deviceColumn] = l.withQuirks(q.Row, q.Cells[deviceColumn], q.model, speaks)
 	}
 	if q.speaks != "" && q.speaks != "ql" && len(q.ppd.defaults) > 0 && q.ppd.defaults["Resolution"] == "" && !uri.Has(q.Cells[deviceColumn], "dpi") {

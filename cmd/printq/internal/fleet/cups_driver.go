@@ -4,6 +4,7 @@ import (
 	"regexp"
 	"slices"
 	"strconv"
+	"strings"
 
 	"printq/internal/device/quirk"
 	"printq/internal/ticket"
@@ -35,6 +36,23 @@ func (p ppd) officeLanguage() string {
 // qlDriver matches the name of a driver for a Brother QL. Such a printer reports its model and roll by SNMP.
 var qlDriver = regexp.MustCompile(`(?i)\bBrother.*\bQL-?\d`)
 
+// qlNeedsStatus is the warning for a QL that cannot be asked. The driver's paper size is no substitute, because a QL drops labels for another roll.
+const qlNeedsStatus = "printq renders for a Brother QL only if it knows the roll: turn on SNMP at the printer, and change the device to socket://HOST?status=ql"
+
+// rollOptions returns the options for the driver of a label or receipt printer. Other brands use Epson's and Zebra's drivers, and may
+// print status queries. A known Star model gets the queries, as it does from detection.
+func rollOptions(driver, speaks string, canAsk bool) []string {
+	languages := quirk.Languages(driver, "star")
+	if !slices.Contains(languages, speaks) {
+		return []string{"speaks=" + speaks}
+	}
+	options := []string{"speaks=" + strings.Join(languages, ",")}
+	if canAsk {
+		options = append(options, "status=star")
+	}
+	return options
+}
+
 // languageOptions returns the options of a device that stand in for the driver of a queue, and sets q.speaks and q.color. A
 // printer that can be asked knows its languages better than an office driver does.
 func (l *List) languageOptions(q *cupsQueue, canAsk bool) []string {
@@ -43,7 +61,9 @@ func (l *List) languageOptions(q *cupsQueue, canAsk bool) []string {
 	case q.model == "":
 	case q.speaks != "":
 		l.warnOfLabels(q)
-		return []string{"speaks=" + q.speaks}
+		return rollOptions(q.model, q.speaks, canAsk)
+	case qlDriver.MatchString(q.model):
+		l.warn(q.Place, qlNeedsStatus)
 	case !canAsk && office != "":
 		options := []string{"speaks=" + office}
 		if q.color = p.attributes["ColorDevice"] == "True" && office != "pcl"; q.color {

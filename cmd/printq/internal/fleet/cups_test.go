@@ -53,10 +53,16 @@ func TestDriverLanguages(t *testing.T) {
 
 func TestStarDriver(t *testing.T) {
 	for model, want := range map[string]string{
-		"Star TSP100 Cutter": "socket://h?speaks=star&dpi=203", "Star MCP21": "socket://h?speaks=starprnt&dpi=203&media=58mm", "Star SP742": "socket://h",
+		"Star TSP100 Cutter":       "socket://h?speaks=star&status=star&dpi=203",
+		"Star MCP21":               "socket://h?speaks=starprnt&status=star&dpi=203&media=58mm",
+		"Star TSP700II (TSP743II)": "socket://h?speaks=star,starprnt&status=star&dpi=203",
+		"Star TSP143":              "lpd://h/lp?speaks=star&dpi=203",
+		"Star TSP650II ESC/POS":    "socket://h?speaks=escpos&dpi=180",
+		"Star SP742":               "socket://h",
 	} {
-		row, said := importQueue(t, "DeviceURI socket://h\nMakeModel "+model, offer("PageSize", "X72MMY200MM"))
-		windows := new(List).withDriver(&Row{Cells: map[string]string{driverColumn: model}}, "socket://h")
+		address, _, _ := strings.Cut(want, "?")
+		row, said := importQueue(t, "DeviceURI "+address+"\nMakeModel "+model, offer("PageSize", "X72MMY200MM"))
+		windows := new(List).withDriver(&Row{Cells: map[string]string{driverColumn: model}}, address)
 		if row.Cells[deviceColumn] != want || windows != want {
 			t.Errorf("%s is %s from CUPS and %s from Windows: %s", model, row.Cells[deviceColumn], windows, said)
 		}
@@ -64,6 +70,11 @@ func TestStarDriver(t *testing.T) {
 }
 
 func TestQLDriver(t *testing.T) {
+	for _, address := range []string{"lpd://h/BINARY_P1", "socket://h?snmp=false"} {
+		if _, said := importQueue(t, "DeviceURI "+address+"\nMakeModel Brother QL-720NW", offer("PageSize", "62x29mm")); !strings.Contains(said, "?status=ql") {
+			t.Errorf("%s: %s", address, said)
+		}
+	}
 	for model, want := range map[string]string{"Brother QL-820NWB Foomatic/ptouch-ql": "socket://h?status=ql", "Zebra QL 420": "socket://h", "Brother PT-P700": "socket://h"} {
 		row, said := importQueue(t, "DeviceURI socket://h\nMakeModel "+model, offer("PageSize", "62x29mm", "Resolution", "300dpi"))
 		windows := new(List).withDriver(&Row{Cells: map[string]string{driverColumn: model}}, "socket://h")

@@ -110,8 +110,10 @@ func (l *List) withDriver(r *Row, device string) string {
 	case driver == "", device != uri.Base(device), scheme != "socket" && scheme != "lpd":
 	case qlDriver.MatchString(driver) && scheme == "socket":
 		return uri.With(device, "status", "ql")
+	case qlDriver.MatchString(driver):
+		l.warn(r.Place, qlNeedsStatus)
 	case speaks != "":
-		return l.withModel(r, uri.With(device, "speaks", speaks), speaks)
+		return l.withModel(r, uri.WithAll(device, rollOptions(driver, speaks, scheme == "socket")...), speaks)
 	default:
 		l.warn(r.Place, "its driver is not imported: if printq cannot ask the printer for its language, add ?speaks= to the device, and dpi= for labels")
 	}
