@@ -2,7 +2,8 @@
 //
 // It never sends a byte that an unknown printer might print. It asks by IPP, SNMP and Star's discovery protocol, which do not print, and then opens empty
 // connections to the raw and LPD ports. Only a printer whose IEEE 1284 device ID lists PJL is asked in PJL, and only a Zebra whose ID lists
-// ZPL is asked in ZPL. A device that the cluster drives is not contacted at all.
+// ZPL is asked in ZPL. Only a printer that sends Star's status unasked gets a query of Star's.
+// A device that the cluster drives is not contacted at all.
 //
 // The URIs that it proposes keep to the same rule: each names the printer's language, and none leads to a PJL query at a printer that is not
 // known to speak PJL.

@@ -1,10 +1,12 @@
 package detect
 
 import (
+	"io"
 	"net"
 	"testing"
 
 	"printq/integration/emulator"
+	"printq/internal/device/star"
 )
 
 // These printers have no SNMP agent.
@@ -38,5 +40,38 @@ func TestStarDiscovery(t *testing.T) {
 		want(t, "model", d.Model, "Star "+c.model)
 		want(t, c.model, d.Device+" "+d.Promise+d.Ask, c.want)
 		want(t, "sent", r.sent(), "")
+	}
+}
+
+// By default, the agent of a site may not use the discovery port.
+func TestStarOnItsRawPort(t *testing.T) {
+	const status = "\x23\x86\x00\x00\x00\x00\x00\x00\x00\x00\x00"
+	for _, c := range []struct{ greeting, answer, sent, want string }{
+		{status, status + "\x1b#*,mC-Print3 Ver2.4\n\x00", star.AskVersion, "Star mC-Print3: socket://RAW?status=star&speaks=starprnt&dpi=203"},
+		{status, "\x1b#*,POP10Ver1.0\n\x00", star.AskVersion, "Star POP10: socket://RAW?status=star&speaks=starprnt&dpi=203&media=58mm"},
+		{status, "", star.AskVersion, "Star printer: language"},
+		{"\x14\x00\x00\x0f", "", "", ": language"}, // ESC/POS
+		{"", "", "", ": language"},
+	} {
+		r := newRig(t)
+		port, number := r.startTrap()
+		_, r.Ports.Star = r.startTrap()
+		r.Ports.Raw = number
+		r.allow(at(number))
+		sent := make(chan string, 1)
+		go func() {
+			conn, err := port.Accept()
+			if err != nil {
+				return
+			}
+			defer conn.Close()
+			io.WriteString(conn, c.greeting)
+			query, _ := io.ReadAll(io.LimitReader(conn, int64(len(star.AskVersion))))
+			io.WriteString(conn, c.answer)
+			sent <- string(query)
+		}()
+		d := r.detect("127.0.0.1")
+		want(t, "result", d.Model+": "+d.Device+d.Ask, c.want)
+		want(t, "sent", <-sent, c.sent)
 	}
 }

@@ -68,8 +68,8 @@ func (s *survey) run(ctx context.Context) {
 	}
 	if s.raw = s.noteConnection("raw TCP", s.ports.Raw, rawErr); s.raw {
 		defer raw.Close()
-		if len(s.id.commands) == 0 && len(s.queues) == 0 && s.ports.Star != 0 {
-			s.askStar(ctx)
+		if len(s.id.commands) == 0 && len(s.queues) == 0 && s.ports.Star != 0 && !s.askStar(ctx) {
+			s.listenForStar(raw)
 		}
 		s.query(ctx, raw)
 	}

@@ -14,6 +14,8 @@ const (
 	AskStatus = "\x1b\x06\x01"
 	// AskInOrder is answered once the printer has read everything before it as commands.
 	AskInOrder = endCounter + "\x00\x00\x00"
+	// AskVersion is ESC # *. The answer repeats those bytes, and names the model and its firmware. Graphic Mode does not list it.
+	AskVersion = "\x1b#*\n\x00"
 	// EndDocument is ESC GS ETX 4. After ESC GS ETX 3 and an error, the printer discards all data up to this command.
 	EndDocument = endCounter + "\x04\x00\x00"
 	// AutomaticOn and AutomaticOff are ESC RS a. In between, the printer sends its status at each change.

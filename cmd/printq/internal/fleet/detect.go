@@ -111,8 +111,11 @@ func (l *List) grantOne(w wish, findings map[siteHost]Finding) {
 		case w.guess == "" && found.Detection != nil && found.Detection.InUse:
 			l.refuse(w.Row, "%s: to share its device, name that printer in alias_of instead", cause)
 			return
+		case w.guess == "" && IsStar(found.Detection):
+			l.refuse(w.Row, "%s: it is a Star printer, so write %s, and add &speaks=starprnt for an mC-Print, mPOP or TSP100IV", cause, socketWith(place, w.site, "status=star"))
+			return
 		case w.guess == "" && found.Detection != nil && found.Detection.Ask != "":
-			l.refuse(w.Row, "%s: write a device URI that names it, such as %s for receipts, or use printq printer add --kind", cause, receiptsAt(place, w.site))
+			l.refuse(w.Row, "%s: write a device URI that names it, such as %s for receipts, or use printq printer add --kind", cause, socketWith(place, w.site, "speaks=escpos"))
 			return
 		case w.guess == "":
 			l.refuse(w.Row, "%s: write a device URI instead, such as %s", cause, SocketAt(place, w.site))
@@ -142,8 +145,13 @@ func withCounterOf(found, device string) string {
 
 func hasAutoWindow(device string) bool { return strings.EqualFold(uri.Get(device, "window"), "auto") }
 
-func receiptsAt(address, site string) string {
-	return uri.With(SocketAt(address, site), "speaks", "escpos")
+func socketWith(address, site, option string) string {
+	return uri.WithAll(SocketAt(address, site), option)
+}
+
+// IsStar reports whether detection has found a Star printer, but not its language. d may be nil.
+func IsStar(d *api.Detection) bool {
+	return d != nil && d.Ask != "" && strings.HasPrefix(d.Model, "Star ")
 }
 
 // withQuirks adds the options that a model needs to a device.

@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"printq/cmd/printq/internal/cli"
+	"printq/cmd/printq/internal/fleet"
 	"printq/http/api"
 	"printq/internal/device/field"
 	"printq/internal/device/language"
@@ -55,7 +56,10 @@ func completeDevice(ctx context.Context, a *cli.App, device string, d *api.Detec
 			device = uri.With(device, "site", f.site)
 		}
 		if k == nil {
-			if !a.Interactive() {
+			if !a.Interactive() && fleet.IsStar(d) {
+				return "", cli.Usage("a Star printer answers at %s, but its language is not known, so nothing was added: add --kind star for %s, or --kind starprnt for %s",
+					d.Address, findKind("star").Words, findKind("starprnt").Words)
+			} else if !a.Interactive() {
 				return "", cli.Usage("a printer answers at %s, but does not tell its language, so nothing was added: say what it is with --kind %s", d.Address, kindNames())
 			}
 			why := fmt.Sprintf("%s answers at %s, but does not tell its language.", cmp.Or(d.Model, "A printer"), d.Address)
