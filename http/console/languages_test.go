@@ -17,7 +17,7 @@ func TestPrinterLanguagesAreGenerated(t *testing.T) {
 	const file = "web/printer-languages.js"
 	want := "// Code generated from internal/device/language by go test ./http/console -rewrite. DO NOT EDIT.\n\nexport const languages = [\n"
 	for _, l := range language.Table {
-		want += fmt.Sprintf("  { keyword: %q, title: %q, hint: %q, format: %q, paper: %q },\n", l.Keyword, l.Title, l.Hint, l.Format, l.Paper)
+		want += fmt.Sprintf("  { keyword: %q, title: %q, hint: %q, format: %q, paper: %q, needsSize: %t },\n", l.Keyword, l.Title, l.Hint, l.Format, l.Paper, l.NeedsLabelSize())
 	}
 	want += "];\n\n/** @type {Record<string, string>} The keywords for the other names that a URI may have. */\nexport const synonyms = {\n"
 	for _, l := range language.Table {
@@ -28,7 +28,7 @@ func TestPrinterLanguagesAreGenerated(t *testing.T) {
 	want += "};\n\n/** What a person can say about a printer, and the query of its socket: URI. */\nexport const socketKinds = [\n"
 	for _, k := range language.Kinds {
 		device, _ := quirk.Apply("socket://h?"+strings.Join(k.Options("socket"), "&"), "", k.Language)
-		want += fmt.Sprintf("  { title: %q, query: %q, paper: %q },\n", k.Title, strings.TrimPrefix(device, "socket://h?"), language.Named(k.Language).Paper)
+		want += fmt.Sprintf("  { title: %q, query: %q },\n", k.Title, strings.TrimPrefix(device, "socket://h?"))
 	}
 	want += "];\n"
 	if *rewrite {

@@ -103,14 +103,21 @@ function Found({ found }) {
     ["Guarantee", chosen && promiseOf(chosen.promise)],
     ["Notes", chosen?.note],
   ];
-  const options = new URLSearchParams(device.split("?")[1]);
-  const speaks = (options.get("status") ?? options.get("speaks"))?.split(",")[0];
-  const lacksSize = !options.has("media") && speaks !== "ql" && languages.some((l) => l.keyword === speaks && l.paper === "labels");
   return html`<div aria-live="polite"><${Facts} facts=${facts}/></div>
     <label class="field"><span>Connection</span><select name="device" required onChange=${typing(setDevice)}>
       ${!found.device && html`<option value="">Choose one</option>`}${candidates.map(option)}</select>
       ${found.device && candidates.length > 1 && !found.languages?.includes("ql") && html`<small>The first has the strongest guarantee.</small>`}</label>
-    ${lacksSize && html`<${LabelSize}/>`}`;
+    ${lacksSize(device) && html`<${LabelSize}/>`}`;
+}
+
+/**
+ * Whether a person has to give the size of a device's labels.
+ * @param {string} device
+ */
+function lacksSize(device) {
+  const options = new URLSearchParams(device.split("?")[1]);
+  const speaks = (options.get("status") ?? options.get("speaks"))?.split(",")[0];
+  return !options.has("media") && languages.some((l) => l.keyword === speaks && l.needsSize);
 }
 
 /**
@@ -123,7 +130,7 @@ function Unknown({ found, address }) {
   const choices = socketKinds.map(({ title, query }) => [title, `${socket}?${query}`]);
   if (!found.ask) choices.unshift(["Office printer (IPP, AirPrint)", `ipp://${host}/ipp/print`]);
   const [device, setDevice] = useState("");
-  const labels = socketKinds.some(({ query, paper }) => paper === "labels" && query !== "status=ql" && device === `${socket}?${query}`);
+  const labels = lacksSize(device);
   return html`${!found.ask && found.tried && html`<${Facts} facts=${found.tried.map(({ what, result }) => [what, result])}/>`}
     <label class="field"><span>Type</span><select name="device" required onChange=${typing(setDevice)}>
       <option value="">Choose one</option>${choices.map(([text, uri]) => html`<option value=${uri}>${text}</option>`)}</select>

@@ -82,7 +82,7 @@ const resolution = {
   name: "dpi",
   title: "Resolution",
   help: "In dpi, such as 203, 300 or 600. Labels and receipts print at the wrong size unless it matches the printer. Leave it empty for the default.",
-  show: (d) => (d.dpi ? `${d.dpi} dpi` : d.paper === "labels" && d.language !== "ql" ? "Default (203 dpi)" : "Default"),
+  show: (d) => (d.dpi ? `${d.dpi} dpi` : languages.some((l) => l.keyword === d.language && l.needsSize) ? "Default (203 dpi)" : "Default"),
 };
 
 /**

@@ -1,17 +1,17 @@
 // Code generated from internal/device/language by go test ./http/console -rewrite. DO NOT EDIT.
 
 export const languages = [
-  { keyword: "pcl", title: "PCL", hint: "most office printers", format: "application/vnd.hp-pcl", paper: "sheets" },
-  { keyword: "pclxl", title: "PCL XL", hint: "also called PCL 6", format: "application/vnd.hp-pclxl", paper: "sheets" },
-  { keyword: "ps", title: "PostScript", hint: "", format: "application/postscript", paper: "sheets" },
-  { keyword: "pdf", title: "PDF", hint: "", format: "application/pdf", paper: "sheets" },
-  { keyword: "zpl", title: "ZPL", hint: "Zebra label printers", format: "application/vnd.zebra-zpl", paper: "labels" },
-  { keyword: "epl", title: "EPL", hint: "older Zebra and Eltron label printers", format: "application/vnd.eltron-epl", paper: "labels" },
-  { keyword: "tspl", title: "TSPL", hint: "TSC label printers", format: "application/vnd.tsc-tspl", paper: "labels" },
-  { keyword: "escpos", title: "ESC/POS", hint: "receipt printers", format: "application/vnd.escpos", paper: "receipts" },
-  { keyword: "star", title: "Star raster", hint: "Star TSP100 to TSP100III, TSP650 and TSP700", format: "application/vnd.star.raster", paper: "receipts" },
-  { keyword: "starprnt", title: "StarPRNT", hint: "Star mC-Print, mPOP and TSP100IV", format: "application/vnd.star.starprnt", paper: "receipts" },
-  { keyword: "ql", title: "Brother QL", hint: "Brother label printers", format: "application/vnd.brother-ql", paper: "labels" },
+  { keyword: "pcl", title: "PCL", hint: "most office printers", format: "application/vnd.hp-pcl", paper: "sheets", needsSize: false },
+  { keyword: "pclxl", title: "PCL XL", hint: "also called PCL 6", format: "application/vnd.hp-pclxl", paper: "sheets", needsSize: false },
+  { keyword: "ps", title: "PostScript", hint: "", format: "application/postscript", paper: "sheets", needsSize: false },
+  { keyword: "pdf", title: "PDF", hint: "", format: "application/pdf", paper: "sheets", needsSize: false },
+  { keyword: "zpl", title: "ZPL", hint: "Zebra label printers", format: "application/vnd.zebra-zpl", paper: "labels", needsSize: true },
+  { keyword: "epl", title: "EPL", hint: "older Zebra and Eltron label printers", format: "application/vnd.eltron-epl", paper: "labels", needsSize: true },
+  { keyword: "tspl", title: "TSPL", hint: "TSC label printers", format: "application/vnd.tsc-tspl", paper: "labels", needsSize: true },
+  { keyword: "escpos", title: "ESC/POS", hint: "receipt printers", format: "application/vnd.escpos", paper: "receipts", needsSize: false },
+  { keyword: "star", title: "Star raster", hint: "Star TSP100 to TSP100III, TSP650 and TSP700", format: "application/vnd.star.raster", paper: "receipts", needsSize: false },
+  { keyword: "starprnt", title: "StarPRNT", hint: "Star mC-Print, mPOP and TSP100IV", format: "application/vnd.star.starprnt", paper: "receipts", needsSize: false },
+  { keyword: "ql", title: "Brother QL", hint: "Brother label printers", format: "application/vnd.brother-ql", paper: "labels", needsSize: false },
 ];
 
 /** @type {Record<string, string>} The keywords for the other names that a URI may have. */
@@ -34,13 +34,13 @@ export const synonyms = {
 
 /** What a person can say about a printer, and the query of its socket: URI. */
 export const socketKinds = [
-  { title: "Office printer (PCL)", query: "speaks=pcl&pjl=off", paper: "sheets" },
-  { title: "Zebra label printer (ZPL)", query: "status=zpl&count=on", paper: "labels" },
-  { title: "Other label printer, with TSPL", query: "speaks=tspl", paper: "labels" },
-  { title: "Other label printer, with ZPL", query: "speaks=zpl&poll=off", paper: "labels" },
-  { title: "Older label printer (EPL)", query: "speaks=epl", paper: "labels" },
-  { title: "Receipt printer (ESC/POS)", query: "speaks=escpos&dpi=180", paper: "receipts" },
-  { title: "Star TSP100 to TSP100III, TSP650 or TSP700", query: "status=star", paper: "receipts" },
-  { title: "Star mC-Print, mPOP or TSP100IV", query: "speaks=starprnt&status=star", paper: "receipts" },
-  { title: "Brother QL label printer", query: "status=ql", paper: "labels" },
+  { title: "Office printer (PCL)", query: "speaks=pcl&pjl=off" },
+  { title: "Zebra label printer (ZPL)", query: "status=zpl&count=on" },
+  { title: "Other label printer, with TSPL", query: "speaks=tspl" },
+  { title: "Other label printer, with ZPL", query: "speaks=zpl&poll=off" },
+  { title: "Older label printer (EPL)", query: "speaks=epl" },
+  { title: "Receipt printer (ESC/POS)", query: "speaks=escpos&dpi=180" },
+  { title: "Star TSP100 to TSP100III, TSP650 or TSP700", query: "status=star" },
+  { title: "Star mC-Print, mPOP or TSP100IV", query: "speaks=starprnt&status=star" },
+  { title: "Brother QL label printer", query: "status=ql" },
 ];
