@@ -1,6 +1,7 @@
 package main
 
 import (
+	"slices"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -93,7 +94,7 @@ func checkUsage(c *cobra.Command) {
 		c.Args = cobra.ArbitraryArgs
 		c.RunE = func(c *cobra.Command, args []string) error {
 			if len(args) > 0 {
-				return cli.Usage("%s has no command %q: see %s --help", c.CommandPath(), args[0], c.CommandPath())
+				return cli.Usage("%s has no command %q: %s", c.CommandPath(), args[0], adviceFor(c, args[0]))
 			}
 			return c.Help()
 		}
@@ -101,4 +102,15 @@ func checkUsage(c *cobra.Command) {
 	for _, sub := range c.Commands() {
 		checkUsage(sub)
 	}
+}
+
+// adviceFor says what to type instead of an unknown command below c.
+func adviceFor(c *cobra.Command, typed string) string {
+	synonyms := []string{"rm", "remove", "delete"}
+	for _, sub := range c.Commands() {
+		if slices.Contains(synonyms, typed) && slices.Contains(synonyms, sub.Name()) {
+			return "did you mean " + sub.CommandPath() + "?"
+		}
+	}
+	return "see " + c.CommandPath() + " --help"
 }
