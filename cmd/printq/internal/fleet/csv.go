@@ -136,6 +136,9 @@ func (l *List) readCSV(file, text string) error {
 		case isBlank(cells), slices.Equal(cells, header):
 		default:
 			l.addCells(row, columns, cells)
+			if !row.refused && strings.Contains(s.lines[line-1], starLanguages) && !strings.Contains(strings.Join(cells, " "), starLanguages) {
+				l.refuse(row, "the comma in %s separates two cells: put the device in quotes", starLanguages)
+			}
 			if s.next > line { // a quote that is closed by chance would hide rows
 				l.warn(row.Place, "a quoted cell has several lines, which are read as one")
 			}
@@ -143,6 +146,9 @@ func (l *List) readCSV(file, text string) error {
 	}
 	return nil
 }
+
+// starLanguages is the option for a Line Mode printer. Without quotes, its second half would become the next setting.
+const starLanguages = "speaks=star,starprnt"
 
 var oneLine = strings.NewReplacer("\n", " ", "\t", " ")
 

@@ -20,6 +20,14 @@ func read(t *testing.T, text string) *List {
 	return l
 }
 
+func TestCommaBetweenStarLanguages(t *testing.T) {
+	for device, refused := range map[string]bool{`socket://h?speaks=star,starprnt`: true, `"socket://h?speaks=star,starprnt"`: false} {
+		if row := read(t, "name,device,location\na,"+device+",\n").Rows[0]; row.refused != refused {
+			t.Errorf("%s: got %+v", device, row)
+		}
+	}
+}
+
 func TestSpreadsheets(t *testing.T) {
 	const plain = "name,device,location\na,tray:/a,\"Küche, 2; €\"\n"
 	utf16, _ := unicode.UTF16(unicode.LittleEndian, unicode.UseBOM).NewEncoder().String("name\tinfo2\tdevice\tlocation\r\na\t\ttray:/a\tKüche, 2; €\r\n")
