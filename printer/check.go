@@ -21,7 +21,7 @@ import (
 // check runs a check, and then proposes its end.
 func (p *planner) check(w *queue.Work) {
 	if end := p.session.checked; end != nil {
-		p.end(w, &queuepb.Done{Failure: end.Failure, FailureValues: end.FailureValues, Check: end.Check})
+		p.end(w, &queuepb.Done{Failure: end.Failure, FailureValues: end.FailureValues, Check: end.Check, Torn: end.Torn})
 		return
 	}
 	p.trouble, p.retry = trouble{}, backoff{} // the person sees what the printer lacks
@@ -33,11 +33,11 @@ func checkEnd(op *Operation, r Result) *queuepb.Done {
 	err := r.Err
 	switch {
 	case err == nil:
-		return &queuepb.Done{Check: r.checked}
+		return &queuepb.Done{Check: r.checked, Torn: r.torn}
 	case op.aborted, errors.Is(err, ErrNotLeader), errors.Is(err, context.Canceled):
 		return &queuepb.Done{Failure: queue.CheckInterrupted}
 	}
-	return &queuepb.Done{Failure: queue.CheckFailed, FailureValues: []string{truncate(strings.ToValidUTF8(err.Error(), "?"))}}
+	return &queuepb.Done{Failure: queue.CheckFailed, FailureValues: []string{truncate(strings.ToValidUTF8(err.Error(), "?"))}, Torn: r.torn}
 }
 
 // runCheck hands the printer to Options.Check.
@@ -51,6 +51,7 @@ func (w *worker) runCheck(ctx context.Context, d *Driver, op *Operation, r *Resu
 		p.Drawing, p.Holds = *op.testPages, leads
 		p.Torn, p.TornBytes = op.Work.Torn, op.Work.TornBytes
 		p.Finished = func(result *queuepb.CheckResult) { r.checked = result }
+		p.LeavesTorn = func(torn bool) { r.torn = &torn }
 		dial := p.Dial
 		p.URI, p.Dial = w.uri, func(limited context.Context) (io.ReadWriteCloser, error) {
 			if err := leads(); err != nil {

@@ -156,6 +156,7 @@ type Result struct {
 	overwrites bool                 // as in labelUnits
 	traits     *queue.Traits        // of a stream that was used; else nil
 	checked    *queuepb.CheckResult // RunCheck
+	torn       *bool                // RunCheck: as in queuepb.Done
 }
 
 // makesUnits reports whether the units are made from the document, and are not parts of its bytes.

@@ -135,12 +135,13 @@ func (t *transition) interruptCheck(j *job) {
 
 // checkDone takes the driver's word that a check is over.
 func (t *transition) checkDone(j *job, m *queuepb.Done) error {
+	d := j.device
 	switch {
 	case proto.Size(m.Check) > maxCheckResult:
 		return refuse("report-too-long")
 	case m.Failure == "":
 		if r := m.Check; r != nil {
-			j.device.LastCheck = &queuepb.CheckResult{Result: r.Result, Problems: r.Problems, Promise: r.Promise, Time: t.time}
+			d.LastCheck = &queuepb.CheckResult{Result: r.Result, Problems: r.Problems, Promise: r.Promise, Time: t.time}
 		}
 		t.endCheck(j, Completed, reasonCompleted)
 	case m.Failure == CheckInterrupted:
@@ -149,6 +150,11 @@ func (t *transition) checkDone(j *job, m *queuepb.Done) error {
 		return refuse("report-too-long")
 	default:
 		t.endCheck(j, Aborted, CheckFailed, m.FailureValues...)
+	}
+	if m.Torn != nil { // this replaces what noteTorn has assumed
+		if d.Torn = *m.Torn; !d.Torn {
+			d.TornBytes = 0
+		}
 	}
 	t.writeChecked(j)
 	return nil

@@ -236,13 +236,20 @@ func TestInterruptedCheckMayLeaveATornReceipt(t *testing.T) {
 	for _, c := range []struct {
 		version uint32
 		failure string
+		says    *bool
 		torn    bool
-	}{{OwnerVersion, CheckInterrupted, true}, {OwnerVersion, "", false}, {PaperVersion, CheckInterrupted, false}} {
+	}{
+		{OwnerVersion, CheckInterrupted, nil, true},
+		{OwnerVersion, CheckInterrupted, new(false), false},
+		{OwnerVersion, "", nil, false},
+		{OwnerVersion, "", new(true), true},
+		{PaperVersion, CheckInterrupted, nil, false},
+	} {
 		w := checkable(t)
 		w.raise(c.version)
 		w.must(checkOf("q", 2))
 		d := w.Drive(2)
-		done := &queuepb.Done{Device: 2, Token: d.Token.message(), Attempt: d.Work.Attempt, Failure: c.failure}
+		done := &queuepb.Done{Device: 2, Token: d.Token.message(), Attempt: d.Work.Attempt, Failure: c.failure, Torn: c.says}
 		w.must(w.tag(&queuepb.Command{Body: &queuepb.Command_Done{Done: done}}))
 		if got := w.devices[2].Torn; got != c.torn {
 			t.Errorf("%+v: torn is %v", c, got)

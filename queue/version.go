@@ -175,6 +175,7 @@ var since = map[protoreflect.FullName]uint32{
 	"printq.queue.v1.Submit.retried_within": OwnerVersion,
 
 	"printq.queue.v1.Done.check": OwnerVersion,
+	"printq.queue.v1.Done.torn":  OwnerVersion,
 
 	"printq.queue.v1.Intake.layered":     OwnerVersion,
 	"printq.queue.v1.Intake.cuts_groups": OwnerVersion,

@@ -42,6 +42,8 @@ type Printer struct {
 	// Torn and TornBytes are as in device.Job.
 	Torn      bool
 	TornBytes int64
+	// LeavesTorn is told at the end whether the next job has to cut first. It is not called if that is uncertain, and may be nil.
+	LeavesTorn func(bool)
 
 	// IPP is set instead of Dial for an IPP printer. Holds then returns an error once no further job may be sent.
 	IPP   IPP

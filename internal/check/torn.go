@@ -26,12 +26,22 @@ func (c *checker) cutTornJob() string {
 // cutTornSheet cuts off the last sheet if it may be incomplete. It connects again, because a power cut can end a connection unnoticed.
 func (c *checker) cutTornSheet() {
 	commands := dialect.Receipts[c.drawing.Format]
+	if commands == nil {
+		return
+	}
+	switch {
+	case c.dialed.IsZero(): // nothing was sent
+		c.leaveTorn(c.printer.Torn)
+	case !c.printed.IsZero() && c.unconfirmed == 0 && c.drawing.Cut: // the confirmation follows the last sheet's cut
+		c.leaveTorn(false)
+	}
 	mayBeTorn := c.unconfirmed > 0 && (c.confirms || c.err != nil || c.link == nil)
-	if commands == nil || !mayBeTorn || c.ctx.Err() != nil {
+	if !mayBeTorn || c.ctx.Err() != nil {
 		return
 	}
 	l, err := dial(c.ctx, c.printer, c.dialect)
 	if err != nil {
+		c.leaveTorn(true)
 		c.person.Tell("If a part of a test receipt is still in the printer, feed it out and tear it off.")
 		return
 	}
@@ -41,4 +51,10 @@ func (c *checker) cutTornSheet() {
 	}
 	l.send(commands.CutOff)
 	_ = wait.Sleep(c.ctx, quietTime) // some printers drop the data of a client that closes at once
+}
+
+func (c *checker) leaveTorn(torn bool) {
+	if c.printer.LeavesTorn != nil {
+		c.printer.LeavesTorn(torn)
+	}
 }

@@ -61,11 +61,28 @@ func TestTornSheetIsCutOff(t *testing.T) {
 					o.p.DuringPage(1, func() { o.p.PowerOff(); o.p.PowerOn() })
 				}
 				o.says(askStray, "stop")
-				o.run(t)
+				nextCuts := true
+				o.printer.LeavesTorn = func(torn bool) { nextCuts = torn }
+				if o.run(t); nextCuts != torn {
+					t.Errorf("%s: torn: %t, the next job cuts: %t", uri, torn, nextCuts)
+				}
 				if cut := strings.HasSuffix(sent.String(), dialect.Receipts[o.printer.Drawing.Format].CutOff); cut != torn {
 					t.Errorf("%s: torn: %t, cut off: %t", uri, torn, cut)
 				}
 			})
 		}
+	}
+}
+
+func TestStopBeforeTheStartChangesNothing(t *testing.T) {
+	for _, torn := range []bool{false, true} {
+		withOwner(t, emulator.EpsonTMT88V, epson, func(t *testing.T, o *owner) {
+			after := !torn
+			o.printer.Torn, o.printer.LeavesTorn = torn, func(torn bool) { after = torn }
+			o.says(askStart, "stop")
+			if o.run(t); after != torn {
+				t.Errorf("torn: %t before, %t after", torn, after)
+			}
+		})
 	}
 }

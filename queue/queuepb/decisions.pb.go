@@ -1134,7 +1134,9 @@ type Done struct {
 	// With unclear: labels were removed from the printer's buffer, as in device.Sent.
 	Cleared bool `protobuf:"varint,13,opt,name=cleared,proto3" json:"cleared,omitempty"`
 	// For a check that ran to its end.
-	Check         *CheckResult `protobuf:"bytes,20,opt,name=check,proto3" json:"check,omitempty"`
+	Check *CheckResult `protobuf:"bytes,20,opt,name=check,proto3" json:"check,omitempty"`
+	// For a check: whether a part of a receipt may be left on the roll. Absent: the check cannot tell.
+	Torn          *bool `protobuf:"varint,21,opt,name=torn,proto3,oneof" json:"torn,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -1272,6 +1274,13 @@ func (x *Done) GetCheck() *CheckResult {
 		return x.Check
 	}
 	return nil
+}
+
+func (x *Done) GetTorn() bool {
+	if x != nil && x.Torn != nil {
+		return *x.Torn
+	}
+	return false
 }
 
 // Intent announces units to a device without a fence, before their first byte is sent. What was not announced cannot
@@ -2327,7 +2336,7 @@ const file_decisions_proto_rawDesc = "" +
 	"\x04part\x18\x06 \x01(\rR\x04part\x12\x1b\n" +
 	"\tonly_sent\x18\a \x01(\bR\bonlySent\x12\x12\n" +
 	"\x04room\x18\b \x01(\rR\x04room\x12\x1a\n" +
-	"\breported\x18\t \x01(\rR\breported\"\xd8\x03\n" +
+	"\breported\x18\t \x01(\rR\breported\"\xfa\x03\n" +
 	"\x04Done\x12\x16\n" +
 	"\x06device\x18\x01 \x01(\x04R\x06device\x12,\n" +
 	"\x05token\x18\x02 \x01(\v2\x16.printq.queue.v1.TokenR\x05token\x12\x18\n" +
@@ -2345,8 +2354,10 @@ const file_decisions_proto_rawDesc = "" +
 	"\afurther\x18\v \x01(\rR\afurther\x12\x14\n" +
 	"\x05sides\x18\f \x01(\rR\x05sides\x12\x18\n" +
 	"\acleared\x18\r \x01(\bR\acleared\x122\n" +
-	"\x05check\x18\x14 \x01(\v2\x1c.printq.queue.v1.CheckResultR\x05checkB\x0f\n" +
-	"\r_part_at_most\"\xa7\x02\n" +
+	"\x05check\x18\x14 \x01(\v2\x1c.printq.queue.v1.CheckResultR\x05check\x12\x17\n" +
+	"\x04torn\x18\x15 \x01(\bH\x01R\x04torn\x88\x01\x01B\x0f\n" +
+	"\r_part_at_mostB\a\n" +
+	"\x05_torn\"\xa7\x02\n" +
 	"\x06Intent\x12\x16\n" +
 	"\x06device\x18\x01 \x01(\x04R\x06device\x12,\n" +
 	"\x05token\x18\x02 \x01(\v2\x16.printq.queue.v1.TokenR\x05token\x12\x18\n" +
