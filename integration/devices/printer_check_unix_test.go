@@ -158,7 +158,7 @@ func (x *checkup) hasRecord(want bool) {
 	if _, err := os.Stat(x.record); (err == nil) != want {
 		x.Fatalf("the record: %v", err)
 	}
-	if out := harness.Command(x.ctx, x.T, "printer", "check", "--replay", x.record); want && (out.Code != 0 || !strings.Contains(out.Stdout, "verdict ")) {
+	if out := harness.Command(x.ctx, x.T, "printer", "check", "--replay", x.record); want && (out.Code != 0 || !regexp.MustCompile(`(?m)^(verdict|promise) `).MatchString(out.Stdout)) {
 		x.Errorf("replay: %+v", out)
 	}
 }

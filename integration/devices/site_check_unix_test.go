@@ -96,6 +96,15 @@ func openShop(ctx context.Context, t *testing.T, c *harness.Cluster) *shopLine {
 	return line
 }
 
+// hasSiteRecord checks that the record says that the printer is at a site, but not where.
+func (x *checkup) hasSiteRecord() {
+	x.Helper()
+	x.hasRecord(true)
+	if record, _ := os.ReadFile(x.record); strings.Contains(string(record), "shop") || strings.Contains(string(record), "127.0") || !strings.Contains(string(record), `"at_site":true`) {
+		x.Errorf("the record is\n%s", record)
+	}
+}
+
 func TestDetectionAndCheckAtASite(t *testing.T) {
 	t.Parallel()
 	ctx := harness.Within(t, 4*time.Minute)
@@ -126,10 +135,7 @@ func TestDetectionAndCheckAtASite(t *testing.T) {
 		x.obey("Which numbers")
 		x.ends(0, "serves one connection at a time", "The printer answers printq's questions")
 		x.frees(c.Client, waiting, check, "completed", "job-completed-successfully")
-		x.hasRecord(true)
-		if record, _ := os.ReadFile(x.record); strings.Contains(string(record), "shop") || strings.Contains(string(record), "127.0") || !strings.Contains(string(record), `"at_site":true`) {
-			t.Errorf("the record is\n%s", record)
-		}
+		x.hasSiteRecord()
 	})
 	t.Run("over IPP", func(t *testing.T) {
 		p := press.IPP(t, "office", emulator.IPPOptions{}, false)
@@ -142,7 +148,7 @@ func TestDetectionAndCheckAtASite(t *testing.T) {
 		if j, err := c.WaitJob(ctx, waiting, harness.Ended); err != nil || j.State != "completed" || len(p.Pages()) != 2 {
 			t.Fatalf("the next job is %+v, %v", j, err)
 		}
-		x.hasRecord(true)
+		x.hasSiteRecord()
 	})
 	t.Run("Ctrl-C", func(t *testing.T) {
 		x := start(t, "canceled")

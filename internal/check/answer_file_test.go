@@ -48,3 +48,26 @@ func TestOldAnswerFiles(t *testing.T) {
 		})
 	}
 }
+
+// A script that was written for release 0.13 may run on a terminal. Whatever it types at the offer, it gets the result of that release.
+func TestOfferAtATerminal(t *testing.T) {
+	const silence = "(nothing)"
+	for _, typed := range []string{silence, "", "yes", "no", "skip", "2 3", "ALL"} {
+		withOwner(t, goodPrinters[tsc], tsc, func(t *testing.T, o *owner) {
+			o.says(askStart, OfferSteps)
+			o.says(askPaperOut, skip)
+			o.says(askOpen, skip)
+			o.instead[askMore] = func(ctx context.Context) (string, error) {
+				if typed == silence {
+					<-ctx.Done()
+				}
+				return typed, ctx.Err()
+			}
+			record, err := o.run(t)
+			all := typed == "ALL"
+			if err != nil || (record.Version > firstVersion) != all || (len(record.step(stepRunOut).sent()) > 0) != all {
+				t.Errorf("%q: error %v, version %d:\n%s", typed, err, record.Version, &o.heard)
+			}
+		})
+	}
+}

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"net"
+	"os"
 	"slices"
 	"testing"
 	"testing/synctest"
@@ -122,4 +123,18 @@ func TestIPPSendsNothingWithoutTheDevice(t *testing.T) {
 			t.Errorf("got %v with %d jobs", err, len(p.Jobs()))
 		}
 	})
+}
+
+// An agent keeps no record of the jobs of an IPP printer, so the promise is the same at a site.
+func TestIPPPromiseAtASite(t *testing.T) {
+	file, err := os.Open("testdata/emulator-ipp.json")
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer file.Close()
+	record, err := Read(file)
+	want := Judge(record).Promise
+	if record.AtSite = true; err != nil || Judge(record).Promise != want {
+		t.Errorf("got %q and %v, want %q", Judge(record).Promise, err, want)
+	}
 }

@@ -183,7 +183,7 @@ func (j *judge) withoutQueries() map[string]string {
 }
 
 func (j *judge) advise(p promise.Promise, options map[string]string) Verdict {
-	if j.AtSite {
+	if j.AtSite && j.dialect != overIPP { // an agent only forwards IPP
 		p = p.BehindHead()
 	}
 	return Verdict{Findings: j.findings, Promise: p.Keyword(), Sentence: p.Sentence(), Options: options}

@@ -59,6 +59,7 @@ const (
 	askInterrupt = "interrupt"
 	askUnplug    = "unplug"
 	askPlugIn    = "plug-in"
+	askMore      = "more"
 	askCopies    = "copies"
 	askDrawer    = "drawer"
 	askRunOut    = "run-out"
@@ -80,9 +81,16 @@ const (
 	speed = "speed"
 )
 
-// AllSteps is a choice of the question that starts a check, and may be combined with any other answer to that question.
-// It adds the everyday jobs. They need this request, because their questions would break existing scripts and answer files.
-const AllSteps = "all"
+// These are choices of the question that starts a check, and may be combined with any other answer to that question.
+// The everyday jobs need one of them, because their questions would break existing scripts and answer files.
+const (
+	// AllSteps adds the everyday jobs.
+	AllSteps = "all"
+	// OfferSteps is for a terminal, where either a person or a script may be typing. The check offers the everyday jobs after its other steps.
+	OfferSteps = "offer"
+)
+
+func isStepsChoice(word string) bool { return word == AllSteps || word == OfferSteps }
 
 const (
 	// answerTime is how long the person may take for one answer.
@@ -132,10 +140,14 @@ func (c *checker) yes(id, text string) bool {
 func (c *checker) ask(q Question) Event {
 	q.Text = c.words(q.Text)
 	for range maxTries {
-		line := strings.ToLower(strings.TrimSpace(c.listen(q)))
-		if slices.Contains(q.Choices, AllSteps) {
-			c.allSteps = slices.Contains(strings.Fields(line), AllSteps)
-			line = strings.Join(slices.DeleteFunc(strings.Fields(line), func(word string) bool { return word == AllSteps }), " ")
+		line, answered := c.listen(q, answerTime)
+		if !answered {
+			c.fail(fmt.Errorf("nobody has answered for %.0f minutes", answerTime.Minutes()))
+		}
+		if words := strings.Fields(line); slices.Contains(q.Choices, AllSteps) {
+			c.offersSteps = slices.Contains(words, OfferSteps)
+			c.allSteps = slices.Contains(words, AllSteps) || c.offersSteps && c.needsLatestVersion()
+			line = strings.Join(slices.DeleteFunc(words, isStepsChoice), " ")
 		}
 		if line == "stop" {
 			c.fail(ErrStopped)
@@ -154,10 +166,10 @@ func (c *checker) ask(q Question) Event {
 	return Event{}
 }
 
-// listen returns the line that the person types.
-func (c *checker) listen(q Question) string {
+// listen returns the line that the person types within the limit, in lower case.
+func (c *checker) listen(q Question, limit time.Duration) (line string, ok bool) {
 	if c.err != nil {
-		return ""
+		return "", false
 	}
 	ctx, cancel := context.WithCancel(c.ctx)
 	var (
@@ -170,13 +182,13 @@ func (c *checker) listen(q Question) string {
 		answer, err = c.person.Ask(ctx, q)
 		answered.Store(true)
 	})
-	if !c.watch(answerTime, answered.Load) {
-		c.fail(fmt.Errorf("nobody has answered for %.0f minutes", answerTime.Minutes()))
-	}
+	ok = c.watch(limit, answered.Load)
 	cancel()
-	asking.Wait()
+	if asking.Wait(); !ok {
+		return "", false
+	}
 	c.fail(err)
-	return answer.Text
+	return strings.ToLower(strings.TrimSpace(answer.Text)), err == nil
 }
 
 // understand returns the event for a line in lower case, or what is wrong with the line.
@@ -188,7 +200,7 @@ func understand(q Question, line string, sent []int) (e Event, problem string) {
 	}
 	line = strings.NewReplacer("/", "", "-", "", " ", "", ".", "", `"`, "").Replace(line) // as in ESC/POS
 	e.Answer = cmp.Or(map[string]string{"": done, "ok": done, "y": yes, "n": no, "s": skip}[line], line)
-	if !slices.Contains(q.Choices, e.Answer) || e.Answer == AllSteps { // ask has removed that word, unless it was misspelled
+	if !slices.Contains(q.Choices, e.Answer) || isStepsChoice(e.Answer) { // ask has removed that word, unless it was misspelled
 		return e, fmt.Sprintf("That is not one of the answers (%s). To end the check, type stop.", q.Hint)
 	}
 	return e, ""

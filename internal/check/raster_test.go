@@ -96,6 +96,9 @@ func TestStarAndQL(t *testing.T) {
 				if verdict.Promise != v.promise || verdict.URI(v.uri) != v.uri+v.query || notGood(verdict) != v.findings {
 					t.Errorf("got %s, %s\n%s\n%s", verdict.URI(v.uri), notGood(verdict), shown(verdict), file)
 				}
+				if replayed := verdict.URI(mustRead(t, file).URI()); strings.Contains(replayed, "speaks=starprnt") != (v.uri == mcPrint) {
+					t.Errorf("a replay proposes %s", replayed)
+				}
 				if mustOpen(t, verdict.URI(v.uri)); v.kept && *rewrite {
 					golden(t, "testdata/emulator-"+v.name+".json", file)
 				}

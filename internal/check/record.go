@@ -18,6 +18,8 @@ type Record struct {
 	Blind bool `json:"blind,omitempty"`
 	// Language is the name of a dialect, or ipp. It is empty if the check ended before that was known.
 	Language string `json:"language,omitempty"`
+	// StarPRNT says that a Star printer got its sheets in that language, and not in raster mode.
+	StarPRNT bool   `json:"starprnt,omitempty"`
 	Model    string `json:"model,omitempty"`
 	Firmware string `json:"firmware,omitempty"`
 	// Finished says that the check was not broken off.

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"printq/internal/device/dialect"
+	"printq/internal/device/language"
 )
 
 const (
@@ -36,10 +37,9 @@ func Run(ctx context.Context, p Printer, person Person) (Record, error) {
 	ctx, abort := context.WithCancelCause(ctx)
 	defer abort(nil)
 	c := &checker{ctx: ctx, printer: p, person: person, began: time.Now(), line: line{ping: p.Ping}, receipts: map[int]bool{}}
-	c.record = Record{Date: c.began.UTC().Format(time.DateOnly), Device: scheme}
+	c.record = Record{Date: c.began.UTC().Format(time.DateOnly), Device: scheme, AtSite: p.Ping != nil || options.Has("site")}
 	lineError := func() error { return nil }
 	if p.Ping != nil {
-		c.record.AtSite = true
 		lineError = c.line.follow(ctx, abort)
 	}
 	c.run(spoken(options, p.Speaks))
@@ -57,7 +57,7 @@ func Run(ctx context.Context, p Printer, person Person) (Record, error) {
 // lowestVersion returns the lowest version that fits the record, so that older programs can read it.
 func (c *checker) lowestVersion() int {
 	switch {
-	case c.allSteps, c.dialect == overIPP, c.dialect == dialect.Star, c.dialect == dialect.QL:
+	case c.allSteps, c.needsLatestVersion():
 		return Version
 	case c.wantsSpeed():
 		return speedVersion
@@ -65,6 +65,11 @@ func (c *checker) lowestVersion() int {
 		return siteVersion
 	}
 	return firstVersion
+}
+
+// needsLatestVersion reports whether this kind of printer was added together with the everyday jobs, so that no older script can exist for it.
+func (c *checker) needsLatestVersion() bool {
+	return c.dialect == overIPP || c.dialect == dialect.Star || c.dialect == dialect.QL
 }
 
 // run is the whole procedure. It leaves no connection open.
@@ -77,11 +82,11 @@ func (c *checker) run(speaks []string) {
 	}
 	if c.err == nil && c.first(speaks) {
 		c.experiment()
-		if c.allSteps {
+		if c.wantsAllSteps() {
 			c.everydayJobs()
 		}
 	}
-	if c.allSteps && c.drawing.Format != "" && len(c.record.step(stepFirst).seen()) > 0 {
+	if c.drawing.Format != "" && len(c.record.step(stepFirst).seen()) > 0 && c.wantsAllSteps() {
 		c.rendered() // last, because a printer that cannot read the page may not recover
 	}
 	if c.link != nil {
@@ -149,11 +154,12 @@ func (c *checker) introduce(known *dialect.Dialect) {
 	}
 	if c.err == nil {
 		c.record.Language, c.drawing = c.dialect.Name, drawingFor(c.dialect, c.printer.Drawing)
+		c.record.StarPRNT = c.drawing.Format == language.StarPRNT
 		text := "Turn the printer on, load {paper}, and take away anything that it has printed."
 		if c.dialect != overIPP && c.dialect != dialect.QL {
 			text += "\nThe check begins with some questions to the printer. A printer that does not know one may print it as a line of stray text."
 		}
-		c.ask(c.offerSpeed(Question{ID: askStart, Text: text, Hint: "press Enter", Choices: []string{done, AllSteps}}))
+		c.ask(c.offerSpeed(Question{ID: askStart, Text: text, Hint: "press Enter", Choices: []string{done, AllSteps, OfferSteps}}))
 	}
 }
 

@@ -3,12 +3,44 @@ package check
 import (
 	"fmt"
 	"slices"
+	"time"
 
 	"printq/internal/device/dialect"
 )
 
 // runOutJobs is how many jobs are sent while the paper runs out.
 const runOutJobs = 3
+
+// offerTime is how long the person has to accept the everyday jobs.
+const offerTime = time.Minute
+
+// wantsAllSteps reports whether to print the everyday jobs, and offers them once if that was requested.
+// No answer to an earlier question accepts the offer, and silence declines it. So a script that does not know the offer still gets its result.
+func (c *checker) wantsAllSteps() bool {
+	if c.allSteps || !c.offersSteps {
+		return c.allSteps
+	}
+	c.offersSteps = false
+	defer func(finished Step) { *c.step() = finished }(*c.step()) // what the printer reports meanwhile belongs to no step
+	q := Question{
+		ID: askMore, Hint: "all or skip", Choices: []string{AllSteps, skip},
+		Text: "The remaining steps try everyday jobs, such as a rendered page. To continue with them, type all within one minute.",
+	}
+	for range maxTries {
+		line, answered := c.listen(q, offerTime)
+		if line == "stop" {
+			c.fail(ErrStopped)
+		}
+		if c.allSteps = line == AllSteps; c.allSteps {
+			return true
+		}
+		if !answered || slices.Contains([]string{skip, "s", no, "n"}, line) {
+			break
+		}
+	}
+	c.tell("The everyday jobs are left out.")
+	return false
+}
 
 // everydayJobs tries the kinds of jobs that firmware is known to treat differently.
 func (c *checker) everydayJobs() {

@@ -128,3 +128,12 @@ func (v Verdict) changes(current string) map[string]string {
 	}
 	return wanted
 }
+
+// URI returns the URI of the checked device without its status options. The address is a placeholder, because a record has none.
+func (r Record) URI() string {
+	device := map[string]string{"socket": "socket://HOST", "file": "file:PATH", "ipp": "ipp://HOST/PATH"}[r.Device]
+	if r.StarPRNT {
+		return uri.With(device, "speaks", "starprnt")
+	}
+	return device
+}

@@ -30,8 +30,8 @@ type checker struct {
 	printer Printer
 	person  Person
 	dialect *dialect.Dialect
-	// allSteps says that the person has asked for the everyday jobs.
-	allSteps bool
+	// allSteps says that the person has asked for the everyday jobs, and offersSteps that they are still to be offered.
+	allSteps, offersSteps bool
 	// postScript says that a PJL printer gets its sheets in PostScript.
 	postScript bool
 	drawing    device.Drawing

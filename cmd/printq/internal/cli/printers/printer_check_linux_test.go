@@ -15,7 +15,7 @@ import (
 	"printq/http/client"
 )
 
-func TestOnlyATerminalAsksForAllSteps(t *testing.T) {
+func TestOnlyATerminalIsOfferedAllSteps(t *testing.T) {
 	terminal, err := os.Open("/dev/ptmx")
 	if err != nil {
 		t.Skip(err)
@@ -38,9 +38,9 @@ func TestOnlyATerminalAsksForAllSteps(t *testing.T) {
 		stdin         io.Reader
 		choices, want string
 	}{
-		"terminal":     {terminal, "done speed all", "speed all"},
+		"terminal":     {terminal, "done speed all offer", "speed offer"},
 		"older leader": {terminal, "done speed", "speed"},
-		"answer file":  {strings.NewReader(""), "done speed all", "speed"},
+		"answer file":  {strings.NewReader(""), "done speed all offer", "speed"},
 	} {
 		talk := checkTalk{app: &cli.App{Stdin: c.stdin}, client: member, open: &api.CheckStep{Choices: strings.Fields(c.choices)}}
 		if err := talk.answer(t.Context(), "speed"); err != nil {

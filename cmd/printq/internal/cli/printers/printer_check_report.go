@@ -105,7 +105,7 @@ func replayCheck(a *cli.App, path string) error {
 		return fmt.Errorf("%s: %w", path, err)
 	}
 	report := checkReport{Verdict: check.Judge(record)}
-	report.Proposed = report.URI(map[string]string{"socket": "socket://HOST", "file": "file:PATH", "ipp": "ipp://HOST/PATH"}[record.Device]) // a record has no address
+	report.Proposed = report.URI(record.URI())
 	return cli.PrintOne(a, report, report.write)
 }
 

@@ -131,8 +131,8 @@ func (t *checkTalk) answer(ctx context.Context, line string) error {
 	if t.open == nil {
 		return nil
 	}
-	if t.app.Keyboard() != nil && slices.Contains(t.open.Choices, check.AllSteps) { // a script has to ask for them itself
-		line += " " + check.AllSteps
+	if t.app.Keyboard() != nil && slices.Contains(t.open.Choices, check.OfferSteps) { // an answer file has to ask for them itself
+		line += " " + check.OfferSteps
 	}
 	r := &client.Request{Method: http.MethodPost, Path: t.path + "/answer", Repeatable: true}
 	err := t.client.Call(ctx, r, api.CheckAnswer{Step: t.open.Number, Text: strings.Join(strings.Fields(line), " ")}, nil)
