@@ -17,7 +17,11 @@ func TestPrinterLanguagesAreGenerated(t *testing.T) {
 	const file = "web/printer-languages.js"
 	want := "// Code generated from internal/device/language by go test ./http/console -rewrite. DO NOT EDIT.\n\nexport const languages = [\n"
 	for _, l := range language.Table {
-		want += fmt.Sprintf("  { keyword: %q, title: %q, hint: %q, format: %q, paper: %q, needsSize: %t },\n", l.Keyword, l.Title, l.Hint, l.Format, l.Paper, l.NeedsLabelSize())
+		size := ""
+		if l.NeedsLabelSize() {
+			size = ", needsSize: true"
+		}
+		want += fmt.Sprintf("  { keyword: %q, title: %q, hint: %q, format: %q, paper: %q%s },\n", l.Keyword, l.Title, l.Hint, l.Format, l.Paper, size)
 	}
 	want += "];\n\n/** @type {Record<string, string>} The keywords for the other names that a URI may have. */\nexport const synonyms = {\n"
 	for _, l := range language.Table {

@@ -1,17 +1,17 @@
 // Code generated from internal/device/language by go test ./http/console -rewrite. DO NOT EDIT.
 
 export const languages = [
-  { keyword: "pcl", title: "PCL", hint: "most office printers", format: "application/vnd.hp-pcl", paper: "sheets", needsSize: false },
-  { keyword: "pclxl", title: "PCL XL", hint: "also called PCL 6", format: "application/vnd.hp-pclxl", paper: "sheets", needsSize: false },
-  { keyword: "ps", title: "PostScript", hint: "", format: "application/postscript", paper: "sheets", needsSize: false },
-  { keyword: "pdf", title: "PDF", hint: "", format: "application/pdf", paper: "sheets", needsSize: false },
+  { keyword: "pcl", title: "PCL", hint: "most office printers", format: "application/vnd.hp-pcl", paper: "sheets" },
+  { keyword: "pclxl", title: "PCL XL", hint: "also called PCL 6", format: "application/vnd.hp-pclxl", paper: "sheets" },
+  { keyword: "ps", title: "PostScript", hint: "", format: "application/postscript", paper: "sheets" },
+  { keyword: "pdf", title: "PDF", hint: "", format: "application/pdf", paper: "sheets" },
   { keyword: "zpl", title: "ZPL", hint: "Zebra label printers", format: "application/vnd.zebra-zpl", paper: "labels", needsSize: true },
   { keyword: "epl", title: "EPL", hint: "older Zebra and Eltron label printers", format: "application/vnd.eltron-epl", paper: "labels", needsSize: true },
   { keyword: "tspl", title: "TSPL", hint: "TSC label printers", format: "application/vnd.tsc-tspl", paper: "labels", needsSize: true },
-  { keyword: "escpos", title: "ESC/POS", hint: "receipt printers", format: "application/vnd.escpos", paper: "receipts", needsSize: false },
-  { keyword: "star", title: "Star raster", hint: "Star TSP100 to TSP100III, TSP650 and TSP700", format: "application/vnd.star.raster", paper: "receipts", needsSize: false },
-  { keyword: "starprnt", title: "StarPRNT", hint: "Star mC-Print, mPOP and TSP100IV", format: "application/vnd.star.starprnt", paper: "receipts", needsSize: false },
-  { keyword: "ql", title: "Brother QL", hint: "Brother label printers", format: "application/vnd.brother-ql", paper: "labels", needsSize: false },
+  { keyword: "escpos", title: "ESC/POS", hint: "receipt printers", format: "application/vnd.escpos", paper: "receipts" },
+  { keyword: "star", title: "Star raster", hint: "Star TSP100 to TSP100III, TSP650 and TSP700", format: "application/vnd.star.raster", paper: "receipts" },
+  { keyword: "starprnt", title: "StarPRNT", hint: "Star mC-Print, mPOP and TSP100IV", format: "application/vnd.star.starprnt", paper: "receipts" },
+  { keyword: "ql", title: "Brother QL", hint: "Brother label printers", format: "application/vnd.brother-ql", paper: "labels" },
 ];
 
 /** @type {Record<string, string>} The keywords for the other names that a URI may have. */
