@@ -34,6 +34,7 @@ function read(uri, { status }) {
   return {
     uri,
     paper: speaks?.paper ?? "sheets",
+    needsSize: speaks?.needsSize,
     detected: languages.filter((l) => formats.includes(l.format)).map((l) => l.title),
     address: base.replace(/^\w+:(\/\/([^/]*@)?)?/, ""),
     language: speaks?.keyword === "zpl" && options.status ? "zebra" : (speaks?.keyword ?? ""),
@@ -82,7 +83,7 @@ const resolution = {
   name: "dpi",
   title: "Resolution",
   help: "In dpi, such as 203, 300 or 600. Labels and receipts print at the wrong size unless it matches the printer. Leave it empty for the default.",
-  show: (d) => (d.dpi ? `${d.dpi} dpi` : languages.some((l) => l.keyword === d.language && l.needsSize) ? "Default (203 dpi)" : "Default"),
+  show: (d) => (d.dpi ? `${d.dpi} dpi` : d.needsSize ? "Default (203 dpi)" : "Default"),
 };
 
 /**
