@@ -11,7 +11,6 @@ import (
 	"strings"
 	"time"
 
-	"printq/internal/device/escpos"
 	"printq/internal/device/star"
 )
 
@@ -55,7 +54,7 @@ var starVersion = regexp.MustCompile(`\x1b#\*,?([ -~]+?)Ver`)
 // status to each new client. Only a printer that has done so is asked for its model.
 func (s *survey) listenForStar(raw net.Conn) {
 	_ = raw.SetDeadline(time.Now().Add(starTimeout))
-	if star.Read(io.LimitReader(raw, maxAnswers), func(a escpos.Answer) bool { return a.Kind != escpos.WholeStatus }) != nil {
+	if !star.BeginsWithStatus(raw) {
 		return
 	}
 	_ = raw.SetDeadline(time.Now().Add(queryTimeout / 2))

@@ -50,7 +50,8 @@ func TestStarOnItsRawPort(t *testing.T) {
 		{status, status + "\x1b#*,mC-Print3 Ver2.4\n\x00", star.AskVersion, "Star mC-Print3: socket://RAW?status=star&speaks=starprnt&dpi=203"},
 		{status, "\x1b#*,POP10Ver1.0\n\x00", star.AskVersion, "Star POP10: socket://RAW?status=star&speaks=starprnt&dpi=203&media=58mm"},
 		{status, "", star.AskVersion, "Star printer: language"},
-		{"\x14\x00\x00\x0f", "", "", ": language"}, // ESC/POS
+		{"\x14\x00\x00\x0f", "", "", ": language"},     // ESC/POS
+		{"Online          \r\n", "", "", ": language"}, // the e and the spaces have the fixed bits of a status
 		{"", "", "", ": language"},
 	} {
 		r := newRig(t)

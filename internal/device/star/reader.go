@@ -2,6 +2,7 @@ package star
 
 import (
 	"bufio"
+	"bytes"
 	"io"
 	"slices"
 
@@ -40,6 +41,13 @@ func Read(from io.Reader, take func(escpos.Answer) bool) error {
 			return nil
 		}
 	}
+}
+
+// BeginsWithStatus reports whether an unknown printer's first bytes are a status block. Text can have the same fixed bits, but no zero byte.
+func BeginsWithStatus(from io.Reader) bool {
+	var first bytes.Buffer
+	err := Read(io.TeeReader(io.LimitReader(from, maxBlock), &first), func(a escpos.Answer) bool { return a.Kind != escpos.WholeStatus })
+	return err == nil && slices.Contains(first.Bytes(), 0)
 }
 
 const minBlock, maxBlock = 7, 15
