@@ -32,6 +32,20 @@ func (c *checker) useRoll() {
 	c.yes(askRoll, fmt.Sprintf("printq detects a roll of %v. Is that the roll in the printer?", p.Roll))
 }
 
+// resetQL returns the reset before a test label, if it gets one. A reset also erases whole labels, and those of earlier jobs may still be
+// in the printer until the person has seen the first test label.
+func (c *checker) resetQL() string {
+	first := c.printed.IsZero()
+	if c.dialect != dialect.QL || first && !c.printer.Torn {
+		return ""
+	}
+	if first {
+		c.tell(fmt.Sprintf("An earlier job was interrupted. Waiting %.0f seconds for its labels. Ignore them when you answer the questions.", ql.StartTime.Seconds()))
+		c.watch(ql.StartTime, nil)
+	}
+	return ql.Reset
+}
+
 func (j *judge) roll() (result, text string) {
 	switch j.step(stepFirst).answer(askRoll).Answer {
 	case yes:

@@ -2,6 +2,7 @@ package check
 
 import (
 	"context"
+	"io"
 	"slices"
 	"strings"
 	"testing"
@@ -106,6 +107,26 @@ func TestStarAndQL(t *testing.T) {
 					golden(t, "testdata/conversation-ql.txt", o.heard.String())
 				}
 			})
+		})
+	}
+}
+
+func TestQLKeepsTheLabelOfAnEarlierJob(t *testing.T) {
+	model := emulator.BrotherQL820NWB
+	model.Thermal.USB, model.Thermal.StartDelays[0] = true, ql.StartTime
+	for _, tornBytes := range []int{0, 500} {
+		withOwner(t, model, "file:/dev/usb/lp0?speaks=ql&media=62x29mm", func(t *testing.T, o *owner) {
+			label, _ := renderedSheet(o.printer.Drawing, 9, false)
+			conn, _ := o.printer.Dial(t.Context())
+			io.WriteString(conn, label+label[:tornBytes])
+			conn.Close()
+			o.printer.Torn = tornBytes > 0
+			o.says(askSeen, "stop")
+			o.run(t)
+			time.Sleep(time.Minute)
+			if n := len(o.p.Pages()); n != 2 {
+				t.Errorf("after %d bytes of a torn label: got %d labels, want 2", tornBytes, n)
+			}
 		})
 	}
 }

@@ -290,6 +290,7 @@ func (c *checker) print(j dialect.Job) {
 	if c.err == nil && c.dialect.NoFonts && j.Rendered == nil {
 		c.fail(c.render(&j))
 	}
+	reset := c.resetQL()
 	if c.polling && c.record.asksBySNMP() { // no query would have shown that a restart has ended the connection
 		c.hangUp()
 	}
@@ -301,7 +302,7 @@ func (c *checker) print(j dialect.Job) {
 		return
 	}
 	j.Receipts, j.PostScript = c.confirms, c.postScript
-	if c.link == nil || !c.link.send(c.dialect.Job(j)) {
+	if c.link == nil || !c.link.send(reset+c.dialect.Job(j)) {
 		c.fail(errors.New("the printer no longer takes data: check its cables, turn it off and on, and run the check again"))
 	}
 	c.unconfirmed = j.Sheets[len(j.Sheets)-1]

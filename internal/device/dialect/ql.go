@@ -40,11 +40,11 @@ func qlState(block []byte) *State {
 			when(first&0x04 != 0, "media-jam", "cutter is jammed"),
 			when(second&0x01 != 0, "media-needed", "it has dropped a label for another roll: open and close its cover"),
 			when(first&^(inUse|fan)|second != 0 || kind == failed || kind == turnedOff, "other", "an error: switch it off and on"),
-			when(!roll.Known(), "media-needed", "it has "+roll.String()+", which printq does not support")),
+			when(!roll.Known(), "media-needed", "it has "+roll.String()+", which printq does not support: load a roll of another size")),
 		Busy: phase != 0 || kind == completed || first&inUse != 0,
 		QL:   ql.Printer{Model: ql.ModelOf(string(block[3:5])), Roll: roll},
 	}
 }
 
-// qlJob has one label, because the beginning of the next one would cancel it.
-func qlJob(j Job) string { return ql.Reset + j.Rendered[j.Sheets[0]] }
+// qlJob has one label, because a QL gets one label at a time.
+func qlJob(j Job) string { return j.Rendered[j.Sheets[0]] }
