@@ -3,6 +3,7 @@ package ql
 import (
 	"fmt"
 	"image"
+	"strings"
 	"testing"
 )
 
@@ -62,6 +63,35 @@ func TestLabelFitsItsRoll(t *testing.T) {
 		s.Scan(Printer{"QL-1100", roll}.Label(image.Pt(732, 100), func(int, int) bool { return true }))
 		if s.Labels != 1 || s.Finish() != nil || s.Needed != (Roll{}) {
 			t.Errorf("%v: %+v", roll, s)
+		}
+	}
+}
+
+// Each document has two labels, with the commands in the order in which that program writes them.
+func TestScannerReadsOtherPrograms(t *testing.T) {
+	const (
+		info  = "\x1biz\xce\x0a\x3e\x00\x02\x00\x00\x00\x00\x00"
+		rows  = "Zg\x00\x02\xa7\x1a"
+		label = info + "\x1biM\x40\x1biA\x01\x1biK\x08\x1bid\x23\x00M\x02" + rows
+	)
+	twice := func(label string) string { return label + "\x0c" + label + "\x1a" }
+	for program, data := range map[string]string{
+		"brother_ql":    rasterMode + Reset + rasterMode + strings.Repeat("\x1biS"+label+"\x1a", 2),
+		"thermal-label": rasterMode + Reset + twice(rasterMode+"\x1biS"+label),
+		"LPrint":        Reset + "\x1biS" + rasterMode + "\x1biD\x03" + twice(info+uncompressed+rows+"\x1biM\x40"),
+		"a driver":      Reset + twice(rasterMode+notify+"\x1biUJ\x00\x0c"+strings.Repeat("?", 12)+label) + "\x1bia\xff",
+		"a long job ID": Reset + twice("\x1biUJ\x00\x14"+strings.Repeat("?", 20)+label),
+		"a baud rate":   Reset + "\x1biB\x80\x04" + twice(label),
+	} {
+		s := Scanner{Loaded: Roll{Width: 62}}
+		pages := s.Scan([]byte(data))
+		if err := s.Finish(); err != nil || len(pages) != 2 || s.Needed != (Roll{}) {
+			t.Errorf("%s: %d labels for %v: %v", program, len(pages), s.Needed, err)
+		}
+		for _, p := range pages {
+			if !strings.HasPrefix(data[p.Off:][:p.Len], rows) || argument(p.various, 0) != autoCut {
+				t.Errorf("%s: got %+v", program, p)
+			}
 		}
 	}
 }

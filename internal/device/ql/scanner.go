@@ -3,8 +3,10 @@ package ql
 import (
 	"bytes"
 	"cmp"
+	"encoding/binary"
 	"errors"
 	"fmt"
+	"time"
 )
 
 // ErrNotSplit means that a unit has several labels.
@@ -22,6 +24,8 @@ type Scanner struct {
 	// Loaded is set by the caller. Needed is the first other roll that a label asks for, or zero.
 	Loaded, Needed Roll
 	Labels         int
+	// PrintTime estimates how long a slow model takes for the labels so far.
+	PrintTime time.Duration
 	// Err says why the Scanner has stopped.
 	Err error
 
@@ -32,14 +36,17 @@ type Scanner struct {
 	page    Page   // that label, or the next one
 	off     int64  // of the current command
 	command []byte // so far
-	skip    int    // bytes of a row
+	skip    int    // bytes of a row or of a job ID
 }
 
-// lengths has the length of each command by its beginning. For a row, it is that of the part before the dots.
+// These make up Scanner.PrintTime. They amount to 85 mm/s in black, and 21 mm/s in two colors, where each row is sent twice.
+const cutTime, rowTime, colorRowTime = time.Second, time.Millisecond, 2 * time.Millisecond
+
+// lengths has the length of each command by its beginning. The data of a row or of a job ID is not included.
 var lengths = map[string]int{
 	"\x00": 1, "\x0c": 1, "\x1a": 1, "Z": 1, "M": 2, "g": 3, "w": 3, "\x1b": 2, "\x1b@": 2, "\x1bi": 3, "\x1biS": 3, "\x1biz": 13, "\x1bid": 5,
-	"\x1bia": 4, "\x1bi!": 4, "\x1biM": 4, "\x1biA": 4, "\x1biK": 4, "\x1biU": 4, "\x1biUJ": 18, "\x1biUw": 132,
-	"\x1biD": 4, "\x1biR": 4,
+	"\x1bia": 4, "\x1bi!": 4, "\x1biM": 4, "\x1biA": 4, "\x1biK": 4, "\x1biU": 4, "\x1biUJ": 6, "\x1biUw": 132,
+	"\x1biD": 4, "\x1biR": 4, "\x1biB": 5,
 }
 
 // Scan takes the next bytes, and returns the labels that end in them.
@@ -67,7 +74,7 @@ func (s *Scanner) Finish() error {
 	switch {
 	case s.Err != nil:
 		return s.Err
-	case s.open || len(s.command) > 0:
+	case s.open || len(s.command) > 0 || s.skip > 0:
 		return fmt.Errorf("it ends inside label %d", s.Labels+1)
 	case s.Labels == 0:
 		return errors.New("it has no label")
@@ -86,10 +93,12 @@ func (s *Scanner) obey(name string, pages []Page) []Page {
 		s.row(name)
 	case prints && s.inRows:
 		return append(pages, s.endLabel(name[0] == printLast))
-	case s.inRows, prints && s.open:
+	case s.inRows && name != "\x1biM", prints && s.open: // LPrint asks for the cut after the rows
 		s.Err = fmt.Errorf("label %d is incomplete at byte %d", s.Labels+1, s.off)
 	case name == "\x1b@":
 		s.page, s.asked = Page{}, Roll{}
+	case name == "\x1biUJ":
+		s.skip = int(binary.BigEndian.Uint16(s.command[len(name):]))
 	case mode != nil:
 		*mode = string(s.command)
 	}
@@ -118,6 +127,11 @@ func (s *Scanner) row(name string) {
 	} else if s.page.expanded != "" {
 		asked.Red = argument(s.page.expanded, 0)&twoColors != 0
 	}
+	if asked.Red {
+		s.PrintTime += colorRowTime
+	} else {
+		s.PrintTime += rowTime
+	}
 	if asked != s.Loaded && (asked.Red != s.Loaded.Red || asked.size() != s.Loaded.size()) {
 		s.Needed = cmp.Or(s.Needed, asked)
 	}
@@ -125,6 +139,7 @@ func (s *Scanner) row(name string) {
 
 func (s *Scanner) endLabel(last bool) Page {
 	s.Labels, s.open, s.inRows = s.Labels+1, false, false
+	s.PrintTime += cutTime
 	if s.page.Last {
 		s.page.Number = 0
 	}
