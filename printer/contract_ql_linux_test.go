@@ -391,6 +391,38 @@ func TestContractQLKeepsSentLabels(t *testing.T) {
 	})
 }
 
+// The wait before a reset is only long enough if few labels are in the printer.
+func TestContractQLWithoutStatusHasShortBacklog(t *testing.T) {
+	t.Parallel()
+	const labels = 60
+	for _, way := range []string{direct, atShop} {
+		link := newQLLink(t, "usb")
+		link.uri = stationSocket + "speaks=ql&media=62x29mm"
+		link.run(t, way, func(x *route) {
+			x.submitQL(1, labels, 1)
+			time.Sleep(10 * time.Second)
+			sent := int(x.firstJob().Printed)
+			time.Sleep(ql.StartTime)
+			if out := len(x.zebra.Pages()); out < sent {
+				x.t.Errorf("%s: a reset would erase %d sent labels", way, sent-out)
+			}
+			time.Sleep(25 * time.Second)
+			x.wantSheets(labels, 0)
+			x.wantNeverStopped()
+		})
+		for shown, interrupt := range map[string]func(*route){"canceled": func(x *route) { x.cancelJob(false) }, "sent": func(x *route) { x.lead() }} {
+			link.run(t, way, func(x *route) {
+				x.submitQL(1, labels, 1)
+				time.Sleep(10700 * time.Millisecond) // between two labels
+				interrupt(x)
+				time.Sleep(2 * time.Minute)
+				expect(x.t, x.shown(), shown)
+				x.wantSheets(int(x.firstJob().Printed), 0)
+			})
+		}
+	}
+}
+
 func TestQLCuts(t *testing.T) {
 	const each, second, atEnd, none = "\x1biM\x40", "\x1biM\x40\x1biA\x02", "\x1biK\x08", "\x1biK\x00"
 	for _, c := range []struct {

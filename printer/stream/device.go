@@ -57,6 +57,7 @@ type Options struct {
 
 	status    string // any other value of status
 	noConfirm bool   // confirm=off, for a receipt printer or a Brother QL
+	spooled   bool   // each job is collected in a file before it is sent
 	model     string // of a Brother QL; empty: as it reports
 	red       *bool  // its roll is black and red; nil: as it reports
 }

@@ -22,6 +22,6 @@ func ParseOneWay(options url.Values) (Options, error) {
 	if err == nil && o.PJL != Off && o.PJL != OneWay {
 		err = fmt.Errorf("pjl must be off or oneway, because this device cannot answer, got %s", options.Get("pjl"))
 	}
-	o.WholeJob = true
+	o.WholeJob, o.spooled = true, true
 	return o, err
 }

@@ -2,6 +2,7 @@ package stream
 
 import (
 	"cmp"
+	"errors"
 	"time"
 
 	"printq/internal/device/dialect"
@@ -15,6 +16,9 @@ import (
 
 // qlBlindTime replaces ql.StartTime with confirm=off, where every label may take that long.
 const qlBlindTime = 10 * time.Second
+
+// qlBacklog is how much printing a QL without status may have left when it gets another label. It is less than the wait before a reset.
+const qlBacklog = ql.StartTime / 2
 
 const errNotSeen = device.Lost("the printer was not seen to print the label (if labels always come out, add confirm=off to the device URI)")
 
@@ -35,7 +39,27 @@ func (s *sending) awaitSentLabels() error {
 	if s.d.o.seesLabels() || s.resetQL(s.w.From+1) == nil {
 		return nil
 	}
-	for began := time.Now(); time.Since(began) < ql.StartTime; {
+	return s.pauseUntil(time.Now().Add(max(ql.StartTime, time.Until(s.d.roll.idleAt))))
+}
+
+// pacesQL reports whether only an estimate can limit the labels that wait in a QL.
+func (o *Options) pacesQL() bool { return o.speaksQL() && !o.asksQL() && !o.spooled }
+
+// limitBacklog waits after a label until such a printer should have no more than qlBacklog left.
+func (s *sending) limitBacklog() error {
+	if !s.d.o.pacesQL() {
+		return nil
+	}
+	r := &s.d.roll
+	r.idleAt, s.paced = time.Now().Add(max(0, time.Until(r.idleAt))+s.paced.PrintTime), ql.Scanner{}
+	if err := s.pauseUntil(r.idleAt.Add(-qlBacklog)); !errors.Is(err, errStopped) { // the label is whole, so a stop must not put it in doubt
+		return err
+	}
+	return nil
+}
+
+func (s *sending) pauseUntil(end time.Time) error {
+	for time.Now().Before(end) {
 		s.progress.advance() // the printer is not stalled
 		if err := cmp.Or(s.check(), wait.Sleep(s.ctx, writeSlice)); err != nil {
 			return err

@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"strings"
+	"time"
 
 	"printq/internal/device/dialect"
 	"printq/internal/device/ql"
@@ -22,6 +23,7 @@ type rollState struct {
 	// refused is an attempt whose next label needs another roll. It waits in Ready, where nothing is announced yet.
 	refused        uint64
 	needed, loaded ql.Roll
+	idleAt         time.Time // with pacesQL: when the labels that were sent should be out
 }
 
 func recallRoll(learned string) rollState {
@@ -117,6 +119,9 @@ func wrongRoll(needed, loaded ql.Roll) *device.Trouble {
 // admit takes the next bytes of a unit for a QL, and returns an error if they are for another roll, or cannot be followed.
 // Only an older leader sends an agent a unit that is not one label.
 func (s *sending) admit(number int, data []byte) error {
+	if s.d.o.pacesQL() {
+		s.paced.Scan(data)
+	}
 	if s.ql == nil {
 		return nil
 	}

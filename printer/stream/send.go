@@ -52,6 +52,7 @@ type sending struct {
 	partial      bool        // the system was given only a part of a unit
 	ending       ending.Unit // of the unit that is being written
 	ql           *ql.Scanner // of that unit; nil without status=ql
+	paced        ql.Scanner  // of that unit, with pacesQL
 	part         int         // a monitor sets it for Sent.Part
 	reported     time.Time   // when Progress was last called
 	discarded    bool        // the printer was told to drop its labels

@@ -2,6 +2,7 @@ package stream
 
 import (
 	"bufio"
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -40,7 +41,7 @@ func (s *sending) sendUnit(number int, piece device.Piece) error {
 	if err := s.monitor.afterUnit(s, number); err != nil {
 		return err
 	}
-	return s.check()
+	return cmp.Or(s.limitBacklog(), s.check())
 }
 
 // sendWhole writes a unit in one piece. If the unit cannot be read, or is no longer wanted, nothing of it is sent.
