@@ -109,7 +109,7 @@ func adviceFor(c *cobra.Command, typed string) string {
 	synonyms := []string{"rm", "remove", "delete"}
 	for _, sub := range c.Commands() {
 		if slices.Contains(synonyms, typed) && slices.Contains(synonyms, sub.Name()) {
-			return "did you mean " + sub.CommandPath() + "?"
+			return "use " + sub.CommandPath()
 		}
 	}
 	return "see " + c.CommandPath() + " --help"
