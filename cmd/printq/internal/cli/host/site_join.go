@@ -11,7 +11,6 @@ import (
 	"net/url"
 	"os"
 	"path/filepath"
-	"runtime"
 	"strings"
 	"time"
 
@@ -51,9 +50,6 @@ and you start the agent with printq site run.`,
 		Example: "  sudo printq site join pqsite1_...\n  sudo printq site join - --proxy http://proxy:3128 < code.txt",
 		Args:    cobra.MinimumNArgs(1), // mail programs put spaces into long words
 		RunE: func(c *cobra.Command, args []string) error {
-			if runtime.GOOS == "windows" {
-				return errNoSitesOnWindows
-			}
 			if err := j.flags.checkNetwork(); err != nil {
 				return err
 			}

@@ -2,11 +2,9 @@ package host
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"io"
 	"path/filepath"
-	"runtime"
 
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
@@ -15,8 +13,6 @@ import (
 	"printq/internal/site/agent"
 	"printq/printer/reach"
 )
-
-var errNoSitesOnWindows = errors.New("a site's agent is not supported on Windows: run it on a computer with Linux")
 
 // siteFlags are the flags of printq site run. Most of them are the agent's options, which check completes.
 type siteFlags struct {
@@ -99,9 +95,6 @@ func (f *siteFlags) checkNetwork() (err error) {
 }
 
 func (f *siteFlags) run(ctx context.Context, stderr io.Writer) error {
-	if runtime.GOOS == "windows" {
-		return errNoSitesOnWindows
-	}
 	if err := f.check(stderr); err != nil {
 		return err
 	}
