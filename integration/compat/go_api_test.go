@@ -19,6 +19,7 @@ var decided = []string{
 	"./http/api.Member.Behind",
 	"./http/api.Move.Ask",
 	"./http/api.Range",
+	"./http/api.Site.System",
 	"./http/ipp.Options.Tracker",
 	"./http/lpd.Options.Tracker",
 	"./http/tcpserver.Options.Delayer",

@@ -90,7 +90,7 @@ func (h *Hub) accept(w http.ResponseWriter, r *http.Request, q tunnel.Request, k
 	default:
 		if t, err := c.Open(ctx, welcome); err == nil {
 			l := &link{Tunnel: t, key: c.Key, start: c.Start, stale: make(chan struct{}, 1)}
-			l.Connection = Connection{Since: time.Now(), From: q.From, Software: c.Software, Protocol: c.Protocol}
+			l.Connection = Connection{Since: time.Now(), From: q.From, Software: c.Software, System: c.System, Protocol: c.Protocol}
 			h.keep(site, l, known)
 		}
 	}

@@ -56,6 +56,8 @@ type Connection struct {
 	From     string `json:"f,omitempty"`
 	Software string `json:"s,omitempty"`
 	Protocol int    `json:"p"`
+	// System is as in tunnel.Hello.
+	System string `json:"o,omitempty"`
 }
 
 // Connected returns this member's tunnels by site.

@@ -18,6 +18,7 @@ import { clock, count, number } from "./words.js";
  * @property {string} [connected_since]
  * @property {string} [from]
  * @property {string} [software]
+ * @property {string} [system]
  */
 
 /** So many printers a confirmation names. */

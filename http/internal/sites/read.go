@@ -65,7 +65,7 @@ func (h *Handler) describe(ctx context.Context, records []*queue.Site) ([]api.Si
 		// A site that has a tunnel again is absent in its record for a moment longer.
 		if t, ok := tunnels[s.Name]; ok && (s.State == "joined" || s.State == "absent") {
 			s.State, s.AbsentSince = "connected", time.Time{}
-			s.ConnectedSince, s.From, s.Software = t.Since.UTC(), t.From, t.Software
+			s.ConnectedSince, s.From, s.Software, s.System = t.Since.UTC(), t.From, t.Software, t.System
 		} else if known && s.State == "joined" {
 			s.State = "connecting"
 		}

@@ -13,6 +13,7 @@ import (
 	"net/http"
 	"net/url"
 	"regexp"
+	"runtime"
 	"slices"
 	"strings"
 
@@ -171,7 +172,7 @@ func (d Dialer) verify(state tls.ConnectionState) error {
 }
 
 func (l *Line) greet(hello Hello) error {
-	hello.Version, hello.Oldest = Version, OldestVersion
+	hello.Version, hello.Oldest, hello.System = Version, OldestVersion, runtime.GOOS
 	if err := writeMessage(l.conn, hello); err != nil {
 		return err
 	}

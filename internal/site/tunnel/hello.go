@@ -19,6 +19,8 @@ type Hello struct {
 	Oldest  int `json:"oldest"`
 	// Software is the version of its program.
 	Software string `json:"software"`
+	// System is its operating system, as in runtime.GOOS. Dial sets it. Older agents leave it out.
+	System string `json:"system,omitempty"`
 	// Start is random, and the same until the agent's process ends.
 	Start string `json:"start"`
 	// Secret is that of a Code. With it the agent asks to join, and the tunnel ends after the Welcome.
@@ -99,7 +101,7 @@ func readMessage(r io.Reader, message any) error {
 func readHello(r io.Reader) (h Hello, err error) {
 	const maxWord = 64
 	err = readMessage(r, &h)
-	h.Software, h.Start = clip.Line(h.Software, maxWord), clip.Line(h.Start, maxWord)
+	h.Software, h.System, h.Start = clip.Line(h.Software, maxWord), clip.Line(h.System, maxWord), clip.Line(h.Start, maxWord)
 	return h, err
 }
 

@@ -119,6 +119,7 @@ func siteFacts(w io.Writer, s *api.Site) {
 	cli.Fact(w, "from", s.From)
 	cli.Fact(w, "connects to", strings.Join(s.Addresses, " "))
 	cli.Fact(w, "version", s.Software)
+	cli.Fact(w, "system", s.System)
 	cli.Fact(w, "added", localTime(s.Added))
 	cli.Fact(w, "joined", localTime(s.Joined))
 	if s.CodeExpires.After(time.Now()) {
