@@ -36,6 +36,17 @@ func Command(ctx context.Context, t *testing.T, args ...string) Outcome {
 	return Outcome{cmd.ProcessState.ExitCode(), stdout.String(), stderr.String()}
 }
 
+// Run runs a command in the launcher's thread, and waits for its end.
+func (n Launcher) Run(cmd *exec.Cmd) Outcome {
+	var stdout, stderr strings.Builder
+	cmd.Stdout, cmd.Stderr = &stdout, &stderr
+	if err := n.Do(cmd.Start); err != nil {
+		return Outcome{Code: -1, Stderr: err.Error()}
+	}
+	_ = cmd.Wait() // the exit code tells
+	return Outcome{cmd.ProcessState.ExitCode(), stdout.String(), stderr.String()}
+}
+
 // WantFailure checks that a command failed with that exit code, and printed a single line with the given words.
 func WantFailure(t *testing.T, out Outcome, code int, words ...string) {
 	t.Helper()

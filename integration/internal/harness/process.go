@@ -48,12 +48,16 @@ type Process struct {
 
 // Start starts a program, and writes its output to a file.
 func (n Launcher) Start(program, output string, args ...string) (*Process, error) {
+	return n.StartCommand(exec.Command(program, args...), output)
+}
+
+// StartCommand is like Start, for a prepared command.
+func (n Launcher) StartCommand(cmd *exec.Cmd, output string) (*Process, error) {
 	file, err := os.OpenFile(output, os.O_WRONLY|os.O_CREATE|os.O_APPEND, 0o600)
 	if err != nil {
 		return nil, err
 	}
 	defer file.Close()
-	cmd := exec.Command(program, args...)
 	cmd.Stdout, cmd.Stderr = file, file
 	KillWithParent(cmd)
 	return n.Begin(cmd)
