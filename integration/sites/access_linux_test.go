@@ -13,6 +13,7 @@ import (
 	"printq/http/api"
 	"printq/integration/internal/harness"
 	"printq/integration/internal/press"
+	"printq/integration/internal/siteagent"
 	"printq/queue"
 )
 
@@ -43,12 +44,12 @@ func TestRefusedCodes(t *testing.T) {
 	t.Parallel()
 	ctx := harness.Within(t, 20*time.Second)
 	c, here := harness.StartCluster(ctx, t), thisHost(t)
-	used, brief := addSite(ctx, c, "north", api.SiteCodeRequest{}), addSite(ctx, c, "south", api.SiteCodeRequest{ExpiresIn: "1s"})
-	newAgent(c, here, "north").mustJoin(ctx, used.Code)
-	harness.WantFailure(t, newAgent(c, here, "north").join(ctx, used.Code), 4, "used")
+	used, brief := siteagent.AddSite(ctx, c, "north", api.SiteCodeRequest{}), siteagent.AddSite(ctx, c, "south", api.SiteCodeRequest{ExpiresIn: "1s"})
+	newAgent(c, here, "north").MustJoin(ctx, used.Code)
+	harness.WantFailure(t, newAgent(c, here, "north").Join(ctx, used.Code), 4, "used")
 	harness.Until(ctx, t, "the code has expired", func() bool { return time.Now().After(brief.Expires.Add(time.Second)) })
-	harness.WantFailure(t, newAgent(c, here, "south").join(ctx, brief.Code), 4, "expired")
-	awaitSite(ctx, c, "south", "invited")
+	harness.WantFailure(t, newAgent(c, here, "south").Join(ctx, brief.Code), 4, "expired")
+	siteagent.AwaitSite(ctx, c, "south", "invited")
 }
 
 // TestRemovedSite removes a site in the middle of a job. It gets no further page, and its neighbor is not affected.
@@ -61,23 +62,23 @@ func TestRemovedSite(t *testing.T) {
 	north.till.Make(ctx, c)
 	goOn := north.stallInJob(ctx)
 	south.print(ctx, 3)
-	if len(filesWithPages(north.dir, north.till)) == 0 {
+	if len(filesWithPages(north.Dir, north.till)) == 0 {
 		t.Error("the search for documents does not find the page that is printing")
 	}
-	if files := filesWithPages(north.dir, south.till); len(files) > 0 {
+	if files := filesWithPages(north.Dir, south.till); len(files) > 0 {
 		t.Errorf("pages of another site are in %q", files)
 	}
 	north.on.must(c.Call(ctx, http.MethodDelete, "/v1/sites/north", nil, nil))
 	goOn()
-	north.awaitSaid(ctx, "the site was removed")
+	north.AwaitSaid(ctx, "the site was removed")
 	awaitWaiting(ctx, c, north.till)
 	south.print(ctx, 3)
 	checkPaper(ctx, t, south.till)
 	if n := len(north.till.Pages()); n < 3 || n > 5 { // the agent may hold two more
 		t.Errorf("the site has printed %d pages, and was removed during the third", n)
 	}
-	awaitErased(ctx, t, north.dir, north.till, south.till)
-	awaitErased(ctx, t, south.dir, north.till, south.till)
+	awaitErased(ctx, t, north.Dir, north.till, south.till)
+	awaitErased(ctx, t, south.Dir, north.till, south.till)
 }
 
 func TestReconnectingWritesNothing(t *testing.T) {
@@ -90,11 +91,11 @@ func TestReconnectingWritesNothing(t *testing.T) {
 	harness.Until(ctx, t, "the agent has restarted three times without an entry in the log", func() bool {
 		before := k.c.Applied(ctx, nil)
 		for range restarts {
-			since := awaitSite(ctx, k.c, k.site, "connected").ConnectedSince
-			k.kill()
-			awaitSite(ctx, k.c, k.site, "connecting")
-			k.on.must(k.start())
-			if s := awaitSite(ctx, k.c, k.site, "connected"); s.ConnectedSince.Before(since) {
+			since := siteagent.AwaitSite(ctx, k.c, k.Site, "connected").ConnectedSince
+			k.Kill()
+			siteagent.AwaitSite(ctx, k.c, k.Site, "connecting")
+			k.on.must(k.Start())
+			if s := siteagent.AwaitSite(ctx, k.c, k.Site, "connected"); s.ConnectedSince.Before(since) {
 				t.Fatalf("the new tunnel is older than the old one: %+v", s)
 			}
 		}
@@ -121,7 +122,7 @@ func TestAgentsOwnList(t *testing.T) {
 		{"file", "file:" + file, "--device-path"},
 	}
 	for _, r := range refused {
-		a.serve(ctx, &press.Press{Name: r.name, URI: r.uri}).Submit(ctx, d.Cluster, 1)
+		a.Serve(ctx, &press.Press{Name: r.name, URI: r.uri}).Submit(ctx, d.Cluster, 1)
 	}
 	for _, r := range refused {
 		awaitPrinterSays(ctx, d.Cluster, r.name, r.flag)

@@ -28,7 +28,7 @@ func (d *dataCenter) outOfPaper(ctx context.Context, name, command string) *bran
 	b.presses[0].Size = 32 << 10
 	for _, p := range b.presses {
 		p.Printer.DuringPage(3, p.Printer.PaperOut)
-		b.agent.serve(ctx, p).Submit(ctx, d.Cluster, 20)
+		b.agent.Serve(ctx, p).Submit(ctx, d.Cluster, 20)
 	}
 	for _, p := range b.presses {
 		harness.Until(ctx, d.T, p.Name+" has begun", func() bool { return len(p.Pages()) >= 3 })
@@ -51,15 +51,15 @@ func TestAgentChangesAddress(t *testing.T) {
 		}
 	}
 	for _, b := range moved {
-		harness.Until(ctx, t, b.agent.site+" has dropped its old connections", func() bool { return b.hasOldConnections(0) })
-		t.Logf("%s has dropped its old connections after %v", b.agent.site, harness.Since(began))
+		harness.Until(ctx, t, b.agent.Site+" has dropped its old connections", func() bool { return b.hasOldConnections(0) })
+		t.Logf("%s has dropped its old connections after %v", b.agent.Site, harness.Since(began))
 		for _, p := range b.presses {
 			p.Printer.(*emulator.JetDirect).Reset() // its idle timeout
 		}
 	}
 	for _, b := range kept {
 		if !b.hasOldConnections(len(b.presses)) {
-			t.Errorf("%s has dropped a connection", b.agent.site)
+			t.Errorf("%s has dropped a connection", b.agent.Site)
 		}
 	}
 	for _, b := range moved {
@@ -80,7 +80,7 @@ func TestLostPacketsBehindAnAgent(t *testing.T) {
 	ctx := harness.Within(t, time.Minute)
 	d := newDataCenter(ctx, t)
 	s := d.newShop()
-	p := newAgent(d.Cluster, s.computer, "north").enroll(ctx).serve(ctx, s.printer("north-till", "192.168.1.50", "?pjl=off", emulator.Options{}))
+	p := newAgent(d.Cluster, s.computer, "north").enroll(ctx).Serve(ctx, s.printer("north-till", "192.168.1.50", "?pjl=off", emulator.Options{}))
 	s.devices.must(s.devices.sh(inputRule + "meta length gt 1300 drop"))
 	p.Size = 4000
 	p.Submit(ctx, d.Cluster, 1)

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"printq/integration/internal/harness"
+	"printq/integration/internal/siteagent"
 )
 
 // Behind the shipped load balancer, a tunnel depends neither on another member nor on there being a leader.
@@ -15,7 +16,7 @@ func TestTunnelOutlastsTheOtherMembers(t *testing.T) {
 	d := newDataCenter(ctx, t)
 	b := d.startBalancer(ctx)
 	a := newAgent(d.Cluster, d.host, "north").enroll(ctx, b.routed)
-	said := func(text string) int { return strings.Count(harness.TailOf(a.output, 100), text) }
+	said := func(text string) int { return strings.Count(harness.TailOf(a.Output, 100), text) }
 	tunnels := func() int { return said("connected") - said("not connected") }
 	harness.Until(ctx, t, "the agent has all tunnels", func() bool { return tunnels() >= len(d.Members) })
 	before := said("member=3")
@@ -27,7 +28,7 @@ func TestTunnelOutlastsTheOtherMembers(t *testing.T) {
 	})
 	d.Start(d.Members[:2]...)
 	d.Ready(ctx, d.Members...)
-	awaitSite(ctx, d.Cluster, a.site, "connected")
+	siteagent.AwaitSite(ctx, d.Cluster, a.Site, "connected")
 	if before == 0 || said("member=3") != before {
 		t.Error("the tunnel to member 3 has not lasted")
 	}

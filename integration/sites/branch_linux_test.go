@@ -67,9 +67,9 @@ func (d *dataCenter) newBranch(name, count string) *branch {
 func (b *branch) open(ctx context.Context, addresses ...string) *branch {
 	b.agent.enroll(ctx, addresses...)
 	for _, p := range b.presses {
-		b.agent.serve(ctx, p)
+		b.agent.Serve(ctx, p)
 	}
-	b.agent.serve(ctx, b.bulk)
+	b.agent.Serve(ctx, b.bulk)
 	return b
 }
 
@@ -103,7 +103,7 @@ type siteFault struct {
 
 var siteFaults = []siteFault{
 	{"no fault at the site", false, func(*branch, func()) error { return nil }},
-	{"agent killed", true, func(b *branch, wait func()) error { b.agent.kill(); wait(); return b.agent.start() }},
+	{"agent killed", true, func(b *branch, wait func()) error { b.agent.Kill(); wait(); return b.agent.Start() }},
 	{"line cut silently", false, cutBy("drop")},
 	{"line reset", false, cutBy("meta l4proto tcp reject with tcp reset")},
 	{"NAT state lost", false, func(b *branch, _ func()) error { return b.forget() }},
@@ -140,7 +140,7 @@ func (b *branch) suffer(ctx context.Context, faulting *sync.WaitGroup, f siteFau
 		defer b.faulty.Store(false)
 		harness.Sleep(ctx, after)
 		if err := f.happen(b, func() { harness.Sleep(ctx, lasts) }); err != nil {
-			b.c.T.Errorf("%s: %s: %v", b.agent.site, f.name, err)
+			b.c.T.Errorf("%s: %s: %v", b.agent.Site, f.name, err)
 		}
 	})
 }
@@ -150,8 +150,8 @@ func (b *branch) attend(ctx context.Context) (idle bool) {
 	if b.cancelLarge(ctx); b.faulty.Load() {
 		return false
 	}
-	if !b.agent.process.Running() {
-		b.c.T.Fatalf("the agent of %s has exited: %v", b.agent.site, b.agent.process.Err)
+	if !b.agent.Process.Running() {
+		b.c.T.Fatalf("the agent of %s has exited: %v", b.agent.Site, b.agent.Process.Err)
 	}
 	idle = true
 	for _, p := range b.presses {
@@ -196,10 +196,10 @@ func (b *branch) judge(ctx context.Context) {
 	for _, p := range b.presses {
 		t.Logf("%-16s %3d jobs, %2d in doubt: %v", p.Name, len(p.Jobs), p.Doubts, checkPaper(ctx, t, p))
 	}
-	t.Logf("%s: the longest time to print a load: %v", b.agent.site, b.slowest)
+	t.Logf("%s: the longest time to print a load: %v", b.agent.Site, b.slowest)
 	t.Logf("%-16s %3d jobs canceled, with %d sheets", b.bulk.Name, len(b.bulk.Jobs), b.bulkSheets)
 	if late := len(b.bulk.Pages()) - b.bulkSheets; late > 0 {
 		t.Errorf("%s: %d sheets after the last job had ended", b.bulk.Name, late)
 	}
-	awaitErased(ctx, t, b.agent.dir, append(b.presses, b.bulk)...)
+	awaitErased(ctx, t, b.agent.Dir, append(b.presses, b.bulk)...)
 }

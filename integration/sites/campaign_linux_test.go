@@ -77,7 +77,7 @@ func newCampaign(ctx context.Context, t *testing.T) *campaign {
 	g.balancer = g.startBalancer(ctx)
 	proxied := g.newBranch("proxied", "off")
 	proxied.onlyByProxy(ctx)
-	proxied.agent.route = []string{"--proxy", "http://" + proxyAddr}
+	proxied.agent.Route = []string{"--proxy", "http://" + proxyAddr}
 	g.branches = []*branch{
 		g.newBranch("tcp", "on").open(ctx, g.balancer.tcp),
 		g.newBranch("http", "off").open(ctx, "https://"+g.balancer.http),

@@ -12,6 +12,7 @@ import (
 	"printq/integration/emulator"
 	"printq/integration/internal/harness"
 	"printq/integration/internal/press"
+	"printq/integration/internal/siteagent"
 )
 
 // A kiosk is a site on loopback with one printer that counts its pages.
@@ -25,7 +26,7 @@ var onLoopback = []string{"--device-net", "127.0.0.1"}
 func newKiosk(ctx context.Context, c *harness.Cluster, name string) *kiosk {
 	c.T.Helper()
 	a := newAgent(c, thisHost(c.T), name, onLoopback...).enroll(ctx)
-	return &kiosk{a, a.serve(ctx, press.Socket(c.T, name+"-till", "", press.Small(emulator.Options{}, time.Millisecond), false))}
+	return &kiosk{a, a.Serve(ctx, press.Socket(c.T, name+"-till", "", press.Small(emulator.Options{}, time.Millisecond), false))}
 }
 
 // print prints a job, and resolves its doubts.
@@ -55,8 +56,8 @@ func (k *kiosk) stallInJob(ctx context.Context) (goOn func()) {
 // copyOfDisk returns another agent with a copy of the data.
 func (k *kiosk) copyOfDisk() *agentProcess {
 	k.c.T.Helper()
-	clone := newAgent(k.c, k.on, k.site, k.allowed...)
-	k.on.must(k.on.sh("cp -a %s %s", k.dir, clone.dir))
+	clone := newAgent(k.c, k.on, k.Site, k.Allowed...)
+	k.on.must(k.on.sh("cp -a %s %s", k.Dir, clone.Dir))
 	return clone
 }
 
@@ -67,19 +68,19 @@ func TestClone(t *testing.T) {
 	k := newKiosk(ctx, harness.StartCluster(ctx, t), "north")
 	k.print(ctx, 2)
 	clone := k.copyOfDisk()
-	k.on.must(clone.start())
-	awaitSite(ctx, k.c, k.site, "cloned")
-	k.awaitSaid(ctx, "two computers had its key")
-	clone.awaitSaid(ctx, "two computers had its key")
+	k.on.must(clone.Start())
+	siteagent.AwaitSite(ctx, k.c, k.Site, "cloned")
+	k.AwaitSaid(ctx, "two computers had its key")
+	clone.AwaitSaid(ctx, "two computers had its key")
 	k.till.Submit(ctx, k.c, 2)
 	awaitWaiting(ctx, k.c, k.till)
 	if n := len(k.till.Pages()); n != 2 {
 		t.Fatalf("a stopped site has printed %d pages", n-2)
 	}
 
-	k.kill()
-	k.mustJoin(ctx, renewSite(ctx, k.c, k.site))
-	k.on.must(k.start())
+	k.Kill()
+	k.MustJoin(ctx, renewSite(ctx, k.c, k.Site))
+	k.on.must(k.Start())
 	k.till.Finish(ctx, k.c)
 	if checkPaper(ctx, t, k.till); k.till.Doubts != 0 {
 		t.Errorf("%d jobs were in doubt, although the original has kept its record", k.till.Doubts)
@@ -93,15 +94,15 @@ func TestLostRecord(t *testing.T) {
 	for name, successor := range map[string]func(ctx context.Context, k *kiosk, earlier *agentProcess) *agentProcess{
 		"an earlier copy": func(_ context.Context, _ *kiosk, earlier *agentProcess) *agentProcess { return earlier },
 		"wiped stores": func(_ context.Context, k *kiosk, _ *agentProcess) *agentProcess {
-			k.on.must(k.on.sh("rm -r %s", filepath.Join(k.dir, "heads")))
+			k.on.must(k.on.sh("rm -r %s", filepath.Join(k.Dir, "heads")))
 			return k.agentProcess
 		},
 		"a wiped disk": func(ctx context.Context, k *kiosk, _ *agentProcess) *agentProcess {
-			k.on.must(os.RemoveAll(k.dir))
-			k.on.must(k.start())
-			k.awaitSaid(ctx, "printq site join")
-			k.kill()
-			k.mustJoin(ctx, renewSite(ctx, k.c, k.site))
+			k.on.must(os.RemoveAll(k.Dir))
+			k.on.must(k.Start())
+			k.AwaitSaid(ctx, "printq site join")
+			k.Kill()
+			k.MustJoin(ctx, renewSite(ctx, k.c, k.Site))
 			return k.agentProcess
 		},
 	} {
@@ -112,9 +113,9 @@ func TestLostRecord(t *testing.T) {
 			k.print(ctx, 2)
 			earlier := k.copyOfDisk()
 			goOn := k.stallInJob(ctx)
-			k.kill()
+			k.Kill()
 			goOn()
-			k.on.must(successor(ctx, k, earlier).start())
+			k.on.must(successor(ctx, k, earlier).Start())
 			k.till.Finish(ctx, k.c)
 			k.print(ctx, 2)
 			if tally := checkPaper(ctx, t, k.till); k.till.Doubts != 1 {
@@ -130,9 +131,9 @@ func TestComputerMovesToAnotherSite(t *testing.T) {
 	ctx := harness.Within(t, 30*time.Second)
 	k := newKiosk(ctx, harness.StartCluster(ctx, t), "north")
 	k.print(ctx, 2)
-	k.kill()
-	k.mustJoin(ctx, addSite(ctx, k.c, "south", api.SiteCodeRequest{}).Code, "--replace")
-	k.on.must(k.start())
+	k.Kill()
+	k.MustJoin(ctx, siteagent.AddSite(ctx, k.c, "south", api.SiteCodeRequest{}).Code, "--replace")
+	k.on.must(k.Start())
 	k.till.URI = strings.Replace(k.till.URI, "site=north", "site=south", 1)
 	k.till.Make(ctx, k.c)
 	k.print(ctx, 2)

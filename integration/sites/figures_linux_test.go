@@ -17,6 +17,7 @@ import (
 	"printq/integration/emulator"
 	"printq/integration/internal/harness"
 	"printq/integration/internal/press"
+	"printq/integration/internal/siteagent"
 	"printq/internal/site/agent"
 	"printq/internal/site/tunnel"
 	"printq/printer/reach"
@@ -71,8 +72,8 @@ func TestReceiptFigures(t *testing.T) {
 			s.setRoundTrip(time.Duration(c.ms) * time.Millisecond)
 			s.bits.Store(int64(c.kbits) * 1000)
 			a := newAgent(f.Cluster, s.computer, "far").enroll(ctx)
-			till := a.serve(ctx, s.printer("till", "192.168.1.50", "?status=zpl", emulator.Options{HostStatus: true}).WithLabels())
-			large := a.serve(ctx, s.printer("large", "192.168.1.51", "?status=zpl", emulator.Options{HostStatus: true}).WithLabels())
+			till := a.Serve(ctx, s.printer("till", "192.168.1.50", "?status=zpl", emulator.Options{HostStatus: true}).WithLabels())
+			large := a.Serve(ctx, s.printer("large", "192.168.1.51", "?status=zpl", emulator.Options{HostStatus: true}).WithLabels())
 			f.timeLabel(ctx, till)
 			f.timeLabel(ctx, large)
 			large.Size = c.kbits * 1000 / 8 * int(lineTime.Seconds())
@@ -168,7 +169,7 @@ func (f *fleet) join(ctx context.Context, name, device, dir string) (*agent.Agen
 	if err := agent.Join(ctx, o, code); err != nil {
 		return nil, err
 	}
-	if err := f.Call(ctx, http.MethodPut, "/v1/printers/"+name, api.PrinterSettings{Device: atSite(device, name)}, nil); err != nil {
+	if err := f.Call(ctx, http.MethodPut, "/v1/printers/"+name, api.PrinterSettings{Device: siteagent.AtSite(device, name)}, nil); err != nil {
 		return nil, err
 	}
 	return agent.New(o)
@@ -219,7 +220,7 @@ func (f *fleet) measureFailover(ctx context.Context) {
 func (f *fleet) measureLabel(ctx context.Context) {
 	const roundTrip, turns = 100 * time.Millisecond, 15
 	s, zebra := f.newShop(), emulator.Options{HostStatus: true}
-	far := newAgent(f.Cluster, s.computer, "far").enroll(ctx).serve(ctx, s.printer("far", "192.168.1.50", "?status=zpl", zebra).WithLabels())
+	far := newAgent(f.Cluster, s.computer, "far").enroll(ctx).Serve(ctx, s.printer("far", "192.168.1.50", "?status=zpl", zebra).WithLabels())
 	near := press.Socket(f.T, "near", "?status=zpl", zebra, false).WithLabels()
 	near.Make(ctx, f.Cluster)
 	s.setRoundTrip(roundTrip)

@@ -35,7 +35,7 @@ func TestIPPAtSite(t *testing.T) {
 	harness.Until(ctx, t, "ippeveprinter listens", func() bool { return s.computer.reaches("tcp", "192.168.1.50:631") })
 
 	a := newAgent(d.Cluster, s.computer, "north").enroll(ctx)
-	p := a.serve(ctx, &press.Press{Name: "office", URI: "ipp://192.168.1.50/ipp/print", Rests: func() bool { return true }})
+	p := a.Serve(ctx, &press.Press{Name: "office", URI: "ipp://192.168.1.50/ipp/print", Rests: func() bool { return true }})
 	p.Pages = func() (pages []emulator.Page) {
 		files, _ := filepath.Glob(filepath.Join(dir, "[0-9]*.dat")) // a valid pattern
 		for _, path := range files {
@@ -53,7 +53,7 @@ func TestIPPAtSite(t *testing.T) {
 	d.host.must(os.WriteFile(jam, nil, 0o600))
 	p.Submit(ctx, a.c, 1)
 	harness.Until(ctx, t, "the printer has the job", func() bool { _, err := os.Stat(jam + ".seen"); return err == nil })
-	a.kill()
+	a.Kill()
 	awaitWaiting(ctx, a.c, p)
 	if site := call[api.Site](ctx, a.c, http.MethodGet, "/v1/sites/north", nil); site.State != "connecting" {
 		t.Errorf("the printer was blamed until its site was %s", site.State)
@@ -92,7 +92,7 @@ func TestLPDAtSite(t *testing.T) {
 	})
 	p.URI = "lpd://192.168.1.51/q"
 	a := newAgent(d.Cluster, s.computer, "north").enroll(ctx)
-	printTwoJobs(ctx, a, a.serve(ctx, p))
+	printTwoJobs(ctx, a, a.Serve(ctx, p))
 }
 
 func printTwoJobs(ctx context.Context, a *agentProcess, p *press.Press) {
@@ -105,5 +105,5 @@ func printTwoJobs(ctx context.Context, a *agentProcess, p *press.Press) {
 	}
 	harness.Until(ctx, t, "five pages are out", func() bool { return len(p.Pages()) >= 5 })
 	checkPaper(ctx, t, p)
-	awaitErased(ctx, t, a.dir, p)
+	awaitErased(ctx, t, a.Dir, p)
 }

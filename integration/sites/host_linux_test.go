@@ -1,6 +1,7 @@
 package sites
 
 import (
+	"context"
 	"fmt"
 	"net"
 	"os/exec"
@@ -96,3 +97,10 @@ func (h *host) reaches(network, addr string) bool {
 	c, err := h.dial(network, addr)
 	return err == nil && c.Close() == nil
 }
+
+// Printq and Path make a host the computer of a Linux agent.
+func (h *host) Printq(ctx context.Context, args ...string) *exec.Cmd {
+	return exec.CommandContext(ctx, harness.Program(), args...)
+}
+
+func (h *host) Path(path string) string { return path }

@@ -16,7 +16,7 @@ func TestSiteIsCutFromTheLeaderAlone(t *testing.T) {
 	d := newDataCenter(ctx, t)
 	s := d.newShop()
 	a := newAgent(d.Cluster, s.computer, "north").enroll(ctx)
-	p := a.serve(ctx, s.printer("till", "192.168.1.50", "?poll=off", press.Small(emulator.Options{}, time.Millisecond)))
+	p := a.Serve(ctx, s.printer("till", "192.168.1.50", "?poll=off", press.Small(emulator.Options{}, time.Millisecond)))
 	p.Submit(ctx, d.Cluster, 1)
 	p.Finish(ctx, d.Cluster)
 

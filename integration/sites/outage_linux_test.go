@@ -10,6 +10,7 @@ import (
 	"printq/integration/emulator"
 	"printq/integration/internal/harness"
 	"printq/integration/internal/press"
+	"printq/integration/internal/siteagent"
 )
 
 // A pool gives a job to a site that has just gone, and is not absent yet. The job goes on to the other device.
@@ -20,14 +21,14 @@ func TestPoolLeavesASiteThatHasGone(t *testing.T) {
 	k.print(ctx, 1)
 	spare := press.Socket(t, k.till.Name, "", press.Small(emulator.Options{}, time.Millisecond), false)
 	call[api.Printer](ctx, k.c, http.MethodPut, "/v1/printers/"+k.till.Name, api.PrinterSettings{Devices: []string{k.till.URI, spare.URI}, Pool: "standby"})
-	k.kill()
-	awaitSite(ctx, k.c, k.site, "connecting")
+	k.Kill()
+	siteagent.AwaitSite(ctx, k.c, k.Site, "connecting")
 	spare.Submit(ctx, k.c, 2)
 	spare.Finish(ctx, k.c)
 	checkPaper(ctx, t, spare)
 
-	k.on.must(k.start())
-	awaitSite(ctx, k.c, k.site, "connected")
+	k.on.must(k.Start())
+	siteagent.AwaitSite(ctx, k.c, k.Site, "connected")
 	call[api.Printer](ctx, k.c, http.MethodPut, "/v1/printers/"+k.till.Name, api.PrinterSettings{Device: k.till.URI})
 	k.print(ctx, 1)
 	checkPaper(ctx, t, k.till)
@@ -41,8 +42,8 @@ func TestCancelWhileALineIsSilent(t *testing.T) {
 	s := d.newShop()
 	a, quick := newAgent(d.Cluster, s.computer, "north").enroll(ctx), press.Small(emulator.Options{}, time.Millisecond)
 	forced := map[*press.Press]bool{
-		a.serve(ctx, s.printer("north-asked", "192.168.1.50", "?poll=off", quick)):  false,
-		a.serve(ctx, s.printer("north-forced", "192.168.1.51", "?poll=off", quick)): true,
+		a.Serve(ctx, s.printer("north-asked", "192.168.1.50", "?poll=off", quick)):  false,
+		a.Serve(ctx, s.printer("north-forced", "192.168.1.51", "?poll=off", quick)): true,
 	}
 	printAtBoth := func() {
 		for p := range forced {
@@ -72,12 +73,12 @@ func TestCancelAtAPrinterThatIsOffAfterARestart(t *testing.T) {
 	d := newDataCenter(ctx, t)
 	s := d.newShop()
 	a := newAgent(d.Cluster, s.computer, "north").enroll(ctx)
-	k := &kiosk{a, a.serve(ctx, s.printer("north-till", "192.168.1.50", "?poll=off", press.Small(emulator.Options{}, time.Millisecond)))}
+	k := &kiosk{a, a.Serve(ctx, s.printer("north-till", "192.168.1.50", "?poll=off", press.Small(emulator.Options{}, time.Millisecond)))}
 	k.print(ctx, 1)
-	k.kill()
+	k.Kill()
 	s.computer.must(s.computer.sh("ip route add unreachable 192.168.1.50"))
 	harness.Sleep(ctx, time.Second) // an answer vouches for the agent this long
-	k.on.must(k.start())
+	k.on.must(k.Start())
 
 	unwanted := &press.Press{Name: k.till.Name}
 	unwanted.Submit(ctx, k.c, 1)

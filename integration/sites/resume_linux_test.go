@@ -16,7 +16,7 @@ func TestTransferResumes(t *testing.T) {
 	d := newDataCenter(ctx, t)
 	s := d.newShop()
 	a := newAgent(d.Cluster, s.computer, "north").enroll(ctx)
-	p := a.serve(ctx, s.printer("north-labels", "192.168.1.50", "?status=zpl", emulator.Options{HostStatus: true}).WithLabels())
+	p := a.Serve(ctx, s.printer("north-labels", "192.168.1.50", "?status=zpl", emulator.Options{HostStatus: true}).WithLabels())
 	s.bits.Store(4e6)
 	p.Size = size
 	p.Submit(ctx, d.Cluster, 1)
@@ -28,5 +28,5 @@ func TestTransferResumes(t *testing.T) {
 	if checkPaper(ctx, t, p); p.Doubts > 0 || s.carried.Load() > size*3/2 {
 		t.Errorf("the transfer has begun anew, or there were doubts: %d", p.Doubts)
 	}
-	awaitErased(ctx, t, a.dir, p)
+	awaitErased(ctx, t, a.Dir, p)
 }

@@ -14,8 +14,8 @@ func TestSiteAgentStalls(t *testing.T) {
 	t.Parallel()
 	ctx := harness.Within(t, time.Minute)
 	k := newKiosk(ctx, harness.StartCluster(ctx, t), "north")
-	s := k.on.Supervise(t, k.process)
-	k.process = s.Process
+	s := k.on.Supervise(t, k.Process)
+	k.Process = s.Process
 	checkStalls(ctx, k.c, s, k.till)
 }
 

@@ -20,16 +20,16 @@ func TestStoppingAgentHearsACancel(t *testing.T) {
 	a := newAgent(c, thisHost(t), "north", onLoopback...).enroll(ctx)
 	zebra := emulator.ZebraZT410
 	zebra.PageTime = 250 * time.Millisecond
-	p := a.serve(ctx, press.Socket(t, "labels", "?status=zpl&count=on", zebra, false))
+	p := a.Serve(ctx, press.Socket(t, "labels", "?status=zpl&count=on", zebra, false))
 	d := harness.TextOf(p.Name, "batch", 1, 1)
 	d.Data = harness.InMemory([]byte("^XA^FDx^FS^PQ2000^XZ"))
 	if _, err := d.Send(ctx, c.Client); err != nil {
 		t.Fatal(err)
 	}
 	harness.Until(ctx, t, "the batch runs", func() bool { return len(p.Pages()) > 0 })
-	a.process.Terminate()
+	a.stop()
 	before := len(p.Pages())
 	harness.Until(ctx, t, "it runs on", func() bool { return len(p.Pages()) > before+3 })
 	call[api.Job](ctx, c, http.MethodPost, fmt.Sprintf("/v1/jobs/%d/cancel", d.Job), nil)
-	harness.Until(ctx, t, "the printer stops and the agent exits", func() bool { return p.Rests() && !a.process.Running() })
+	harness.Until(ctx, t, "the printer stops and the agent exits", func() bool { return p.Rests() && !a.Process.Running() })
 }
