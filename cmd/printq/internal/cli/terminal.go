@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"io"
 	"regexp"
+	"runtime"
 	"strings"
 	"unicode"
 	"unicode/utf8"
@@ -22,12 +23,34 @@ func isControl(r rune) bool {
 
 var plainWord = regexp.MustCompile(`^[\w./:=,@-]+$`)
 
-// ShellWord quotes a word for a POSIX shell.
+// ShellWord quotes a word for the shells of this system.
 func ShellWord(s string) string {
+	if runtime.GOOS == "windows" {
+		return windowsWord(s)
+	}
 	if plainWord.MatchString(s) {
 		return s
 	}
 	return "'" + strings.ReplaceAll(s, "'", `'\''`) + "'"
+}
+
+var (
+	plainOnWindows = regexp.MustCompile(`^[\w./:\\][\w./:\\-]*$`)
+	// activeInQuotes matches what cmd.exe or PowerShell interprets between double quotes. %C3%A4 in a URI names no variable.
+	activeInQuotes = regexp.MustCompile("[$`\"“”„]|%[A-Za-z_][\\w()]{2,}[%:]")
+	singleQuote    = regexp.MustCompile("['‘’‚‛]")
+)
+
+// windowsWord quotes a word for both cmd.exe and PowerShell. If they have no common form, it quotes for PowerShell.
+func windowsWord(s string) string {
+	switch {
+	case plainOnWindows.MatchString(s):
+		return s
+	case activeInQuotes.MatchString(s):
+		return "'" + singleQuote.ReplaceAllString(s, "$0$0") + "'"
+	}
+	backslashes := s[len(strings.TrimRight(s, `\`)):] // they would escape the closing quote
+	return `"` + s + backslashes + `"`
 }
 
 // Printable returns text with a replacement character for each control character, line break and invalid byte.

@@ -19,3 +19,19 @@ func TestJSONEscaper(t *testing.T) {
 		}
 	}
 }
+
+func TestWindowsWord(t *testing.T) {
+	for word, want := range map[string]string{
+		`C:\site`:                       `C:\site`,
+		`C:\Ann's site\`:                `"C:\Ann's site\\"`,
+		`file:COM3?baud=9600&flow=none`: `"file:COM3?baud=9600&flow=none"`,
+		`ipp://host/B%C3%BCro`:          `"ipp://host/B%C3%BCro"`,
+		`@a,b`:                          `"@a,b"`,
+		`C:\Ann's $site`:                `'C:\Ann''s $site'`,
+		`C:\%TEMP%`:                     `'C:\%TEMP%'`,
+	} {
+		if got := windowsWord(word); got != want {
+			t.Errorf("%s is quoted as %s, want %s", word, got, want)
+		}
+	}
+}

@@ -9,7 +9,6 @@ import (
 	"log/slog"
 	"strings"
 	"sync"
-	"time"
 
 	"printq/cmd/printq/internal/account"
 	"printq/cmd/printq/internal/cli"
@@ -48,21 +47,26 @@ func serviceConfig(installed *cli.Installation) (*config.File, error) {
 }
 
 // showJournal prints the last messages of a service that does not work.
-func showJournal(ctx context.Context, w io.Writer, service cli.Service, since time.Time) {
-	for line := range strings.Lines(service.Journal(ctx, since)) {
+func showJournal(w io.Writer, journal string) {
+	for line := range strings.Lines(journal) {
 		fmt.Fprintln(w, "  "+cli.Printable(strings.TrimSpace(line)))
 	}
 }
 
 // notify tells systemd that an agent is ready, and keeps reporting its status until ctx ends or stop is called.
 func notify(ctx context.Context, logger *slog.Logger, status func() (string, error)) (stop func()) {
-	ctx, cancel := context.WithCancel(ctx)
-	var notifier sync.WaitGroup
-	notifier.Go(func() {
+	return background(ctx, func(ctx context.Context) {
 		systemd.Notify(ctx, logger, func(context.Context) (systemd.State, error) {
 			line, err := status()
 			return systemd.State{Status: line}, err
 		})
 	})
-	return func() { cancel(); notifier.Wait() }
+}
+
+// background calls run in a goroutine. The function stop cancels its context, and waits for it.
+func background(ctx context.Context, run func(context.Context)) (stop func()) {
+	ctx, cancel := context.WithCancel(ctx)
+	var running sync.WaitGroup
+	running.Go(func() { run(ctx) })
+	return func() { cancel(); running.Wait() }
 }

@@ -197,7 +197,7 @@ func (s *setup) start(ctx context.Context) error {
 		v, err = s.await(ctx)
 	}
 	if err != nil {
-		showJournal(ctx, s.Stderr, s.Installed.Service, began)
+		showJournal(s.Stderr, s.Installed.Service.Journal(ctx, began))
 		return fmt.Errorf("the member is set up, but does not work: %w. See journalctl -u printq, remove the cause, and run systemctl restart printq", err)
 	}
 	_, err = fmt.Fprintf(s.Stdout, "It is running, and clients reach it at https://%s/.\n\n%s\n", cmp.Or(s.member.AdvertiseHTTP, s.member.HTTP), nextStep(v))

@@ -3,13 +3,10 @@ package host
 import (
 	"cmp"
 	"context"
-	"errors"
 	"fmt"
 	"io"
-	"io/fs"
 	"net/http"
 	"net/url"
-	"os"
 	"path/filepath"
 	"strings"
 	"time"
@@ -37,21 +34,33 @@ func SiteJoinCmd(a *cli.App) *cobra.Command {
 	j := &siteJoin{App: a}
 	c := &cobra.Command{
 		Use: "join CODE", Short: "Set up this computer as a site's agent",
-		Long: `Set up this computer as a site's agent, after you install the deb or rpm package. CODE is the join
-code from printq site add or printq site renew. Use - to read the code from standard input, which
-keeps it out of your shell history.
+		Long: `Set up this computer as a site's agent. CODE is the join code from printq site add or printq site
+renew. Use - to read the code from standard input, which keeps it out of your shell history.
 
-The command enrolls the computer, enables and starts printq-site.service, and waits for the agent to
-connect. It uses the settings in /etc/printq/site.toml, and saves --proxy, --address, --device-net
-and --device-path there. If the command fails, run it again with the same code.
+The command enrolls the computer, enables and starts the service printq-site, and waits for the
+agent to connect. It uses the settings in site.toml, and saves --proxy, --address, --device-net and
+--device-path there. If the command fails, run it again with the same code.
+
+On Linux, install the deb or rpm package first. The settings are in /etc/printq.
+
+On Windows, run the command as an administrator. It installs this program and the service. The
+settings are in C:\ProgramData\printq. To upgrade the agent, run a newer program without CODE.
 
 To join without the package or without root, use --data. The command then only enrolls the computer,
 and you start the agent with printq site run.`,
-		Example: "  sudo printq site join pqsite1_...\n  sudo printq site join - --proxy http://proxy:3128 < code.txt",
-		Args:    cobra.MinimumNArgs(1), // mail programs put spaces into long words
+		Example: "  sudo printq site join pqsite1_...\n  sudo printq site join - --proxy http://proxy:3128 < code.txt\n  .\\printq.exe site join pqsite1_...",
+		Args: func(c *cobra.Command, args []string) error {
+			if joinUpgrades && !c.Flags().Changed("data") {
+				return nil
+			}
+			return cobra.MinimumNArgs(1)(c, args) // mail programs put spaces into long words
+		},
 		RunE: func(c *cobra.Command, args []string) error {
 			if err := j.flags.checkNetwork(); err != nil {
 				return err
+			}
+			if len(args) == 0 {
+				return j.joinAsService(c.Context())
 			}
 			if err := j.readCode(c.Context(), strings.Join(args, "")); err != nil {
 				return err
@@ -93,8 +102,16 @@ func (j *siteJoin) readCode(ctx context.Context, text string) (err error) {
 	return nil
 }
 
+// hasCode is false for an upgrade.
+func (j *siteJoin) hasCode() bool { return j.code.Site != "" }
+
 func (j *siteJoin) enroll(ctx context.Context, o agent.Options) error {
-	if site := agent.SiteIn(o.Dir); site != "" && site != j.code.Site && !j.replace {
+	switch site := agent.SiteIn(o.Dir); {
+	case !j.hasCode() && site == "":
+		return cli.Usage("this computer has not joined a site, so it needs a code: run %s site join CODE", programName)
+	case !j.hasCode():
+		return nil
+	case site != "" && site != j.code.Site && !j.replace:
 		return cli.Usage("this computer is the agent of site %s, and the code is for %s: check the code, or add --replace, after which nothing prints at %[1]s", site, j.code.Site)
 	}
 	o.Version = j.Version
@@ -106,6 +123,9 @@ func (j *siteJoin) joinInDir(ctx context.Context) error {
 	f := &j.flags
 	f.log = loggingFlags{level: "info", format: "text"}
 	if err := f.dryRun(); err != nil {
+		return err
+	}
+	if err := protectData(f.Dir); err != nil {
 		return err
 	}
 	err := j.WriteData(f.Dir, false, func(dir string) error {
@@ -122,7 +142,7 @@ func (j *siteJoin) joinInDir(ctx context.Context) error {
 
 // runCommand returns the command that runs an agent with these flags, but for the password of a proxy.
 func (f *siteFlags) runCommand() string {
-	command := "printq site run --data " + cli.ShellWord(f.Dir)
+	command := programName + " site run --data " + cli.ShellWord(f.Dir)
 	add := func(flag string, values ...string) {
 		for _, value := range values {
 			command += " --" + flag + " " + cli.ShellWord(value)
@@ -154,40 +174,38 @@ func (f *siteFlags) networkSettings() map[string]any {
 	return values
 }
 
-// joinAsService enrolls for the packaged service, and starts it.
+// joinAsService enrolls for the system's service, and starts it.
 func (j *siteJoin) joinAsService(ctx context.Context) error {
-	var site *cli.Installation
-	if j.Installed != nil {
-		site = j.Installed.Site
-	}
-	owner, err := serviceUser(ctx, site, "printq site join", "add --data DIR")
+	service, err := j.service(ctx)
 	if err != nil {
 		return err
 	}
-	if !site.Service.Managed() && !j.noStart {
-		return errors.New("this computer has no systemd to run the agent: add --no-start, and let your service manager run it")
-	}
-	text, o, err := j.plan(site)
+	text, o, err := j.plan(service.files)
 	if err != nil {
 		return err
 	}
-	if strings.Contains(o.Proxy, "@") {
-		if err := hideFromOthers(site.Config); err != nil {
-			return err
-		}
-	}
-	// The file changes only if the computer has joined, so that a mistyped flag does not stay.
-	err = owner.ShareFile(site.Config, text, func() error {
-		if err := owner.MakeDir(o.Dir); err != nil {
-			return err
-		}
-		return owner.Do(func() error { return j.enroll(ctx, o) })
-	})
-	if err != nil {
+	// The settings change only if the computer has joined, so that a mistyped flag does not stay.
+	if err := service.save(ctx, text, o, func() error { return j.enroll(ctx, o) }); err != nil {
 		return err
 	}
-	fmt.Fprintf(j.Stdout, "This computer has joined as site %s.\n", j.code.Site)
-	return j.start(ctx, site)
+	if j.hasCode() {
+		fmt.Fprintf(j.Stdout, "This computer has joined as site %s.\n", j.code.Site)
+	}
+	if j.noStart {
+		_, err := fmt.Fprintln(j.Stdout, service.howToStart())
+		return err
+	}
+	if err := j.start(ctx, service); err != nil {
+		return err
+	}
+	if !j.hasCode() {
+		_, err := fmt.Fprintf(j.Stdout, "The agent of site %s now runs printq %s, and is connected.\n", cli.Printable(agent.SiteIn(o.Dir)), j.Version)
+		return err
+	}
+	_, err = fmt.Fprintf(j.Stdout, "It is connected, and connects again whenever it starts. Leave it switched on.\n\n"+
+		"Nothing more is to be done here. An administrator of the cluster adds each printer by its address at this site:\n\n"+
+		"  printq printer add NAME ADDRESS --site %s\n", j.code.Site)
+	return err
 }
 
 // plan returns the new text of the service's configuration file, and the options that the service will take from it.
@@ -200,8 +218,10 @@ func (j *siteJoin) plan(site *cli.Installation) (text []byte, o agent.Options, e
 	if file.Value("data") == nil {
 		values["data"] = site.Data
 	}
-	if proxy := environmentProxy(j.code.Addresses[0]); proxy != nil && j.flags.Proxy == "" && file.Value("proxy") == nil {
-		values["proxy"] = proxy.String() // the service has another environment
+	if j.hasCode() && j.flags.Proxy == "" && file.Value("proxy") == nil {
+		if proxy := environmentProxy(j.code.Addresses[0]); proxy != nil {
+			values["proxy"] = proxy.String() // the service has another environment
+		}
 	}
 	if text, err = file.With("Added by printq site join.", values); err != nil {
 		return nil, o, err
@@ -232,46 +252,10 @@ func environmentProxy(address string) *url.URL {
 	return proxy
 }
 
-// hideFromOthers takes the rights of other users from a file, if it exists.
-func hideFromOthers(path string) error {
-	info, err := os.Stat(path)
-	if errors.Is(err, fs.ErrNotExist) {
-		return nil
-	} else if err != nil {
-		return err
-	}
-	return os.Chmod(path, info.Mode().Perm()&^0o007)
-}
-
-// start starts the service, and says what to do next.
-func (j *siteJoin) start(ctx context.Context, site *cli.Installation) error {
-	if j.noStart {
-		command := "systemctl enable printq-site && systemctl restart printq-site"
-		if !site.Service.Managed() {
-			command = fmt.Sprintf("runuser -u %s -G lp -G dialout -g %[1]s -- printq site run --config %s", site.User, site.Config)
-		}
-		_, err := fmt.Fprintf(j.Stdout, "To start its agent, run as root:\n\n  %s\n", command)
-		return err
-	}
-	began := time.Now()
-	err := site.Service.Start(ctx)
-	if err == nil {
-		err = j.await(ctx, site.Service)
-	}
-	if err != nil {
-		showJournal(ctx, j.Stderr, site.Service, began)
-		return fmt.Errorf("the agent does not work yet: %w. It keeps trying, and needs no new code: see systemctl status printq-site", err)
-	}
-	_, err = fmt.Fprintf(j.Stdout, "It is connected, and connects again whenever it starts. Leave it switched on.\n\n"+
-		"Nothing more is to be done here. An administrator of the cluster adds each printer by its address at this site:\n\n"+
-		"  printq printer add NAME ADDRESS --site %s\n", j.code.Site)
-	return err
-}
-
 // await waits until the service reports that it is connected.
-func (j *siteJoin) await(ctx context.Context, service cli.Service) error {
+func (j *siteJoin) await(ctx context.Context, readStatus func(context.Context) string) error {
 	for deadline := time.Now().Add(j.Flags.Timeout); ; {
-		status := service.Status(ctx)
+		status := readStatus(ctx)
 		if strings.HasPrefix(status, connected) {
 			return nil
 		}

@@ -19,14 +19,16 @@ type siteFlags struct {
 	agent.Options
 	deviceSecrets string
 	log           loggingFlags
+	// report is set in a Windows service, and publishes the status until ctx ends.
+	report func(ctx context.Context, status func() string)
 }
 
 func SiteRunCmd(a *cli.App) *cobra.Command {
 	f := &siteFlags{Options: agent.Options{Version: a.Version}}
 	c := &cobra.Command{
 		Use: "run --data DIR", Short: "Run a site's agent",
-		Long: `Run a site's agent until SIGTERM or Ctrl-C. Enroll the computer with printq site join first. If you
-installed the deb or rpm package, printq-site.service runs this command for you.
+		Long: `Run a site's agent until SIGTERM or Ctrl-C. Enroll the computer with printq site join first. Unless
+you joined with --data, the service printq-site runs this command for you.
 
 The agent connects to the cluster and serves all printers at the site. It does not listen on any
 port.
@@ -41,6 +43,7 @@ defaults are:
 		RunE:    configured(a, &f.log, f.run),
 	}
 	f.register(c.Flags())
+	f.addServiceFlag(c)
 	return c
 }
 
@@ -104,11 +107,16 @@ func (f *siteFlags) run(ctx context.Context, stderr io.Writer) error {
 	if err != nil {
 		return err
 	}
-	// The agent is ready before it is connected, or a line that is down would hold up the boot and every upgrade.
-	defer notify(ctx, f.Logger, func() (string, error) {
+	status := func() string {
 		a.Ping()
-		return statusLine(a.Status()), nil
-	})()
+		return statusLine(a.Status())
+	}
+	if f.report != nil {
+		f.Logger.Info("the service has started", "version", f.Version)
+		defer background(ctx, func(ctx context.Context) { f.report(ctx, status) })()
+	}
+	// The agent is ready before it is connected, or a line that is down would hold up the boot and every upgrade.
+	defer notify(ctx, f.Logger, func() (string, error) { return status(), nil })()
 	return a.Run(ctx)
 }
 

@@ -1,0 +1,81 @@
+package winservice
+
+import (
+	"bytes"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"strings"
+	"testing"
+	"testing/synctest"
+
+	"golang.org/x/sys/windows"
+)
+
+func TestServiceSID(t *testing.T) {
+	const wellKnown = "S-1-5-80-956008885-3418522649-1831038044-1853292631-2271478464"
+	if got := serviceSID("TrustedInstaller"); got != wellKnown {
+		t.Errorf("got %s, want %s", got, wellKnown)
+	}
+}
+
+func TestAccessInheritsNothing(t *testing.T) {
+	for access, entries := range map[Access]uint16{ServiceReads: 3, ServiceWrites: 3, UserWrites: 4} {
+		sd, err := (&Service{Name: "test"}).descriptor(access)
+		if err != nil {
+			t.Fatal(err)
+		}
+		control, _, _ := sd.Control()
+		if list, _, _ := sd.DACL(); control&windows.SE_DACL_PROTECTED == 0 || list.AceCount != entries {
+			t.Errorf("%s has become %s", access, sd)
+		}
+	}
+}
+
+// newLog does not use t.TempDir, which Wine 8 cannot remove.
+func newLog(t *testing.T) (path string) {
+	dir, err := os.MkdirTemp("", "log")
+	if err != nil {
+		t.Fatal(err)
+	}
+	path = filepath.Join(dir, "agent.log")
+	t.Cleanup(func() { os.Remove(path); os.Remove(path + ".old"); os.Remove(dir) })
+	return path
+}
+
+func TestLogIsBoundedWhileViewed(t *testing.T) {
+	path := newLog(t)
+	viewer, err := os.OpenFile(path, os.O_RDONLY|os.O_CREATE, 0o600)
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer viewer.Close()
+	half := func(letter string) string { return strings.Repeat(letter, maxLogBytes/2) }
+	for letter := range strings.SplitSeq("abcde", "") {
+		if _, err := logFile(path).Write([]byte(half(letter))); err != nil {
+			t.Fatal(err)
+		}
+	}
+	for file, want := range map[string]string{path + ".old": half("c") + half("d"), path: half("e")} {
+		if got, _ := os.ReadFile(file); string(got) != want {
+			t.Errorf("%s has %d bytes that begin with %.1q, want %d and %.1q", file, len(got), got, len(want), want)
+		}
+	}
+}
+
+func TestHangCrashesIntoTheLog(t *testing.T) {
+	const variable = "PRINTQ_TEST_LOG"
+	if path := os.Getenv(variable); path != "" {
+		logFile(path).catchCrashes()
+		logFile(path).Write([]byte("earlier\n"))
+		synctest.Test(t, func(*testing.T) { watch(func() string { select {} }) })
+		return
+	}
+	path := newLog(t)
+	child := exec.Command(os.Args[0], "-test.run="+t.Name())
+	child.Env = append(os.Environ(), variable+"="+path)
+	err := child.Run()
+	if log, _ := os.ReadFile(path); err == nil || !bytes.HasPrefix(log, []byte("earlier\npanic: watchdog")) {
+		t.Errorf("the process ended with %v, and the log is %s", err, log)
+	}
+}
