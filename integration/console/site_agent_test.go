@@ -105,6 +105,7 @@ func (b *browser) joinWithCode(o agent.Options) {
 	if err != nil {
 		b.t.Fatal(err)
 	}
+	b.lists("dialog code", "sudo printq site join "+code.String(), `.\printq.exe site join `+code.String())
 	b.choose("Done")
 }
 

@@ -31,7 +31,7 @@ type release struct {
 func main() {
 	out := flag.String("o", "dist", "write to `DIR`; a relative path starts at the root of the clone")
 	version := flag.String("version", "", "the semantic `VERSION` (default the commit's tag, or a pre-release of 0.N.0 for cluster version N)")
-	targets := flag.String("targets", "linux/amd64,linux/arm64", "build for each `OS/ARCH` of this list: linux, darwin or windows, on amd64 or arm64")
+	targets := flag.String("targets", "linux/amd64,linux/arm64,windows/amd64", "build for each `OS/ARCH` of this list: linux, darwin or windows, on amd64 or arm64")
 	maintainer := flag.String("maintainer", "", "who answers for the packages: `\"NAME <ADDRESS>\"` (default the commit's author)")
 	flag.Parse()
 	if flag.NArg() > 0 {

@@ -45,8 +45,12 @@ async function makeCode(path, { fields, known, ...asked }) {
   if (!(await confirmed({ ...asked, fields: html`${fields}<${Address} known=${known}/>`, work }))) return false;
   await confirmed({
     title: `Run this at ${made.name}`,
-    text: `Use the computer that will run the site agent, with printq installed. The code is shown only now, and works once, until ${clock(made.expires)}.`,
-    fields: html`<${Command} text=${`sudo printq site join ${made.code}`}/><p class="note after">It connects to ${made.addresses?.join(", ")}.</p>`,
+    text: `Use the computer that will run the site agent. The code is shown only now, and works once, until ${clock(made.expires)}.`,
+    fields: html`<p><b>Linux:</b> install the printq package first.</p>
+      <${Command} text=${`sudo printq site join ${made.code}`}/>
+      <p class="after"><b>Windows:</b> open Command Prompt or PowerShell as an administrator, in the folder with printq.exe.</p>
+      <${Command} text=${`.\\printq.exe site join ${made.code}`}/>
+      <p class="note after">It connects to ${made.addresses?.join(", ")}.</p>`,
     yes: "Done",
     no: "",
   });

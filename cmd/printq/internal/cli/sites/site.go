@@ -27,7 +27,8 @@ the cluster, so the site needs no inbound firewall rules.
 A site cannot print while its connection is down. Its jobs wait until the connection returns or they
 expire.`,
 		Example: `  printq site add shop-17
-  sudo printq site join CODE
+  sudo printq site join CODE     # at the site, on Linux
+  .\printq.exe site join CODE    # or on Windows, as an administrator
   printq printer add till 192.168.1.50 --site shop-17`,
 	}
 	c.AddCommand(newAddCmd(a), newListCmd(a), newShowCmd(a), newRenewCmd(a), newRemoveCmd(a))
