@@ -47,11 +47,11 @@ func (x Opener) openAt(site string, s scheme, u uri.URI) (device.Device, error) 
 	case "tray", "head":
 		return nil, fmt.Errorf("a %s cannot be at a site: use socket:, file:, IPP or LPD there", s.name)
 	case "socket", "file": // a stream reasons from its TCP connection, which must not be a tunnel
-		d, err := s.open(u.Address, u.Options, reach.Unlimited())
+		d, err := remoteStream(u)
 		if err != nil {
 			return nil, err
 		}
-		at.Describe = d.(*stream.Device).Describe
+		at.Describe = d.Describe
 		return head.AtSite(at), nil
 	}
 	d, err := s.open(u.Address, u.Options, x.Policy.At(site, func(ctx context.Context, from reach.Ports, address string, timeout time.Duration) (net.Conn, error) {
@@ -62,6 +62,14 @@ func (x Opener) openAt(site string, s scheme, u uri.URI) (device.Device, error) 
 		return siteQueue{q, head.AtSite(at)}, nil
 	}
 	return d, err
+}
+
+// remoteStream checks the URI of a socket or file at a site, and returns a device that can describe it.
+func remoteStream(u uri.URI) (*stream.Device, error) {
+	if u.Scheme == "file" {
+		return stream.RemoteFile(u.Address, u.Options)
+	}
+	return stream.Socket(u.Address, u.Options, reach.Unlimited())
 }
 
 // jobKey is the key of the tunnel.Job in an operation's context.

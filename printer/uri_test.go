@@ -77,6 +77,9 @@ func TestURIs(t *testing.T) {
 		"socket://p?snmp=0":            "a port",
 		"socket://p?poll=5m":           "--poll",
 		"file:lp0":                     "absolute",
+		"file:COM3":                    "add site=NAME",
+		"file:LPT1?site=a":             "file:/COM3",
+		"file:COM3?site=a&baud=1":      "9600",
 		"file:/dev/lp0?unit=book":      "job, page",
 
 		"socket://p?speaks=pcl&dpi=1200":       "only 75, 100, 150, 200, 300 and 600",

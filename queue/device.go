@@ -104,7 +104,11 @@ func (t *transition) freeDevices(printer string, devices []string) (map[address]
 				return nil, refuse("same-device", before, uri)
 			}
 		}
-		for _, d := range t.locations[at.endpoint] {
+		others := t.locations[at.endpoint]
+		if at.windows != "" && version >= OwnerVersion { // its spellings have different endpoints
+			others = t.atSite[at.site]
+		}
+		for _, d := range others {
 			if d.printer.Name != printer && at.overlaps(d.address, version) {
 				return nil, refuse("device-taken", uri, d.printer.Name)
 			}

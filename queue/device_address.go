@@ -8,6 +8,8 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+
+	"printq/internal/device/winpath"
 )
 
 // An address says which device a URI means. Two URIs that differ only in spelling have the same address.
@@ -24,12 +26,15 @@ type address struct {
 	endpoint string
 	// site is the site that the device is at; empty: none. The location, service and endpoint then begin with it.
 	site string
+	// windows is the standard spelling of a Windows port or file at a site; empty: it is neither.
+	windows string
 }
 
 // overlaps reports whether a and b may be the same device: a location that all members reach is also that of each one.
-// Services count from FleetVersion on, and endpoints from OutageVersion on.
+// Services count from FleetVersion on, endpoints from OutageVersion on, and the names of Windows from OwnerVersion on.
 func (a address) overlaps(b address, version uint32) bool {
 	same := a.location == b.location || version >= FleetVersion && a.service == b.service || version >= OutageVersion && a.endpoint == b.endpoint
+	same = same || version >= OwnerVersion && a.site == b.site && winpath.Overlap(a.windows, b.windows)
 	return same && (a.member == b.member || a.member == "" || b.member == "")
 }
 
@@ -37,6 +42,9 @@ func (a address) overlaps(b address, version uint32) bool {
 // member that reaches the device, or "" if all do.
 func DeviceEndpoint(uri string) (endpoint, member string, err error) {
 	at, err := addressOf(uri)
+	if at.windows != "" {
+		at.endpoint = "@" + at.site + " file:" + strings.ToUpper(at.windows)
+	}
 	return at.endpoint, at.member, err
 }
 
@@ -94,7 +102,7 @@ func devicesVersion(uris []string) (version uint32) {
 		address, query, _ := strings.Cut(rest, "?")
 		options, _ := url.ParseQuery(query) // a malformed query is refused where devices are opened
 		switch {
-		case options.Has("jobs"), options.Has("rewrite"), namesLanguage(options, ownerLanguages):
+		case options.Has("jobs"), options.Has("rewrite"), namesLanguage(options, ownerLanguages), options.Has("site") && winpath.OfURI(uri) != "":
 			version = max(version, OwnerVersion)
 		case strings.EqualFold(lastOption(query, "images"), "columns"), strings.EqualFold(lastOption(query, "pjl"), "listed"), slidesLabels(query),
 			options.Has("jpeg"), options.Has("streams"):
@@ -129,7 +137,7 @@ func addressOf(uri string) (address, error) {
 	at, err := plainAddressOf(uri)
 	if site := SiteOf(uri); err == nil && site != "" {
 		prefix := "@" + site + " " // no scheme begins like this
-		at = address{prefix + at.location, at.member, prefix + at.service, prefix + at.endpoint, site}
+		at = address{prefix + at.location, at.member, prefix + at.service, prefix + at.endpoint, site, winpath.OfURI(at.location)}
 	}
 	return at, err
 }
@@ -161,7 +169,7 @@ func plainAddressOf(uri string) (address, error) {
 	}
 	location := strings.ToLower(scheme) + ":" + host + path.Clean(rest)
 	service, endpoint := serviceOf(location)
-	return address{location, memberOf(query), service, endpoint, ""}, nil
+	return address{location, memberOf(query), service, endpoint, "", ""}, nil
 }
 
 // memberOf returns the last member=N of a query, as the devices read it, without leading zeros.

@@ -62,7 +62,7 @@ func (s *Setting) quote(option string) string {
 }
 
 // nextDevice matches the gap before a further URI. Spaces and commas also occur inside of URIs.
-var nextDevice = regexp.MustCompile(`[\s,;]+([A-Za-z]+:/)`)
+var nextDevice = regexp.MustCompile(`[\s,;]+([A-Za-z]+:/|(?i:file:(?:COM\d|[A-Z]:|\\)))`)
 
 // SplitDevices returns the URIs in a cell.
 func SplitDevices(text string) []string {

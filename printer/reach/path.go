@@ -83,6 +83,9 @@ func (p *Policy) at(path string, use func(root *os.Root, name string) error) err
 			path, named = real, other
 		}
 	}
+	if p.leadsToPrivate(path) {
+		return p.forbid("%s leads into the data directory of printq itself: use another place", path)
+	}
 	dir := named
 	if path = filepath.Clean(path); path == named {
 		// The administrator named this very file, such as /dev/label-printer, which may be a symbolic link.
@@ -101,6 +104,16 @@ func (p *Policy) at(path string, use func(root *os.Root, name string) error) err
 	}
 	defer root.Close()
 	return use(root, name)
+}
+
+// leadsToPrivate reports whether a path is in the data directory under another name, such as a link or PROGRA~3 on Windows.
+func (p *Policy) leadsToPrivate(path string) bool {
+	if p.o.Private == "" {
+		return false
+	}
+	real, err := resolve(filepath.Clean(path))
+	private, errPrivate := filepath.EvalSymlinks(p.o.Private)
+	return err == nil && errPrivate == nil && below(real, private)
 }
 
 // MakeTray creates the directory of a tray if it does not exist, and returns its path without symbolic links. The path

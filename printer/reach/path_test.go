@@ -86,6 +86,14 @@ func TestNoFileSearch(t *testing.T) {
 	}
 }
 
+func TestDataDirectoryUnderAnotherName(t *testing.T) {
+	_, allowed := makeTree(t)
+	p := newPolicy(t, Options{Paths: []string{allowed}, Private: filepath.Join(allowed, "folder")})
+	if _, err := p.OpenFile(filepath.Join(allowed, "in", "new"), os.O_WRONLY|os.O_CREATE, 0o600); !errors.Is(err, ErrForbidden) {
+		t.Errorf("got %v, want ErrForbidden", err)
+	}
+}
+
 func TestTrays(t *testing.T) {
 	dir, allowed := makeTree(t)
 	p := newPolicy(t, Options{Trays: allowed, Private: filepath.Join(allowed, "folder")})

@@ -171,7 +171,8 @@ func (d *Device) Open(ctx context.Context, o device.Opening) (device.State, erro
 		return d.Open(ctx, o)
 	}
 	state.Address, state.Risk = d.resolved, c.monitor.earlierRisk()
-	state.Unwatched = o.InFlight && state.Counts && (state.Unwatched || d.hearing.gapEnd.After(o.Since) || d.traits.MayCountOthers())
+	shared := d.traits.MayCountOthers() || d.port != nil && d.port.windows
+	state.Unwatched = o.InFlight && state.Counts && (state.Unwatched || d.hearing.gapEnd.After(o.Since) || shared)
 	if o.InFlight && d.pjl.counts && state.Counts && (!d.watch.OnSince(o.Since) || d.hearing.broke.After(o.Since)) {
 		// After the counter, so that the uptime covers the time until it was read.
 		state.MayHaveRestarted, state.Uptime = true, d.agent.Uptime(ctx)

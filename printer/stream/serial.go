@@ -14,12 +14,12 @@ type serialLine struct {
 	flow flowControl
 }
 
-type flowControl int
+type flowControl string
 
 const (
-	flowNone flowControl = iota + 1
-	flowSoftware
-	flowHardware
+	flowNone     flowControl = "none"
+	flowSoftware flowControl = "xonxoff"
+	flowHardware flowControl = "rtscts"
 )
 
 var baudRates = []int{1200, 2400, 4800, 9600, 19200, 38400, 57600, 115200, 230400}

@@ -9,7 +9,7 @@ import (
 
 func (l serialLine) configure(*os.File) error {
 	if l.given() {
-		return errors.New("baud and flow work only on Linux and macOS: remove them, and set up the port with the system's tools")
+		return errors.New("baud and flow work only on Linux, on macOS and for the COM ports of Windows: remove them, and set up the port with the system's tools")
 	}
 	return nil
 }

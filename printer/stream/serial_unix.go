@@ -24,7 +24,7 @@ func (l serialLine) configure(f *os.File) error {
 		t.Lflag &^= unix.ECHO | unix.ECHONL | unix.ICANON | unix.ISIG | unix.IEXTEN
 		t.Cflag |= unix.CREAD
 		t.Cc[unix.VMIN], t.Cc[unix.VTIME] = 1, 0
-		if l.flow != 0 {
+		if l.flow != "" {
 			setFlow(t, l.flow)
 		}
 		if l.baud != 0 {

@@ -9,6 +9,7 @@ import (
 	"net"
 	"net/url"
 	"path/filepath"
+	"runtime"
 	"slices"
 	"strconv"
 	"strings"
@@ -19,6 +20,7 @@ import (
 	"printq/internal/device/ql"
 	"printq/internal/device/snmp"
 	"printq/internal/device/uri"
+	"printq/internal/device/winpath"
 	"printq/internal/text/typed"
 	"printq/internal/ticket"
 	"printq/printer/reach"
@@ -56,12 +58,38 @@ func Socket(address string, options url.Values, policy *reach.Policy) (*Device, 
 // File returns the device of the URI "file:" + address + "?" + options. Its errors say what to write instead.
 func File(address string, options url.Values, policy *reach.Policy) (*Device, error) {
 	path, err := url.PathUnescape(strings.TrimPrefix(address, "//"))
+	switch name := winpath.Clean(path); {
+	case err != nil:
+		return nil, err
+	case runtime.GOOS == "windows" && winpath.IsPort(name):
+		return newPort(&port{policy: policy, path: name, windows: true}, options)
+	case runtime.GOOS == "windows" && name != "":
+		path = name[1:]
+	case filepath.IsAbs(path):
+	case name != "":
+		return nil, errors.New("only a site's agent on Windows has such a device: add site=NAME")
+	default:
+		return nil, errRelative
+	}
+	return newPort(&port{policy: policy, path: filepath.Clean(path)}, options)
+}
+
+var errRelative = errors.New("the path must be absolute, as in file:/dev/usb/lp0")
+
+// RemoteFile is like File for a device of another computer, which may run Linux or Windows. Use the result only for Describe.
+func RemoteFile(address string, options url.Values) (*Device, error) {
+	path, err := url.PathUnescape(strings.TrimPrefix(address, "//"))
 	if err != nil {
 		return nil, err
 	}
-	if !filepath.IsAbs(path) {
-		return nil, errors.New("the path must be absolute, as in file:/dev/usb/lp0")
+	if !strings.HasPrefix(path, "/") && winpath.Clean(path) == "" {
+		return nil, fmt.Errorf("%w, or on Windows file:/COM3 or file:/C:/labels/out.zpl", errRelative)
 	}
+	return newPort(&port{policy: reach.Unlimited(), path: path}, options)
+}
+
+// newPort completes a port with the options of its URI, and returns its device.
+func newPort(p *port, options url.Values) (*Device, error) {
 	options = maps.Clone(options)
 	line, err := takeSerialLine(options)
 	if err != nil {
@@ -71,17 +99,16 @@ func File(address string, options url.Values, policy *reach.Policy) (*Device, er
 	if err != nil {
 		return nil, err
 	}
-	path = filepath.Clean(path)
-	if err := policy.CheckFile(path); err != nil {
+	if err := p.policy.CheckFile(p.path); err != nil {
 		return nil, err
 	}
-	read := o.PJL == On || o.PJL == Auto || o.PJL == Listed || o.dialect() != nil
-	p := &port{policy: policy, path: path, read: read, line: line, devices: deviceDir}
+	p.read = o.PJL == On || o.PJL == Auto || o.PJL == Listed || o.dialect() != nil
+	p.line, p.devices = line, deviceDir
 	if o.speaksQL() {
 		p.hint = " (a Brother QL acts as a disk drive while its Editor Lite lamp is lit)"
 	}
-	d := New("file:"+path, p.open, o)
-	d.port, d.policy = p, policy
+	d := New("file:"+p.path, p.open, o)
+	d.port, d.policy = p, p.policy
 	return d, nil
 }
 

@@ -13,6 +13,7 @@ import (
 
 	"printq/internal/device/hostaddr"
 	"printq/internal/device/uri"
+	"printq/internal/device/winpath"
 )
 
 // Address returns HOST[:PORT][/PATH] for a network device, and the path for any other.
@@ -44,6 +45,8 @@ func WithAddress(device, address string) (string, error) {
 		err = fmt.Errorf("the address of this %s: device looks like %s; for another kind of connection, replace the device URI", scheme, Address(device))
 	case onNetwork(device):
 		address, err = completeAddress(device, address)
+	case scheme == "file" && uri.Has(device, "site") && address[0] != '/' && winpath.Clean(address) != "" && address != Address(device):
+		address = Address(winpath.ToURI(address))
 	case address[0] != '/' && strings.HasPrefix(Address(device), "/"):
 		err = fmt.Errorf("the address of this %s: device is a path, such as %s; for a network printer, replace the device URI", scheme, Address(device))
 	}

@@ -38,7 +38,7 @@ func State(d *queue.Device) device.State {
 			return s.Describe(d.Formats, d.Learned)
 		}
 	case "file":
-		if s, err := stream.File(u.Address, u.Options, reach.Unlimited()); err == nil {
+		if s, err := stream.RemoteFile(u.Address, u.Options); err == nil {
 			return s.Describe(d.Formats, d.Learned)
 		}
 	}

@@ -16,7 +16,6 @@ import (
 	"context"
 	"crypto/rand"
 	"errors"
-	"fmt"
 	"log/slog"
 	"net"
 	"net/http"
@@ -55,17 +54,6 @@ func DefaultNets() (nets []string) {
 		}
 	}
 	return nets
-}
-
-// DefaultPaths returns where Linux puts USB, parallel and serial ports.
-func DefaultPaths() []string {
-	paths := []string{"/dev/usb", "/dev/serial", "/dev/lp0", "/dev/lp1", "/dev/lp2", "/dev/lp3"}
-	for _, name := range []string{"ttyUSB", "ttyACM", "ttyS"} {
-		for i := range 8 {
-			paths = append(paths, fmt.Sprintf("/dev/%s%d", name, i))
-		}
-	}
-	return paths
 }
 
 // Check returns what is wrong with the options. It touches nothing.

@@ -173,7 +173,9 @@ func (h *heads) open(uri string) (device.Stream, error) {
 		return nil, fmt.Errorf("%w %q: an agent has heads only for sockets and files", printer.ErrURI, uri)
 	}
 	d, err := h.opener.Open(uri)
-	if errors.Is(err, printer.ErrURI) {
+	if mismatch := checkSystem(uri); err != nil && mismatch != nil {
+		return nil, mismatch
+	} else if errors.Is(err, printer.ErrURI) {
 		return nil, fmt.Errorf("%w; the site's printq, version %s, may be too old for it", err, h.version)
 	} else if err != nil {
 		return nil, err

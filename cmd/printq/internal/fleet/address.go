@@ -74,7 +74,7 @@ var addressCell = regexp.MustCompile(`^[^/]*\.[^/]*$|^[\d:[][^/]*$|^[^/]*::[^/]*
 func wishOf(r *Row) (w wish, err error) {
 	w.Row = r
 	switch {
-	case r.Cells[aliasColumn] != "":
+	case r.Cells[aliasColumn] != "", isWindowsDevice(r.Cells[deviceColumn]):
 	case r.mayCount:
 		w.places = []string{r.Cells[deviceColumn]}
 	case addressCell.MatchString(r.Cells[deviceColumn]):

@@ -9,18 +9,21 @@ import (
 
 	"printq/http/api"
 	"printq/internal/device/uri"
+	"printq/internal/device/winpath"
 	"printq/internal/printersetting"
 	"printq/internal/text/typed"
 	"printq/queue"
 )
 
-// AtSite returns the URI of a device at a site. A path such as /dev/usb/lp0 stands for its file: URI. Without a site, nothing changes.
+// AtSite returns the URI of a device at a site. A path such as /dev/usb/lp0 or COM3 stands for its file: URI. Without a site, nothing changes.
 func AtSite(device, site string) (string, error) {
 	switch named := queue.SiteOf(device); {
 	case site == "", named == site:
 		return device, nil
 	case named != "":
 		return "", fmt.Errorf("the device names the site %.64s, but the site is given as %s: leave out one of them", named, site)
+	case isWindowsDevice(device):
+		device = winpath.ToURI(device)
 	case strings.HasPrefix(device, "/"):
 		device = "file:" + device
 	}
@@ -35,8 +38,11 @@ func SocketAt(address, site string) string {
 
 // IsAddress reports whether a device is given by a bare address, and not by a URI or, at a site, a path.
 func IsAddress(device, site string) bool {
-	return isBare(device) && (site == "" || !strings.HasPrefix(device, "/"))
+	return isBare(device) && winpath.OfURI(device) == "" && (site == "" || !strings.HasPrefix(device, "/") && !isWindowsDevice(device))
 }
+
+// isWindowsDevice reports whether a text is the name or the URI of a Windows port or file.
+func isWindowsDevice(text string) bool { return winpath.OfURI(winpath.ToURI(text)) != "" }
 
 // LeavesSite reports whether a printer at a site gets only devices that are at none, as when the site was forgotten.
 func LeavesSite(old, devices []string) bool {

@@ -1,0 +1,58 @@
+// Package winpath recognizes the names of Windows ports and files. It gives the same results on every system, because members
+// on Linux handle the devices of agents on Windows.
+//
+// The state machine compares devices with this package, so a change to its results needs a new cluster version.
+package winpath
+
+import (
+	"net/url"
+	"path"
+	"regexp"
+	"strings"
+)
+
+var (
+	port = regexp.MustCompile(`^/(COM[1-9]\d{0,3}):?$`)
+	file = regexp.MustCompile(`^/[A-Za-z]:/.`)
+)
+
+// Clean returns the standard spelling of a port or an absolute path, such as /COM3 or /C:/labels/out.zpl.
+// It returns "" for any other name.
+func Clean(name string) string {
+	name = path.Clean("/" + strings.ReplaceAll(name, `\`, "/"))
+	switch upper := strings.ToUpper(name); {
+	case port.MatchString(upper):
+		return strings.TrimSuffix(upper, ":")
+	case file.MatchString(name):
+		return name
+	}
+	return ""
+}
+
+// IsPort reports whether a result of Clean names a port.
+func IsPort(clean string) bool { return clean != "" && !file.MatchString(clean) }
+
+// OfURI is like Clean for the path of a file: URI. It returns "" for any other URI.
+func OfURI(uri string) string {
+	base, _, _ := strings.Cut(uri, "?")
+	scheme, address, _ := strings.Cut(base, ":")
+	name, err := url.PathUnescape(address)
+	if err != nil || !strings.EqualFold(scheme, "file") {
+		return ""
+	}
+	return Clean(name)
+}
+
+// ToURI turns a name with optional URI options, such as com3:?baud=9600, into a file: URI. Any other text is returned unchanged.
+func ToURI(typed string) string {
+	name, _, _ := strings.Cut(typed, "?")
+	if clean := Clean(name); clean != "" {
+		return "file:" + (&url.URL{Path: clean}).EscapedPath() + typed[len(name):]
+	}
+	return typed
+}
+
+// Overlap reports whether two results of Clean may name the same device.
+func Overlap(a, b string) bool {
+	return a != "" && strings.EqualFold(a, b)
+}

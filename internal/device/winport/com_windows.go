@@ -1,0 +1,55 @@
+package winport
+
+import (
+	"cmp"
+	"fmt"
+	"math"
+	"unsafe"
+
+	"golang.org/x/sys/windows"
+)
+
+// Bits of DCB.Flags, from winbase.h.
+const (
+	dcbBinary  = 1 << 0
+	dcbOutCTS  = 1 << 2
+	dcbOutDSR  = 1 << 3
+	dcbOutXOFF = 1 << 8
+)
+
+var flowFlags = map[string]uint32{"none": 0, "xonxoff": dcbOutXOFF, "rtscts": dcbOutCTS}
+
+func openCOM(name string, o Options) (*Conn, error) {
+	h, err := openHandle(`\\.\` + name[1:])
+	if err != nil {
+		return nil, err
+	}
+	h.serial = true
+	line := windows.DCB{DCBlength: uint32(unsafe.Sizeof(windows.DCB{}))}
+	if err = windows.GetCommState(h.port, &line); err == nil {
+		setLine(&line, o)
+		// With these timeouts, a read returns at once with what has arrived, and a write never times out.
+		timeouts := windows.CommTimeouts{ReadIntervalTimeout: math.MaxUint32}
+		err = cmp.Or(windows.SetCommState(h.port, &line), windows.SetCommTimeouts(h.port, &timeouts), windows.PurgeComm(h.port, windows.PURGE_RXCLEAR))
+	}
+	if err != nil {
+		_ = h.Close(false) // nothing was written
+		return nil, fmt.Errorf("set up the port: %w", err)
+	}
+	return NewConn(name, h, int(line.BaudRate), o.Read), nil
+}
+
+// setLine applies the options, and turns off all that would change the data. Character size and parity stay as the last program
+// has set them.
+func setLine(line *windows.DCB, o Options) {
+	// After a boot, a port has 1200 baud and 7 bits, whatever Device Manager shows (Microsoft KB 112841). Use the defaults of Linux.
+	if line.BaudRate == 0 || line.BaudRate == 1200 && line.ByteSize == 7 {
+		line.BaudRate, line.ByteSize, line.Parity, line.StopBits, line.Flags = 9600, 8, windows.NOPARITY, windows.ONESTOPBIT, dcbOutXOFF
+	}
+	flow, given := flowFlags[o.Flow]
+	if !given {
+		flow = line.Flags & (dcbOutCTS | dcbOutDSR | dcbOutXOFF)
+	}
+	line.Flags = dcbBinary | windows.DTR_CONTROL_ENABLE | windows.RTS_CONTROL_ENABLE | flow
+	line.BaudRate, line.XonChar, line.XoffChar = cmp.Or(uint32(o.Baud), line.BaudRate), 0x11, 0x13
+}

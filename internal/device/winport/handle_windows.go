@@ -1,0 +1,110 @@
+package winport
+
+import (
+	"errors"
+	"fmt"
+	"os"
+	"runtime"
+	"sync"
+
+	"golang.org/x/sys/windows"
+)
+
+var errUnplugged = errors.New("the printer is unplugged or turned off, or the port's name is wrong")
+
+func open(name string, o Options) (*Conn, error) {
+	return openCOM(name, o)
+}
+
+// A handle is a Driver that uses overlapped I/O. An os.File would not do: on Windows, its reads and writes share a lock, so
+// waiting for an answer would block the question.
+type handle struct {
+	port    windows.Handle
+	serial  bool
+	pending sync.WaitGroup // reads and writes
+
+	mu     sync.RWMutex // guards closed; held for reading while a request begins
+	closed bool
+}
+
+// openHandle opens a device without sharing. It never creates a file.
+func openHandle(path string) (*handle, error) {
+	name, err := windows.UTF16PtrFromString(path)
+	if err != nil {
+		return nil, err
+	}
+	port, err := windows.CreateFile(name, windows.GENERIC_READ|windows.GENERIC_WRITE, 0, nil, windows.OPEN_EXISTING, windows.FILE_FLAG_OVERLAPPED, 0)
+	switch err {
+	case nil:
+		return &handle{port: port}, nil
+	case windows.ERROR_SHARING_VIOLATION, windows.ERROR_BUSY:
+		return nil, errBusy
+	case windows.ERROR_ACCESS_DENIED: // the usual error for a COM port that is open
+		return nil, fmt.Errorf("%w, or Windows denies the agent access", errBusy)
+	case windows.ERROR_FILE_NOT_FOUND, windows.ERROR_PATH_NOT_FOUND:
+		return nil, errUnplugged
+	}
+	return nil, lost(err)
+}
+
+func (h *handle) Read(p []byte) (int, error) {
+	n, err := h.transfer(windows.ReadFile, p)
+	if errors.Is(err, windows.ERROR_SEM_TIMEOUT) { // the printer has nothing to say
+		err = nil
+	}
+	return n, err
+}
+
+func (h *handle) Write(p []byte) (int, error) { return h.transfer(windows.WriteFile, p) }
+
+// transfer starts a read or write, and waits until it has completed.
+func (h *handle) transfer(start func(windows.Handle, []byte, *uint32, *windows.Overlapped) error, p []byte) (int, error) {
+	event, err := windows.CreateEvent(nil, 1, 0, nil)
+	if err != nil {
+		return 0, err
+	}
+	defer windows.CloseHandle(event)
+	request := &windows.Overlapped{HEvent: event}
+	var pinner runtime.Pinner // Windows uses both after start has returned
+	defer pinner.Unpin()
+	pinner.Pin(request)
+	pinner.Pin(&p[0])
+
+	h.mu.RLock()
+	if h.closed {
+		h.mu.RUnlock()
+		return 0, os.ErrClosed
+	}
+	h.pending.Add(1)
+	defer h.pending.Done()
+	var n uint32
+	err = start(h.port, p, &n, request)
+	h.mu.RUnlock()
+	if errors.Is(err, windows.ERROR_IO_PENDING) {
+		err = windows.GetOverlappedResult(h.port, request, &n, true)
+	}
+	return int(n), err
+}
+
+func (h *handle) Queued() (int, error) {
+	h.mu.RLock()
+	defer h.mu.RUnlock()
+	if h.closed || !h.serial {
+		return 0, nil
+	}
+	var status windows.ComStat
+	err := windows.ClearCommError(h.port, new(uint32), &status)
+	return int(status.CBOutQue), err
+}
+
+func (h *handle) Close(discard bool) error {
+	h.mu.Lock()
+	h.closed = true
+	h.mu.Unlock()
+	_ = windows.CancelIoEx(h.port, nil) // it fails if nothing is pending
+	if discard && h.serial {
+		_ = windows.PurgeComm(h.port, windows.PURGE_TXABORT|windows.PURGE_TXCLEAR) // it fails if the port is gone
+	}
+	h.pending.Wait()
+	return windows.CloseHandle(h.port)
+}
