@@ -10,6 +10,8 @@ func TestWindowsPortBelongsToOnePrinter(t *testing.T) {
 		{`file:C:\out\a?site=a`, "file:///c:/OUT/a?site=a", "device-taken"},
 		{"file:/COM3?site=a", "file:COM30?site=a", ""},
 		{"file:/COM3?site=a", "file:COM3?site=b", ""},
+		{"file:/usb/04b8-0202?site=a", "file:/usb/04B8-0202/X1?site=a", "device-taken"},
+		{"file:/usb/04B8-0202/X2?site=a", "file:/usb/04B8-0202/X1?site=a", ""},
 		{"file:/COM3", "file:/com3", ""},
 	} {
 		w := tillWorld(t)

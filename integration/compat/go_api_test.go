@@ -35,6 +35,8 @@ var decided = []string{
 	"./integration/emulator.Options.Copying",
 	"./integration/emulator.Page.Bitmap",
 	"./integration/emulator.Page.Darkness",
+	"./integration/emulator.USBPort",
+	"./printer/stream.RemoteFile",
 	"./integration/emulator.StarCut",
 	"./integration/emulator.StarMCPrint3",
 	"./integration/emulator.StarTSP143",

@@ -14,6 +14,7 @@ import (
 	"printq/printer"
 	"printq/printer/device"
 	formats "printq/printer/document"
+	"printq/printer/stream"
 )
 
 // A jet is a raw TCP printer and the device that drives it, as the driver would.
@@ -21,6 +22,7 @@ type jet struct {
 	*emulator.JetDirect
 	t      *testing.T
 	device device.Stream
+	dial   stream.Dial // only in virtual time
 	state  device.State
 	text   func(n int) string
 	stop   chan struct{}

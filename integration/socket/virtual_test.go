@@ -50,7 +50,7 @@ func inVirtualTime(t *testing.T, name string, model emulator.Options, o stream.O
 			p := pipes{conns: make(chan net.Conn)}
 			p.ctx, p.stop = context.WithCancel(t.Context())
 			j := &jet{
-				JetDirect: emulator.NewJetDirect(model), t: t, device: stream.New("socket://printer", p.dial, o),
+				JetDirect: emulator.NewJetDirect(model), t: t, device: stream.New("socket://printer", p.dial, o), dial: p.dial,
 				text: func(int) string { return "page\f" }, wait: make(chan string, 100),
 			}
 			go j.Serve(&p)

@@ -82,10 +82,11 @@ func RemoteFile(address string, options url.Values) (*Device, error) {
 	if err != nil {
 		return nil, err
 	}
-	if !strings.HasPrefix(path, "/") && winpath.Clean(path) == "" {
+	name := winpath.Clean(path)
+	if !strings.HasPrefix(path, "/") && name == "" {
 		return nil, fmt.Errorf("%w, or on Windows file:/COM3 or file:/C:/labels/out.zpl", errRelative)
 	}
-	return newPort(&port{policy: reach.Unlimited(), path: path}, options)
+	return newPort(&port{policy: reach.Unlimited(), path: cmp.Or(name, path), windows: winpath.IsPort(name)}, options)
 }
 
 // newPort completes a port with the options of its URI, and returns its device.
@@ -94,6 +95,9 @@ func newPort(p *port, options url.Values) (*Device, error) {
 	line, err := takeSerialLine(options)
 	if err != nil {
 		return nil, err
+	}
+	if line.given() && p.windows && winpath.IsUSB(p.path) {
+		return nil, errNotSerial
 	}
 	o, err := parseOptions(options, Off)
 	if err != nil {

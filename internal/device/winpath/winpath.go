@@ -11,17 +11,23 @@ import (
 	"strings"
 )
 
+// USB is the folder of all USB printers. A printer is USB/VID-PID, or USB/VID-PID/SERIAL.
+const USB = "/usb"
+
 var (
-	port = regexp.MustCompile(`^/(COM[1-9]\d{0,3}):?$`)
+	usb  = regexp.MustCompile(`^/USB/[0-9A-F]{4}-[0-9A-F]{4}(/[\w-]+)?$`)
+	com  = regexp.MustCompile(`^/COM[1-9]\d{0,3}:?$`)
 	file = regexp.MustCompile(`^/[A-Za-z]:/.`)
 )
 
-// Clean returns the standard spelling of a port or an absolute path, such as /COM3 or /C:/labels/out.zpl.
+// Clean returns the standard spelling of a port or an absolute path, such as /COM3, /usb/04B8-0202 or /C:/labels/out.zpl.
 // It returns "" for any other name.
 func Clean(name string) string {
 	name = path.Clean("/" + strings.ReplaceAll(name, `\`, "/"))
 	switch upper := strings.ToUpper(name); {
-	case port.MatchString(upper):
+	case usb.MatchString(upper):
+		return USB + upper[len(USB):]
+	case com.MatchString(upper):
 		return strings.TrimSuffix(upper, ":")
 	case file.MatchString(name):
 		return name
@@ -31,6 +37,9 @@ func Clean(name string) string {
 
 // IsPort reports whether a result of Clean names a port.
 func IsPort(clean string) bool { return clean != "" && !file.MatchString(clean) }
+
+// IsUSB reports whether a result of Clean names a USB printer.
+func IsUSB(clean string) bool { return strings.HasPrefix(clean, USB) }
 
 // OfURI is like Clean for the path of a file: URI. It returns "" for any other URI.
 func OfURI(uri string) string {
@@ -52,7 +61,7 @@ func ToURI(typed string) string {
 	return typed
 }
 
-// Overlap reports whether two results of Clean may name the same device.
+// Overlap reports whether two results of Clean may name the same device. A USB model may be any printer of that model.
 func Overlap(a, b string) bool {
-	return a != "" && strings.EqualFold(a, b)
+	return a != "" && strings.EqualFold(a, b) || IsUSB(a) && (a == path.Dir(b) || b == path.Dir(a))
 }

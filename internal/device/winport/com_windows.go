@@ -2,11 +2,16 @@ package winport
 
 import (
 	"cmp"
+	"errors"
 	"fmt"
 	"math"
+	"strings"
 	"unsafe"
 
 	"golang.org/x/sys/windows"
+	"golang.org/x/sys/windows/registry"
+
+	"printq/internal/device/winpath"
 )
 
 // Bits of DCB.Flags, from winbase.h.
@@ -52,4 +57,22 @@ func setLine(line *windows.DCB, o Options) {
 	}
 	line.Flags = dcbBinary | windows.DTR_CONTROL_ENABLE | windows.RTS_CONTROL_ENABLE | flow
 	line.BaudRate, line.XonChar, line.XoffChar = cmp.Or(uint32(o.Baud), line.BaudRate), 0x11, 0x13
+}
+
+// comPorts returns the ports that serial drivers have registered, with the drivers' own names for them.
+func comPorts() (ports []Port, err error) {
+	key, err := registry.OpenKey(registry.LOCAL_MACHINE, `HARDWARE\DEVICEMAP\SERIALCOMM`, registry.QUERY_VALUE)
+	if errors.Is(err, registry.ErrNotExist) {
+		return nil, nil
+	} else if err != nil {
+		return nil, err
+	}
+	defer key.Close()
+	devices, err := key.ReadValueNames(0)
+	for _, device := range devices {
+		if name, _, err := key.GetStringValue(device); err == nil && winpath.Clean(name) != "" {
+			ports = append(ports, Port{winpath.ToURI(name), "serial port " + strings.TrimPrefix(device, `\Device\`)})
+		}
+	}
+	return ports, err
 }

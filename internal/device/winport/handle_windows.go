@@ -10,12 +10,6 @@ import (
 	"golang.org/x/sys/windows"
 )
 
-var errUnplugged = errors.New("the printer is unplugged or turned off, or the port's name is wrong")
-
-func open(name string, o Options) (*Conn, error) {
-	return openCOM(name, o)
-}
-
 // A handle is a Driver that uses overlapped I/O. An os.File would not do: on Windows, its reads and writes share a lock, so
 // waiting for an answer would block the question.
 type handle struct {

@@ -17,7 +17,10 @@ type Options struct {
 	Flow string
 }
 
-var errBusy = errors.New("the port is busy: another program is using it")
+var (
+	errBusy      = errors.New("the port is busy: another program is using it")
+	errUnplugged = errors.New("the printer is unplugged or turned off, or the port's name is wrong (see printq site ports)")
+)
 
 // Open connects to a port, whose name is a result of winpath.Clean. It waits for a busy port until ctx ends, because the other
 // program may only be printing a receipt.

@@ -16,7 +16,7 @@ func DefaultPaths() (paths []string) {
 		for i := range 256 {
 			paths = append(paths, fmt.Sprint("/COM", i+1))
 		}
-		return paths
+		return append(paths, winpath.USB)
 	}
 	paths = []string{"/dev/usb", "/dev/serial", "/dev/lp0", "/dev/lp1", "/dev/lp2", "/dev/lp3"}
 	for _, name := range []string{"ttyUSB", "ttyACM", "ttyS"} {
@@ -31,6 +31,8 @@ func DefaultPaths() (paths []string) {
 func AbsPath(path string) (string, error) {
 	switch name := winpath.Clean(path); {
 	case runtime.GOOS != "windows":
+	case strings.EqualFold(strings.Trim(path, `/\`), "usb"):
+		return winpath.USB, nil
 	case winpath.IsPort(name):
 		return name, nil
 	case name != "":
@@ -45,7 +47,7 @@ func checkSystem(device string) error {
 	case uri.Scheme(device) != "file", onWindows == forWindows:
 		return nil
 	case onWindows:
-		return fmt.Errorf("the site's computer runs Windows, which has no device %s: use a port such as file:/COM3", uri.Base(device))
+		return fmt.Errorf("the site's computer runs Windows, which has no device %s: run printq site ports there", uri.Base(device))
 	}
-	return fmt.Errorf("%s is a Windows device, but the site's computer does not run Windows: use a path such as file:/dev/ttyUSB0", uri.Base(device))
+	return fmt.Errorf("%s is a Windows device, but the site's computer does not run Windows: run printq site ports there", uri.Base(device))
 }

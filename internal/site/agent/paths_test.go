@@ -12,7 +12,7 @@ func TestPathsOfAnotherSystem(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	own, foreign := []string{"file:/dev/ttyUSB0"}, []string{"file:COM3", "file:/com256"}
+	own, foreign := []string{"file:/dev/ttyUSB0"}, []string{"file:COM3", "file:/com256", "file:/usb/04b8-0202/X1"}
 	if runtime.GOOS == "windows" {
 		own, foreign = foreign, own
 	}

@@ -4,7 +4,6 @@ import (
 	"context"
 	"fmt"
 	"io"
-	"path/filepath"
 
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
@@ -87,7 +86,7 @@ func (f *siteFlags) checkNetwork() (err error) {
 		if path == "" {
 			return cli.Usage("--device-path is empty: name a file or directory, such as /dev/usb/lp0")
 		}
-		if f.Reach.Paths[i], err = filepath.Abs(path); err != nil {
+		if f.Reach.Paths[i], err = agent.AbsPath(path); err != nil {
 			return fmt.Errorf("--device-path: %w", err)
 		}
 	}
