@@ -2,12 +2,13 @@ package reach
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"math/rand/v2"
 	"net"
 	"syscall"
 	"time"
+
+	"printq/internal/connect/sockerr"
 )
 
 // Ports is a range of local TCP ports.
@@ -37,7 +38,7 @@ func (p *Policy) dialDirectly(ctx context.Context, from Ports, address string, t
 	for i := range min(from.Count, maxPortTries) {
 		d.LocalAddr = &net.TCPAddr{Port: from.First + (start+i)%from.Count}
 		conn, err = d.DialContext(ctx, "tcp", address)
-		if !errors.Is(err, syscall.EADDRINUSE) && !errors.Is(err, syscall.EADDRNOTAVAIL) {
+		if !sockerr.PortTaken(err) {
 			return conn, err
 		}
 	}

@@ -5,9 +5,9 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"syscall"
 	"time"
 
+	"printq/internal/connect/sockerr"
 	"printq/internal/wait"
 	"printq/printer/device"
 )
@@ -21,10 +21,10 @@ func (d *Device) connect(ctx context.Context, ask bool) (*connection, error) {
 	limited, cancel := context.WithTimeout(ctx, d.o.Connect)
 	conn, endTurn, err := d.dialInTurn(limited)
 	cancel()
-	if d.socket && (err == nil || isReset(err)) { // a port opens whether or not its printer is on
+	if d.socket && (err == nil || sockerr.Reset(err)) { // a port opens whether or not its printer is on
 		d.watch.Seen(time.Now())
 	}
-	if isReset(err) { // the printer accepted the connection, and reset it before dial returned
+	if sockerr.Reset(err) { // the printer accepted the connection, and reset it before dial returned
 		return nil, d.closesAtOnce(err)
 	} else if err != nil {
 		return nil, d.unreachable(err)
@@ -94,15 +94,9 @@ func (d *Device) answersLate(ctx context.Context, c *connection) bool {
 	return d.pjl.echoed.Load()
 }
 
-// isReset reports whether the other side has reset the connection.
-func isReset(err error) bool {
-	const windowsReset = syscall.Errno(10054) // WSAECONNRESET
-	return errors.Is(err, syscall.ECONNRESET) || errors.Is(err, syscall.EPIPE) || errors.Is(err, windowsReset)
-}
-
 // broken explains the error of a query, if there is one.
 func (d *Device) broken(err error) error {
-	if errors.Is(err, io.EOF) || isReset(err) {
+	if errors.Is(err, io.EOF) || sockerr.Reset(err) {
 		return d.closesAtOnce(readable(err))
 	}
 	return d.unreachable(err)

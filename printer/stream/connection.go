@@ -59,7 +59,7 @@ type connection struct {
 
 func (d *Device) newConnection(conn Conn) *connection {
 	c := &connection{
-		conn: conn, closing: make(chan struct{}), news: make(chan struct{}, 1),
+		conn: resumable(conn), closing: make(chan struct{}), news: make(chan struct{}, 1),
 		ended: make(chan struct{}), quit: make(chan struct{}), lastWrite: time.Now(), endTurn: func() {},
 	}
 	c.monitor, c.asked = d.newMonitor(c), d.o.dialect() != nil

@@ -9,6 +9,7 @@ import (
 	"slices"
 	"time"
 
+	"printq/internal/connect/sockerr"
 	"printq/printer/device"
 	"printq/printer/zpl"
 	"printq/queue"
@@ -40,7 +41,7 @@ func (d *Device) visit(ctx context.Context, ask func(net.Conn, *queue.Condition)
 	limited, cancel := context.WithTimeout(ctx, d.o.Connect)
 	defer cancel()
 	conn, err := d.dial(limited)
-	if isReset(err) {
+	if sockerr.Reset(err) {
 		return nil, d.closesAtOnce(err)
 	} else if err != nil {
 		return nil, err

@@ -2,10 +2,11 @@ package stream
 
 import (
 	"fmt"
-	"net"
 	"unsafe"
 
 	"golang.org/x/sys/windows"
+
+	"printq/internal/connect/sockerr"
 )
 
 // From mstcpip.h.
@@ -21,32 +22,46 @@ type tcpInfo struct {
 	bytesInFlight uint32
 	_             uint32
 	sendWindow    uint32
-	_             [6]uint64
+	_             [2]uint32
+	bytesOut      uint64
+	_             [4]uint64
 }
 
-// unacknowledged returns a positive number if the other side may lack some data. The exact number is never known, because Windows
-// does not report what waits behind a closed TCP window. It returns an error if the connection is lost.
+// missing estimates how many of the written bytes the other side lacks. Data may also wait behind a window that is only small.
+func (i tcpInfo) missing(written uint64) int {
+	n := int(i.bytesInFlight) + int(written-min(written, i.bytesOut))
+	if i.sendWindow == 0 {
+		return max(1, n)
+	}
+	return n
+}
+
+// unacknowledged returns a positive number if the other side may lack some data. The exact number is never known, because the count
+// of sent bytes may include retransmissions. It returns an error if the connection is lost.
 func unacknowledged(conn Conn) (n int, known bool, err error) {
-	tcp, ok := conn.(*net.TCPConn)
+	tcp, ok := conn.(*socket)
 	if !ok {
 		return 0, false, nil
 	}
 	err = control(tcp, func(fd int) error {
 		switch info, unsupported := tcpInfoOf(windows.Handle(fd)); {
-		case unsupported != nil:
+		case unsupported != nil: // before Windows 10, version 1703, only an empty send shows a reset that follows the printer's close
+			if _, err := tcp.send([]byte{}); sockerr.Reset(err) {
+				return fmt.Errorf("the connection is lost: %w", err)
+			}
 		case info.state == tcpStateClosed:
 			return fmt.Errorf("the connection is lost: %w", windows.WSAECONNRESET)
-		case info.bytesInFlight > 0 || info.sendWindow == 0:
-			n = max(1, int(info.bytesInFlight))
+		default:
+			n = info.missing(tcp.written)
 		}
 		return nil
 	})
 	return n, false, err
 }
 
-func tcpInfoOf(socket windows.Handle) (info tcpInfo, err error) {
+func tcpInfoOf(h windows.Handle) (info tcpInfo, err error) {
 	var version, size uint32
-	err = windows.WSAIoctl(socket, sioTCPInfo, (*byte)(unsafe.Pointer(&version)), uint32(unsafe.Sizeof(version)),
+	err = windows.WSAIoctl(h, sioTCPInfo, (*byte)(unsafe.Pointer(&version)), uint32(unsafe.Sizeof(version)),
 		(*byte)(unsafe.Pointer(&info)), uint32(unsafe.Sizeof(info)), &size, nil, 0)
 	return info, err
 }

@@ -1,0 +1,6 @@
+//go:build !windows
+
+package stream
+
+// resumable returns conn, because a write that has timed out can be continued on this system.
+func resumable(conn Conn) Conn { return conn }

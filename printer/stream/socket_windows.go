@@ -1,0 +1,64 @@
+package stream
+
+import (
+	"errors"
+	"net"
+	"os"
+	"time"
+	"unsafe"
+
+	"golang.org/x/sys/windows"
+)
+
+// A socket is a TCP connection whose writes can be continued after a timeout. Package net implements a deadline by canceling an
+// overlapped send, after which Windows does not reliably say how much was sent. Continuing could then repeat a part of a page.
+// So a socket uses nonblocking sends, which are never canceled. Reads stay overlapped.
+type socket struct {
+	*net.TCPConn
+	deadline time.Time
+	written  uint64 // bytes
+}
+
+// resumable wraps a TCP connection in a socket.
+func resumable(conn Conn) Conn {
+	if tcp, ok := conn.(*net.TCPConn); ok {
+		return &socket{TCPConn: tcp}
+	}
+	return conn
+}
+
+func (s *socket) SetWriteDeadline(t time.Time) error {
+	s.deadline = t
+	return nil
+}
+
+func (s *socket) Write(p []byte) (written int, err error) {
+	for pause := time.Millisecond; written < len(p); {
+		switch n, err := s.send(p[written:]); {
+		case err == nil:
+			written, s.written = written+int(n), s.written+uint64(n)
+		case !errors.Is(err, windows.WSAEWOULDBLOCK):
+			return written, err
+		case !time.Now().Before(s.deadline):
+			return written, os.ErrDeadlineExceeded
+		default:
+			time.Sleep(pause)
+			pause = min(2*pause, writeSlice/8)
+		}
+	}
+	return written, nil
+}
+
+// send gives Windows what it takes without waiting.
+func (s *socket) send(p []byte) (n uint32, err error) {
+	const fionbio = 0x8004667e // of winsock2.h
+	err = control(s, func(fd int) error {
+		on, size := uint32(1), uint32(0)
+		if err := windows.WSAIoctl(windows.Handle(fd), fionbio, (*byte)(unsafe.Pointer(&on)), 4, nil, 0, &size, nil, 0); err != nil {
+			return os.NewSyscallError("wsaioctl", err)
+		}
+		buffer := windows.WSABuf{Len: uint32(len(p)), Buf: unsafe.SliceData(p)}
+		return os.NewSyscallError("wsasend", windows.WSASend(windows.Handle(fd), &buffer, 1, &n, 0, nil, nil))
+	})
+	return n, err
+}

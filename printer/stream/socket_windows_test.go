@@ -1,0 +1,88 @@
+package stream
+
+import (
+	"bytes"
+	"crypto/rand"
+	"io"
+	"net"
+	"testing"
+	"time"
+	"unsafe"
+)
+
+func loopbackConnection(t *testing.T) (*connection, net.Conn) {
+	l, err := net.Listen("tcp", "127.0.0.1:0")
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer l.Close()
+	conn, err := net.Dial("tcp", l.Addr().String())
+	if err != nil {
+		t.Fatal(err)
+	}
+	printer, err := l.Accept()
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(func() { printer.Close() })
+	c := New("printer", nil, Options{}).newConnection(conn)
+	t.Cleanup(c.end)
+	return c, printer
+}
+
+func TestWindowsNoticesAResetAfterTheClose(t *testing.T) {
+	c, printer := loopbackConnection(t)
+	if _, _, err := c.unacknowledged(); err != nil {
+		t.Fatal(err)
+	}
+	printer.Close()
+	<-c.ended
+	_, err := c.write([]byte("a label that nobody reads"))
+	for began := time.Now(); err == nil; time.Sleep(time.Millisecond) {
+		if _, _, err = c.unacknowledged(); time.Since(began) > 30*time.Second {
+			t.Fatal("the label counts as sent")
+		}
+	}
+}
+
+func TestWindowsWriteContinuesAfterTimeouts(t *testing.T) {
+	c, printer := loopbackConnection(t)
+	var want, got bytes.Buffer
+	for timeouts, unit := 0, make([]byte, maxWholeUnit); timeouts < 8; {
+		rand.Read(unit)
+		n, err := c.write(unit)
+		if want.Write(unit[:n]); err != nil {
+			t.Fatal(err)
+		} else if n < len(unit) {
+			if _, _, err := c.unacknowledged(); err != nil {
+				t.Fatal(err)
+			}
+			timeouts++
+			_, _ = io.CopyN(&got, printer, int64(want.Len()-got.Len())/4)
+		}
+	}
+	if err := c.readError(); err != nil {
+		t.Errorf("reading has ended: %v", err)
+	}
+	_ = c.conn.(*socket).CloseWrite()
+	if _, err := got.ReadFrom(printer); err != nil || !bytes.Equal(got.Bytes(), want.Bytes()) {
+		t.Errorf("%d bytes were reported as written, and %d other bytes arrived: %v", want.Len(), got.Len(), err)
+	}
+}
+
+func TestWindowsTCPInfo(t *testing.T) {
+	if i := (tcpInfo{}); unsafe.Sizeof(i) != 88 || unsafe.Offsetof(i.bytesOut) != 48 {
+		t.Error("tcpInfo does not have the layout of TCP_INFO_v0")
+	}
+	for info, want := range map[tcpInfo]int{
+		{bytesOut: 900, sendWindow: 10}:                    0,
+		{bytesOut: 950, sendWindow: 10}:                    0,
+		{bytesOut: 950}:                                    1,
+		{bytesOut: 700, sendWindow: 10}:                    200,
+		{bytesOut: 700, sendWindow: 10, bytesInFlight: 10}: 210,
+	} {
+		if got := info.missing(900); got != want {
+			t.Errorf("%+v: %d bytes, want %d", info, got, want)
+		}
+	}
+}
