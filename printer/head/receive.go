@@ -2,6 +2,7 @@ package head
 
 import (
 	"cmp"
+	"crypto/rand"
 	"crypto/sha256"
 	"encoding/hex"
 	"errors"
@@ -10,6 +11,7 @@ import (
 	"io/fs"
 	"net/http"
 	"os"
+	"path/filepath"
 	"strings"
 
 	"printq/printer/device"
@@ -140,7 +142,8 @@ func (s *Server) beginning(r *http.Request, u Unit) (f *os.File, from int64, err
 	if discard(f); from != 0 {
 		return nil, 0, errOfferAgain
 	}
-	if f, err = os.CreateTemp(s.options.Dir, "unit-"); err != nil {
+	path := filepath.Join(s.options.Dir, "unit-"+rand.Text())
+	if f, err = os.OpenFile(path, os.O_RDWR|os.O_CREATE|os.O_EXCL|eraseOnClose, 0o600); err != nil {
 		return nil, 0, &device.Trouble{Reason: "spool-area-full", Detail: err.Error()}
 	}
 	return f, 0, nil
@@ -159,7 +162,7 @@ func (s *Server) setAside(u Unit, f *os.File) {
 
 func discard(f *os.File) {
 	if f != nil {
-		_ = f.Close() // first: Windows cannot remove an open file
+		_ = f.Close()
 		_ = os.Remove(f.Name())
 	}
 }

@@ -4,8 +4,6 @@ import (
 	"context"
 	"io"
 	"math"
-	"os"
-	"strings"
 	"time"
 
 	"printq/internal/device/evidence"
@@ -14,12 +12,6 @@ import (
 	"printq/printer/internal/risk"
 	"printq/queue"
 )
-
-// hostBoot returns a text that changes when this host restarts. It is empty on systems other than Linux.
-func hostBoot() string {
-	id, _ := os.ReadFile("/proc/sys/kernel/random/boot_id")
-	return strings.TrimSpace(string(id))
-}
 
 // awaitPages waits until a laser without a counter has put out what it has of an unfinished job.
 func (s *Server) awaitPages(ctx context.Context) {

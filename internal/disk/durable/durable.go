@@ -6,25 +6,45 @@ import (
 	"os"
 	"path/filepath"
 	"runtime"
+	"time"
 )
 
 // SyncDir makes the names in a directory durable: files that were created, renamed or removed.
 //
-// It does nothing on Windows, which has no such call. NTFS journals renames in order, but a power loss may undo the last ones.
+// On Windows it works on NTFS. It reports no errors there, because network shares and other file systems may not support it.
 func SyncDir(path string) error {
-	if runtime.GOOS == "windows" {
-		return nil
-	}
-	d, err := os.Open(path)
-	if err != nil {
+	if err := syncDir(path); runtime.GOOS != "windows" {
 		return err
 	}
-	return errors.Join(d.Sync(), d.Close())
+	return nil
+}
+
+// SyncName makes the path of a new file durable, including any new directories in it. It skips directories that cannot be synced.
+func SyncName(path string) {
+	for dir := filepath.Dir(path); dir != path; path, dir = dir, filepath.Dir(dir) {
+		if _ = syncDir(dir); runtime.GOOS == "windows" { // which includes the parents
+			return
+		}
+	}
+}
+
+// Replace is os.Rename followed by SyncName. On Windows, it waits up to two seconds for a program that has either file open,
+// such as a virus scanner.
+func Replace(from, to string) error {
+	err := os.Rename(from, to)
+	for pause := time.Millisecond; mayBeOpen(err) && pause < 2*time.Second; pause *= 2 {
+		time.Sleep(pause)
+		err = os.Rename(from, to)
+	}
+	if err == nil {
+		SyncName(to)
+	}
+	return err
 }
 
 // WritePrivate writes a file that only its owner can read, and creates its directory if that is missing. The file appears with
 // its whole content or not at all: it is synced under a temporary name that begins with prefix, and then place gives it its name.
-// Pass [os.Rename] to replace an existing file, or [os.Link] to fail with [os.ErrExist]. The directory is not synced.
+// Pass [os.Rename] to replace an existing file, or [os.Link] to fail with [os.ErrExist]. Only [Replace] also syncs the name.
 func WritePrivate(path, prefix string, content []byte, place func(from, to string) error) error {
 	dir := filepath.Dir(path)
 	if err := os.MkdirAll(dir, 0o700); err != nil {

@@ -69,7 +69,7 @@ func (e enrolment) write(path string) error {
 	if err != nil {
 		return err
 	}
-	return durable.WritePrivate(path, ".site-", append(b, '\n'), os.Rename)
+	return durable.WritePrivate(path, ".site-", append(b, '\n'), durable.Replace)
 }
 
 // dialer returns what makes tunnels with the site's key.

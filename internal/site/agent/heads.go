@@ -8,6 +8,7 @@ import (
 	"net/url"
 	"os"
 	"path/filepath"
+	"runtime"
 	"strings"
 	"sync"
 
@@ -141,7 +142,11 @@ func (h *heads) add(name, uri string) (*head.Server, error) {
 	if err != nil {
 		return nil, err
 	}
-	dir := filepath.Join(h.dir, url.PathEscape(h.site)+"-"+name)
+	site := url.PathEscape(h.site)
+	if runtime.GOOS == "windows" { // where a name such as prn.north is a device
+		site = strings.ReplaceAll(site, ".", "%2E")
+	}
+	dir := filepath.Join(h.dir, site+"-"+name)
 	if _, err := os.Stat(dir); err != nil {
 		if stores, _ := os.ReadDir(h.dir); len(stores) >= maxHeads {
 			return nil, fmt.Errorf("the agent has stores for %d printers, which is the limit: divide the site", maxHeads)

@@ -1,0 +1,25 @@
+package head
+
+import (
+	"net/http"
+	"os"
+	"testing"
+)
+
+func TestWindowsKnowsItsBoot(t *testing.T) {
+	if first, second := hostBoot(), hostBoot(); first == "" || first != second {
+		t.Errorf("%q, then %q", first, second)
+	}
+}
+
+func TestWindowsErasesAUnitByItself(t *testing.T) {
+	s := &Server{options: Options{Dir: os.TempDir()}}
+	f, _, err := s.beginning(new(http.Request), Unit{})
+	if err != nil {
+		t.Fatal(err)
+	}
+	f.Close()
+	if _, err := os.Stat(f.Name()); !os.IsNotExist(err) {
+		t.Errorf("the file is still there: %v", err)
+	}
+}
