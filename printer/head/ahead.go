@@ -1,6 +1,7 @@
 package head
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -129,13 +130,17 @@ func (w *window) join(ready device.Readiness) (device.Piece, error) {
 	if t.closing {
 		return device.Piece{}, device.ErrLate
 	}
-	r, u := s.store.record, t.follower
+	before := s.store.record
+	r, u := before, t.follower
 	r.Begun = &begun{
 		Unit: u.Unit, Follows: true, Ahead: len(t.ahead), Flight: device.Flight{Sent: 1}, At: time.Now(), Boot: s.boot,
 		Counts: ready.Counts, Counter: ready.Counter, Labels: ready.Labels, BootID: ready.BootID, Cleared: r.Begun.Cleared && len(t.ahead) > 0,
 	}
 	if err := s.save(r); err != nil {
 		return device.Piece{}, err
+	}
+	if s.shedIfSlept() {
+		return device.Piece{}, cmp.Or(s.save(before), device.ErrLate)
 	}
 	discard(w.file)
 	t.unit, t.follower, w.file = u.Unit, nil, u.file

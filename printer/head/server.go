@@ -1,6 +1,7 @@
 package head
 
 import (
+	"cmp"
 	"context"
 	"crypto/rand"
 	"errors"
@@ -61,6 +62,7 @@ type Server struct {
 
 	mu             sync.Mutex // guards what follows
 	store          *store
+	sleep          sleepWatch
 	about          device.State // the printer's last answer to Open
 	uri            string       // of printer; who changes the two also holds printing
 	unused         *time.Timer  // calls release; nil: the printer was never used
@@ -94,7 +96,8 @@ func NewServer(identity string, o Options) (*Server, error) {
 		return nil, errors.Join(err, st.close())
 	}
 	EraseUnits(o.Dir)
-	s := &Server{options: o, printer: o.Printer, uri: o.URI, maxJobs: maxJobsOf(o.URI), identity: identity, boot: hostBoot(), store: st, after: o.After}
+	s := &Server{options: o, printer: o.Printer, uri: o.URI, maxJobs: maxJobsOf(o.URI), identity: identity, store: st, after: o.After}
+	s.boot = cmp.Or(hostBoot(), rand.Text()) // if boots cannot be told apart, each start counts as one
 	s.stopwatch = stopwatch{rand.Text(), time.Now()}
 	if s.after == nil {
 		s.after = func(d time.Duration) (<-chan time.Time, func()) {
@@ -103,6 +106,7 @@ func NewServer(identity string, o Options) (*Server, error) {
 		}
 	}
 	s.ctx, s.stop = context.WithCancelCause(context.Background())
+	s.sleep.woke = wait.StartPulse(s.ctx, sleepTime).Woke
 	return s, nil
 }
 

@@ -83,6 +83,9 @@ func (s *Server) begin(u Unit, deadline reading, spooled *os.File) (*task, error
 	if err := f.Check(u.Token.queue(), u.Epoch); err != nil {
 		return nil, err
 	}
+	if err := s.refuseStaleOffer(); err != nil {
+		return nil, err
+	}
 	if t := s.task; t != nil {
 		switch {
 		case t.precedes(u) && t.takesFollower():

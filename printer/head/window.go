@@ -1,6 +1,7 @@
 package head
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -153,7 +154,7 @@ func (w *window) next(ctx context.Context) (device.Piece, error) {
 	if t.sent < t.unit.number() && s.stopwatch.until(t.deadline) <= 0 {
 		t.drop(device.ErrExpired)
 	}
-	if t.dropped != nil {
+	if s.shedIfSlept(); t.dropped != nil {
 		return device.Piece{}, errDropped
 	}
 	if t.begun {
@@ -162,6 +163,9 @@ func (w *window) next(ctx context.Context) (device.Piece, error) {
 		}
 		if err := w.save(t.sent+1, 0); err != nil {
 			return device.Piece{}, err
+		}
+		if s.shedIfSlept() {
+			return device.Piece{}, cmp.Or(w.save(t.sent, 0), device.ErrLate)
 		}
 	}
 	u := t.held[0]

@@ -3,9 +3,11 @@ package stream
 import (
 	"context"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"printq/integration/emulator"
+	"printq/internal/wait"
 	"printq/printer/device"
 )
 
@@ -20,14 +22,11 @@ func TestFrozenLeaderBeginsNoUnit(t *testing.T) {
 				x.t.Fatal(err)
 			}
 			_, _ = x.d.Send(ctx, window(job, 0, 2, func(n int) (device.Piece, error) {
-				time.Sleep(20 * time.Second)
-				if len(x.Pages()) > 0 {
+				if frozen && n == 2 {
+					x.freeze()
+				}
+				if time.Sleep(20 * time.Second); n == 2 {
 					time.AfterFunc(2*time.Second, depose)
-					if p := &x.d.conn.listener.s.pulse; frozen {
-						p.mu.Lock()
-						p.last = p.last.Add(-20 * time.Second)
-						p.mu.Unlock()
-					}
 				}
 				return piece("a\f"), nil
 			}))
@@ -36,4 +35,45 @@ func TestFrozenLeaderBeginsNoUnit(t *testing.T) {
 			}
 		})
 	}
+}
+
+// freeze makes the next pause of the sending goroutine count as one of the whole process.
+func (x *labelRig) freeze() {
+	ended, end := context.WithCancel(x.t.Context())
+	end()
+	x.d.conn.listener.s.pulse = wait.StartPulse(ended, stallTime)
+}
+
+func TestUnitCanceledDuringSleepIsNotSent(t *testing.T) {
+	withEmulator(t, emulator.Options{}, "pjl=off", func(x *labelRig) {
+		job, stop := textJob(1), make(chan struct{})
+		if _, err := x.d.Ready(x.t.Context(), job); err != nil {
+			x.t.Fatal(err)
+		}
+		w := window(job, 0, 1, func(int) (device.Piece, error) {
+			x.freeze()
+			time.Sleep(time.Minute)
+			time.AfterFunc(time.Second, func() { close(stop) })
+			return piece("a\f"), nil
+		})
+		w.Stop = stop
+		sent, err := x.d.Send(x.t.Context(), w)
+		if time.Sleep(time.Minute); len(x.Pages()) > 0 || sent.Unclear || err != nil {
+			x.t.Errorf("%d pages, %+v, %v", len(x.Pages()), sent, err)
+		}
+	})
+}
+
+func TestSleepDoesNotSettleAUnit(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		asleep, sleep := context.WithCancel(t.Context())
+		s := &sending{connection: &connection{lastWrite: time.Now()}, pulse: wait.StartPulse(asleep, stallTime)}
+		sleep()
+		if time.Sleep(time.Hour); s.hasSettled() {
+			t.Error("settled on waking")
+		}
+		if time.Sleep(settleTime); !s.hasSettled() {
+			t.Error("not settled after waking")
+		}
+	})
 }

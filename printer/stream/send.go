@@ -67,7 +67,7 @@ type sending struct {
 	risk     risk.Level    // a monitor sets it for Sent.Risk
 	shortage risk.Shortage // a monitor sets it for Sent.Shortage
 	progress progress
-	pulse    pulse
+	pulse    *wait.Pulse // nil if no unit is to be sent
 }
 
 // Send implements device.Stream.
@@ -80,10 +80,9 @@ func (d *Device) Send(ctx context.Context, w device.Window) (device.Sent, error)
 		s.sent.Risk, d.inside.risk = d.inside.risk.Of(w.Job.Attempt), risk.Note{}
 		return s.sent, err
 	}
-	s.connection, s.pulse.last = d.conn, time.Now()
 	beating, stop := context.WithCancel(ctx)
 	defer stop()
-	go s.pulse.run(beating)
+	s.connection, s.pulse = d.conn, wait.StartPulse(beating, stallTime)
 	if s.progress.begin(s); w.Job.Follows {
 		s.monitor.join(s)
 	}
@@ -208,7 +207,8 @@ func (s *sending) updateAcknowledged() error {
 	if err != nil {
 		return err
 	}
-	if s.unseen = !known; s.unseen && (unacknowledged > 0 || time.Since(s.lastWrite) < settleTime) {
+	if s.unseen = !known; s.unseen && (unacknowledged > 0 || !s.hasSettled()) {
+		s.progress.setInFlight(unacknowledged)
 		return nil
 	}
 	for len(s.ends) > 0 && s.ends[0] <= s.written-int64(unacknowledged) {
@@ -217,6 +217,11 @@ func (s *sending) updateAcknowledged() error {
 	}
 	s.progress.setInFlight(unacknowledged)
 	return nil
+}
+
+// hasSettled reports whether the connection has been quiet for settleTime. Time in which the computer slept does not count.
+func (s *sending) hasSettled() bool {
+	return min(time.Since(s.lastWrite), time.Since(s.pulse.Woke())) >= settleTime
 }
 
 // mayHaveArrived returns how many units the printer may have whole.

@@ -26,6 +26,8 @@ const (
 	latePause    = time.Second
 	// silentAfter is how long an agent may take to answer on a line that works.
 	silentAfter = 2 * time.Second
+	// A member that has stood still for hangTime may have been deposed. It learns that within stepDownTime, and closes its streams.
+	hangTime, stepDownTime = time.Second, 2500 * time.Millisecond
 )
 
 var errUnwanted = errors.New("the job has expired or was stopped while the line was silent")
@@ -74,7 +76,7 @@ func passWanted(ctx context.Context, printer io.Writer, member io.Reader, questi
 		began := time.Now()
 		n, end := member.Read(buffer)
 		// An answer may be caught in the next cut, so a late one does not count. The limit grows for a line that is always slow.
-		for asked := 0; n > 0 && elapsed(began) > time.Duration(max(1, asked))*latePause; asked++ {
+		for asked := 0; n > 0 && wait.Elapsed(began) > time.Duration(max(1, asked))*latePause; asked++ {
 			began = time.Now()
 			if err := questions.frame(nil); err != nil {
 				return err
@@ -96,15 +98,9 @@ func passWanted(ctx context.Context, printer io.Writer, member io.Reader, questi
 	}
 }
 
-// elapsed uses both clocks, because the monotonic one stands while the host sleeps.
-func elapsed(since time.Time) time.Duration {
-	return max(time.Since(since), time.Since(since.Round(0)))
-}
-
 // readFrames copies the printer's bytes from a response, and answers its questions until ctx ends.
 func (s *stream) readFrames(ctx context.Context, to io.Writer, response *http.Response, agent http.RoundTripper) error {
-	var clock hangWatch
-	clock.start(ctx)
+	pulse := wait.StartPulse(ctx, hangTime)
 	for {
 		var n uint16
 		err := binary.Read(response.Body, binary.BigEndian, &n)
@@ -114,7 +110,7 @@ func (s *stream) readFrames(ctx context.Context, to io.Writer, response *http.Re
 		case err != nil:
 			return err
 		case n == 0:
-			if !s.wanted() || clock.settle(ctx) != nil || !s.wanted() { // the job may end while settle waits
+			if !s.wanted() || pulse.Settle(ctx, stepDownTime) != nil || ctx.Err() != nil || !s.wanted() { // the job may end while Settle waits
 				return errUnwanted
 			}
 			err = sayWanted(ctx, agent, response.Header.Get(streamHeader))
