@@ -112,14 +112,17 @@ func TestAgentsOwnList(t *testing.T) {
 	d := newDataCenter(ctx, t)
 	s := d.newShop()
 	a := newAgent(d.Cluster, s.computer, "north").enroll(ctx)
-	file := filepath.Join(d.Dir, "not-a-printer")
+	file, drive := filepath.Join(d.Dir, "not-a-printer"), ""
+	if onWindows(t) {
+		drive = "/Z:"
+	}
 	listeners := []net.Listener{s.devices.listen("192.168.1.50:8080"), s.computer.listen("127.0.0.1:9100"), s.computer.listen("192.168.1.10:631")}
 	refused := []struct{ name, uri, flag string }{
 		{"port", "socket://192.168.1.50:8080", "--device-net"},
 		{"forwarded-port", "ipp://192.168.1.50:8080/ipp/print", "--device-net"},
 		{"loopback", "socket://127.0.0.1", "--device-net"},
 		{"own-host", "ipp://192.168.1.10/ipp/print", "--device-net"},
-		{"file", "file:" + file, "--device-path"},
+		{"file", "file:" + drive + file, "--device-path"},
 	}
 	for _, r := range refused {
 		a.Serve(ctx, &press.Press{Name: r.name, URI: r.uri}).Submit(ctx, d.Cluster, 1)

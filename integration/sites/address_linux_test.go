@@ -24,7 +24,7 @@ const (
 func (d *dataCenter) outOfPaper(ctx context.Context, name, command string) *branch {
 	b := d.newBranch(name, "on")
 	b.agent.enroll(ctx)
-	b.presses = []*press.Press{b.presses[2], b.presses[0], b.presses[labelPress]}
+	b.presses = []*press.Press{b.presses[blindPress], b.presses[0], b.presses[labelPress]}
 	b.presses[0].Size = 32 << 10
 	for _, p := range b.presses {
 		p.Printer.DuringPage(3, p.Printer.PaperOut)

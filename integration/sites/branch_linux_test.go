@@ -18,16 +18,20 @@ import (
 )
 
 const (
-	pageTime   = 60 * time.Millisecond
-	labelPress = 1 // its index in branch.presses
+	pageTime = 60 * time.Millisecond
+
+	// Indexes in branch.presses.
+	labelPress = 1
+	blindPress = 2
 )
 
 // A branch is a shop of the campaign, with its agent and five printers. It gets a load of jobs and one fault at a time.
 type branch struct {
 	*shop
-	c       *harness.Cluster
-	agent   *agentProcess
-	presses []*press.Press
+	c        *harness.Cluster
+	agent    *agentProcess
+	presses  []*press.Press
+	receipts *press.Press // one of presses; nil on Linux
 
 	bulk       *press.Press // gets the large jobs
 	bulkSheets int          // of those that have ended
@@ -47,10 +51,10 @@ func (d *dataCenter) newBranch(name, count string) *branch {
 	laser, zebra := emulator.Options{Mechanics: emulator.Mechanics{PathTime: 3 * pageTime, StartTime: 2 * pageTime}}, emulator.ZebraZT410
 	blind := emulator.Options{PJL: emulator.PJLSkipped, Mechanics: laser.Mechanics}
 	zebra.PageTime, zebra.Mechanics.StartTime = pageTime, pageTime
-	s, dev := d.newShop(), d.T.TempDir()
+	s := d.newShop()
 	s.devices.must(s.devices.sh("echo 4096 65536 65536 >/proc/sys/net/ipv4/tcp_rmem")) // or a printer may take megabytes at once
-	return &branch{
-		shop: s, c: d.Cluster, agent: newAgent(d.Cluster, s.computer, name, "--device-path", dev),
+	b := &branch{
+		shop: s, c: d.Cluster, agent: newAgent(d.Cluster, s.computer, name),
 		waiting: map[*press.Press][]uint64{}, excused: map[*press.Press]bool{}, slowest: map[string]time.Duration{},
 		together: map[*press.Press][]uint64{},
 		bulk:     s.printer(name+"-bulk", "192.168.1.53", "?pjl=on", press.Small(laser, 2*pageTime)),
@@ -58,9 +62,19 @@ func (d *dataCenter) newBranch(name, count string) *branch {
 			s.printer(name+"-counted", "192.168.1.50", "", press.Small(laser, pageTime)),
 			s.printer(name+"-labels", "192.168.1.51", "?status=zpl&window=auto&count="+count, zebra).WithLabels(),
 			s.printer(name+"-blind", "192.168.1.52", "?pjl=off", press.Small(blind, pageTime)),
-			press.FIFO(d.T, name+"-usb", dev, pageTime/2),
 		},
 	}
+	if onWindows(d.T) { // it has no FIFOs
+		epson := emulator.EpsonTMT88V
+		epson.PageTime = pageTime
+		b.receipts = s.printer(name+"-receipts", "192.168.1.54", "?status=escpos", epson).WithReceipts()
+		b.presses = append(b.presses, b.receipts)
+	} else {
+		dev := d.T.TempDir()
+		b.agent.Allowed = []string{"--device-path", dev}
+		b.presses = append(b.presses, press.FIFO(d.T, name+"-usb", dev, pageTime/2))
+	}
+	return b
 }
 
 // open enrolls the site, and adds its printers.
@@ -90,6 +104,12 @@ func (b *branch) load(ctx context.Context, random *rand.Rand, burst int) (pages 
 }
 
 func (b *branch) submit(ctx context.Context, p *press.Press, pages int) {
+	if p == b.receipts && pages > 1 { // each receipt is a job
+		for range pages {
+			b.submit(ctx, p, 1)
+		}
+		return
+	}
 	p.Submit(ctx, b.c, pages)
 	b.waiting[p] = append(b.waiting[p], p.Jobs[len(p.Jobs)-1])
 }
@@ -129,12 +149,17 @@ func cutBy(statement string) func(*branch, func()) error {
 	}
 }
 
+// expect names the fault of this load, and says whether it excuses a doubt at each printer.
+func (b *branch) expect(fault string, excuses bool) {
+	for _, p := range b.presses {
+		b.excused[p] = excuses
+	}
+	b.fault, b.excused[b.bulk] = fault, excuses
+}
+
 // suffer lets a fault begin after a time, in a goroutine of its own.
 func (b *branch) suffer(ctx context.Context, faulting *sync.WaitGroup, f siteFault, after, lasts time.Duration) {
-	for _, p := range b.presses {
-		b.excused[p] = f.excuses
-	}
-	b.fault, b.excused[b.bulk] = f.name, f.excuses
+	b.expect(f.name, f.excuses)
 	b.faulty.Store(true)
 	faulting.Go(func() {
 		defer b.faulty.Store(false)

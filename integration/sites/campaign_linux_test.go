@@ -29,7 +29,7 @@ var seed = flag.Uint64("seed", 1, "chooses the jobs and the faults of the campai
 func TestSiteCampaign(t *testing.T) {
 	t.Parallel()
 	pages := 400
-	if testsize.Long() {
+	if testsize.Long() && !onWindows(t) {
 		pages = 5000
 	}
 	ctx := harness.Within(t, 90*time.Second)
@@ -61,14 +61,19 @@ type campaign struct {
 	happened     map[string]int
 }
 
-func newCampaign(ctx context.Context, t *testing.T) *campaign {
+// newRandom returns the random numbers that -seed chooses.
+func newRandom(t *testing.T) *rand.Rand {
 	n := *seed
 	if n == 0 {
 		n = uint64(time.Now().UnixNano())
 	}
 	t.Logf("seed %d", n)
+	return rand.New(rand.NewPCG(n, 0))
+}
+
+func newCampaign(ctx context.Context, t *testing.T) *campaign {
 	g := &campaign{
-		dataCenter: newDataCenter(ctx, t, "--poll", "3s"), random: rand.New(rand.NewPCG(n, 0)), happened: map[string]int{},
+		dataCenter: newDataCenter(ctx, t, "--poll", "3s"), random: newRandom(t), happened: map[string]int{},
 		memberFaults: deck[memberFault]{kinds: memberFaults}, siteFaults: deck[siteFault]{kinds: siteFaults},
 	}
 	if testsize.Long() {

@@ -5,7 +5,9 @@ import (
 	"flag"
 	"fmt"
 	"net/http"
+	"os"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -24,6 +26,8 @@ import (
 )
 
 var receipts = flag.Bool("receipts", false, "runs TestReceiptFigures")
+
+var agentFigures = flag.Bool("agent", false, "runs TestAgentFigures and TestWindowsAgentFigures")
 
 var sizes = flag.String("sites", "", "runs TestSiteFigures with these numbers of sites, such as 200,2000")
 
@@ -89,6 +93,42 @@ func TestReceiptFigures(t *testing.T) {
 		})
 	}
 }
+
+// TestAgentFigures measures the share of a counted Zebra's speed that one agent reaches, and the agent's memory. The printer and
+// the line are those of integration/bench.
+func TestAgentFigures(t *testing.T) {
+	if !*agentFigures {
+		t.Skip("a benchmark: it runs with -agent")
+	}
+	ctx := harness.Within(t, 2*time.Minute)
+	d, zebra := newDataCenter(ctx, t, "--poll", "30s"), emulator.ZebraZT410
+	zebra.PageTime, zebra.Mechanics.StartTime = 250*time.Millisecond, 400*time.Millisecond
+	s := d.newShop()
+	s.setRoundTrip(100 * time.Millisecond)
+	s.bits.Store(2e6)
+	a := newAgent(d.Cluster, s.computer, "far").enroll(ctx)
+	p := a.Serve(ctx, s.printer("labels", "192.168.1.50", "?status=zpl&window=auto&count=on", zebra).WithLabels())
+	p.Size = 200
+	p.Submit(ctx, d.Cluster, 1)
+	p.Finish(ctx, d.Cluster)
+	for _, work := range []struct{ jobs, labels int }{{1, 100}, {30, 1}} {
+		began := time.Now()
+		for range work.jobs {
+			p.Submit(ctx, d.Cluster, work.labels)
+		}
+		p.Finish(ctx, d.Cluster)
+		pages := p.Pages()
+		streamed := zebra.Mechanics.StartTime + time.Duration(work.jobs*work.labels)*zebra.PageTime
+		t.Logf("%d × %d labels: %.2f of the printer's speed", work.jobs, work.labels, streamed.Seconds()/pages[len(pages)-1].Time.Sub(began).Seconds())
+	}
+	checkPaper(ctx, t, p)
+	harness.Sleep(ctx, 5*time.Second)
+	status, err := os.ReadFile(fmt.Sprintf("/proc/%d/status", a.Process.Cmd.Process.Pid))
+	a.on.must(err)
+	t.Logf("memory at rest:\n%s", strings.Join(regexp.MustCompile(`(VmRSS|Rss\w+):.*`).FindAllString(string(status), -1), "\n"))
+}
+
+func TestWindowsAgentFigures(t *testing.T) { TestAgentFigures(t) }
 
 // A fleet is many sites whose agents run in the test's process. Each has a printer.
 type fleet struct {

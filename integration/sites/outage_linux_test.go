@@ -82,7 +82,11 @@ func TestCancelAtAPrinterThatIsOffAfterARestart(t *testing.T) {
 
 	unwanted := &press.Press{Name: k.till.Name}
 	unwanted.Submit(ctx, k.c, 1)
-	awaitPrinterSays(ctx, k.c, k.till.Name, "no route to host")
+	cause := "no route to host"
+	if onWindows(t) {
+		cause = "cannot be reached" // Wine has no text for the error
+	}
+	awaitPrinterSays(ctx, k.c, k.till.Name, cause)
 	call[api.Job](ctx, k.c, http.MethodPost, fmt.Sprintf("/v1/jobs/%d/cancel", unwanted.Jobs[0]), nil)
 	harness.Until(ctx, t, "the job is canceled", func() bool { return jobOf(ctx, k.c, unwanted.Jobs[0]).State == "canceled" })
 

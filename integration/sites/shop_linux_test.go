@@ -49,7 +49,7 @@ func (d *dataCenter) newShop() *shop {
 		"ip link add name lan type bridge; ip addr add 192.168.1.1/24 dev lan; ip link set lan up; "+
 		"echo 1 >/proc/sys/net/ipv4/ip_forward; echo '%s' | nft -f -", outside, s.wan, routerRules))
 	s.plugIn(s.computer, "10")
-	s.plugIn(s.devices, "2 50 51 52 53")
+	s.plugIn(s.devices, "2 50 51 52 53 54")
 	return s
 }
 

@@ -1,10 +1,17 @@
 package sites
 
 import (
+	"cmp"
+	"context"
+	"flag"
+	"math/rand/v2"
 	"strings"
 	"testing"
+	"time"
 
+	"printq/integration/internal/harness"
 	"printq/integration/internal/wine"
+	"printq/integration/testsize"
 )
 
 // onWindows reports whether the test's agents are printq.exe under Wine. The name of the top-level test decides.
@@ -31,4 +38,87 @@ func TestWindowsAgent(t *testing.T) {
 	} {
 		t.Run(name, test)
 	}
+}
+
+func TestWindowsSiteCampaign(t *testing.T) {
+	testsize.NeedLong(t, "it runs four agents under Wine")
+	wine.Need(t)
+	TestSiteCampaign(t)
+}
+
+// TestWindowsPaperOut lets each kind of printer run out of paper in a job. The printer without status closes its TCP window, so
+// the agent's writes time out. No byte may be lost or repeated.
+func TestWindowsPaperOut(t *testing.T) {
+	t.Parallel()
+	wine.Need(t)
+	ctx := harness.Within(t, time.Minute)
+	b := newDataCenter(ctx, t).newBranch("north", "on").open(ctx)
+	b.excused[b.presses[labelPress]] = true // it is silent while empty, so somebody may have pressed Cancel
+	b.presses[blindPress].Size = 512 << 10
+	for _, p := range b.presses {
+		p.Printer.DuringPage(2, p.Printer.PaperOut)
+		b.submit(ctx, p, 6)
+	}
+	for i, p := range b.presses {
+		harness.Until(ctx, t, p.Name+" has begun", func() bool { return len(p.Pages()) >= 2 })
+		if i != blindPress {
+			awaitPrinterSays(ctx, b.c, p.Name, "media-empty")
+		}
+	}
+	harness.Sleep(ctx, 2*time.Second) // many write timeouts
+	for _, p := range b.presses {
+		p.Printer.PaperIn()
+	}
+	harness.Until(ctx, t, "all jobs are completed", func() bool { return b.attend(ctx) })
+	b.judge(ctx)
+}
+
+var kills = flag.Int("kills", 0, "the number of kills in TestWindowsKills; 0 means 3, or 100 with PRINTQ_LONG=1")
+
+// TestWindowsKills kills the agent, the leader or both while four printers are printing. Every page must come out once. Only the
+// agent's death may leave a doubt, and the doubt must agree with the paper.
+func TestWindowsKills(t *testing.T) {
+	t.Parallel()
+	wine.Need(t)
+	rounds := cmp.Or(*kills, 3)
+	if testsize.Long() {
+		rounds = cmp.Or(*kills, 100)
+	}
+	ctx, random := harness.Within(t, time.Duration(rounds)*20*time.Second), newRandom(t)
+	b := newDataCenter(ctx, t, "--poll", "3s").newBranch("north", "on").open(ctx)
+	victims, happened := deck[string]{kinds: []string{"agent", "leader", "both"}}, map[string]int{}
+	for range rounds {
+		victim, leader := victims.draw(random), b.c.Leader(ctx)
+		happened[victim]++
+		b.expect(victim+" killed", victim != "leader")
+		b.loadUntilMidJob(ctx, random)
+		if victim != "leader" {
+			b.agent.Kill()
+		}
+		if victim != "agent" {
+			b.c.Kill(leader)
+		}
+		harness.Sleep(ctx, time.Duration(random.IntN(1000))*time.Millisecond)
+		if victim != "leader" {
+			b.computer.must(b.agent.Start())
+		}
+		if victim != "agent" {
+			b.c.Start(leader)
+		}
+		b.c.Ready(ctx, b.c.Members...)
+		harness.Until(ctx, t, "all jobs are completed", func() bool { return b.attend(ctx) })
+	}
+	t.Logf("kills: %v", happened)
+	b.judge(ctx)
+	b.c.CompareLogs(ctx)
+}
+
+// loadUntilMidJob submits a load, and returns at a random time while one of the printers is in the middle of its jobs.
+func (b *branch) loadUntilMidJob(ctx context.Context, random *rand.Rand) {
+	p := b.presses[random.IntN(len(b.presses))]
+	sheets := len(p.Pages()) + 1 + random.IntN(4)
+	b.load(ctx, random, random.IntN(8))
+	b.submit(ctx, p, 6)
+	harness.Until(ctx, b.c.T, p.Name+" is printing", func() bool { return len(p.Pages()) >= sheets })
+	harness.Sleep(ctx, time.Duration(random.Int64N(int64(pageTime))))
 }
