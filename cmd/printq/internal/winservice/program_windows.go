@@ -23,7 +23,7 @@ func (s *Service) CopyProgram() (undo func() error, err error) {
 	installed, err := os.ReadFile(s.Program)
 	switch {
 	case errors.Is(err, fs.ErrNotExist):
-		return nil, durable.WritePrivate(s.Program, ".new-", program, os.Rename)
+		return nil, durable.WritePrivate(s.Program, ".new-", program, durable.Replace)
 	case err != nil || bytes.Equal(installed, program):
 		return nil, err
 	}
@@ -34,11 +34,11 @@ func (s *Service) CopyProgram() (undo func() error, err error) {
 
 // swap renames s.Program to out, and in to s.Program. Windows can rename a running program, but cannot overwrite it.
 func (s *Service) swap(in, out string) error {
-	if err := os.Rename(s.Program, out); err != nil {
+	if err := durable.Replace(s.Program, out); err != nil {
 		return err
 	}
-	if err := os.Rename(in, s.Program); err != nil {
-		return errors.Join(err, os.Rename(out, s.Program))
+	if err := durable.Replace(in, s.Program); err != nil {
+		return errors.Join(err, durable.Replace(out, s.Program))
 	}
 	return nil
 }

@@ -128,7 +128,7 @@ func (s *siteService) save(ctx context.Context, settings []byte, o agent.Options
 		if err := enroll(); err != nil {
 			return err
 		}
-		return os.Rename(from, to)
+		return durable.Replace(from, to)
 	})
 }
 
@@ -138,9 +138,10 @@ func (*siteService) howToStart() string {
 
 // start installs this program as the service, restarts the service, and waits until it is connected.
 func (j *siteJoin) start(ctx context.Context, s *siteService) error {
-	undo, err := s.CopyProgram()
+	var undo func() error
+	err := s.Enable() // first, so that a failure leaves the previous program in place
 	if err == nil {
-		err = s.Enable()
+		undo, err = s.CopyProgram()
 	}
 	if err != nil {
 		if j.hasCode() && s.Running() { // its key has just been replaced
@@ -171,7 +172,7 @@ func (s *siteService) rollBack(undo func() error, settings bool) (err error) {
 		err = undo()
 	}
 	if settings {
-		err = errors.Join(err, durable.WritePrivate(s.files.Config, ".site-", s.oldSettings, os.Rename))
+		err = errors.Join(err, durable.WritePrivate(s.files.Config, ".site-", s.oldSettings, durable.Replace))
 	}
 	return errors.Join(err, s.Restart())
 }
