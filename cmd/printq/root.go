@@ -53,7 +53,7 @@ func newRootCmd(a *cli.App) *cobra.Command {
 	cli.AddGroup(root, cli.EveryDay, cluster.StatusCmd(a), jobs.SubmitCmd(a), jobs.JobsCmd(a), jobs.JobCmd(a), printers.PrintersCmd(a), printers.PrinterCmd(a))
 	cli.AddGroup(root, "Reports and previews:", usage.Cmd(a), cluster.LogCmd(a), draw)
 	site, siteRun := sites.Cmd(a), host.SiteRunCmd(a)
-	site.AddCommand(host.SiteJoinCmd(a), siteRun)
+	site.AddCommand(host.SiteJoinCmd(a), host.SitePortsCmd(a), siteRun)
 	cli.AddGroup(root, "People and programs:", people.TokenCmd(a), people.GrantCmd(a), people.GroupCmd(a), people.PersonCmd(a), people.SignInCmd(a),
 		people.LoginCmd(a), people.LogoutCmd(a), people.WhoAmICmd(a), people.CACmd(a), cluster.NotifyCmd(a))
 	cli.AddGroup(root, "Cluster:", cluster.MemberCmd(a), site, cluster.LeaderCmd(a), cluster.ClockCmd(a), cluster.BenchCmd(a))

@@ -125,4 +125,18 @@ func (b *browser) addsAtSiteThatIsOut(ctx context.Context, h *hospital) {
 	b.reads("shop-5 has not joined yet")
 	b.sees("body:not(:has(dialog[open]))") // the dialog says so, too
 	h.hasDevices(ctx, "scales", noPrinter+"?speaks=escpos&dpi=180&site=shop-5")
+
+	b.open("#/")
+	b.press("Add a printer")
+	b.sees("dialog[open] [role=combobox]")
+	b.retype("[name=info]", "Serial")
+	b.retype("[name=address]", "com3:")
+	b.pickSite("shop-5")
+	b.choose("Next")
+	b.reads("cannot detect a printer on this port")
+	b.run(chromedp.KeyEvent("Receipt"))
+	b.choose("Add")
+	b.reads("shop-5 has not joined yet")
+	b.sees("body:not(:has(dialog[open]))")
+	h.hasDevices(ctx, "serial", "file:/COM3?speaks=escpos&dpi=180&site=shop-5")
 }

@@ -53,6 +53,7 @@ func (c checkout) sell(ctx context.Context, printer string, images int) sale {
 	}
 	receipt = append(receipt, escpos.Cut...)
 	d := &harness.Document{Printer: printer, Name: "receipt", Key: rand.Text(), Copies: 1, Data: harness.InMemory(receipt)}
+	d.Pages = []harness.Body{d.Data}
 	c.MustSubmit(ctx, c.Client, d)
 	return sale{d.Job, receipt}
 }

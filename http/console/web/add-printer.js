@@ -30,6 +30,7 @@ import { sentence } from "./words.js";
  * @property {string} [device]
  * @property {Candidate[]} [candidates]
  * @property {string} [ask]
+ * @property {string} [port] The URI of a port, where nothing can be detected.
  * @property {{what: string, result: string}[]} [tried]
  */
 
@@ -53,6 +54,15 @@ const shortName = (text) =>
 const addressOf = (typed) => typed.trim().replace(/^https?:\/\/(\[[^\]]+\]|[^/?#:@]+)(?:(:631)|:\d+)?\/?$/i, "$1$2");
 
 /**
+ * Returns the URI of a Windows port, such as COM3 or file:/usb/04B8-0202, or "" for any other address and for a URI with options.
+ * @param {string} address
+ */
+function portOf(address) {
+  const name = /^(?:file:)?[\\/.]*(com[1-9]\d*|usb\/[\w/-]+):?$/i.exec(address)?.[1];
+  return name ? `file:/${name.replace(/^com/i, "COM")}` : "";
+}
+
+/**
  * Makes isolated text run from left to right, as an address does even if it begins in Hebrew or Arabic.
  * @param {string} text
  */
@@ -69,7 +79,7 @@ function Where({ draft, onAddress }) {
       <input name="info" defaultValue=${draft.info} required placeholder="Wristbands, Ward 4" onInput=${typing((text) => setName(shortName(text)))}/></label>
     <label class="field"><span>Address</span>
       <input name="address" defaultValue=${draft.address} required spellcheck="false" autocapitalize="off" placeholder="10.0.0.9" onInput=${typing(onAddress)}/>
-      <small>Its IP address or host name. Detection prints nothing. You can also enter a device URI.</small></label>
+      <small>Its IP address or host name. Detection prints nothing. You can also enter a device URI, or a site’s port, such as COM3.</small></label>
     <${SiteField} site=${draft.site}/>
     <label class="field"><span>Location</span><input name="location" defaultValue=${draft.location} placeholder="Nurses’ station, 2nd floor"/></label>
     <label class="field"><span>Queue name</span><input name="name" value=${name} required spellcheck="false" autocapitalize="off" onInput=${typing(setName)}/>
@@ -126,9 +136,9 @@ function lacksSize(device) {
  */
 function Unknown({ found, address }) {
   const host = /^[^[]*:.*:/.test(address) ? `[${address}]` : address;
-  const socket = found.candidates?.[0]?.device.split("?")[0] ?? `socket://${host}`;
+  const socket = found.port ?? found.candidates?.[0]?.device.split("?")[0] ?? `socket://${host}`;
   const choices = socketKinds.map(({ title, query }) => [title, `${socket}?${query}`]);
-  if (!found.ask) choices.unshift(["Office printer (IPP, AirPrint)", `ipp://${host}/ipp/print`]);
+  if (!found.ask && !found.port) choices.unshift(["Office printer (IPP, AirPrint)", `ipp://${host}/ipp/print`]);
   const [device, setDevice] = useState("");
   const labels = lacksSize(device);
   return html`${!found.ask && found.tried && html`<${Facts} facts=${found.tried.map(({ what, result }) => [what, result])}/>`}
@@ -212,12 +222,14 @@ export async function addPrinter(site = "") {
       for (const [field, value] of form) Object.assign(draft, { [field]: `${value}`.trim() });
       draft.address = addressOf(draft.address);
       checkName();
-      if (isURI(draft.address)) await add(draft.address);
+      const port = draft.site && portOf(draft.address);
+      if (port) found = { port, summary: "printq cannot detect a printer on this port. Choose its type." };
+      else if (isURI(draft.address)) await add(draft.address);
       else found = await detect(draft);
     };
     /** @param {string} text */
     const onAddress = (text) => {
-      yes.value = isURI(addressOf(text)) ? "Add" : "Find printer";
+      yes.value = portOf(text.trim()) ? "Next" : isURI(addressOf(text)) ? "Add" : "Find printer";
     };
     if (!(await confirmed({ title: "Add a printer", fields: html`<${Where} draft=${draft} onAddress=${onAddress}/>`, yes, done: "added", work }))) return;
     added = !found || Boolean(await agree(found, draft.address, add));
