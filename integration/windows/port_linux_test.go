@@ -1,11 +1,15 @@
 package windows
 
 import (
+	"bufio"
 	"bytes"
 	"context"
 	"crypto/rand"
 	"fmt"
 	"os"
+	"os/exec"
+	"path/filepath"
+	"regexp"
 	"strings"
 	"testing"
 	"time"
@@ -13,6 +17,7 @@ import (
 	"golang.org/x/sys/unix"
 
 	"printq/http/api"
+	"printq/integration/emulator"
 	"printq/integration/internal/harness"
 	"printq/integration/internal/siteagent"
 	"printq/integration/internal/wine"
@@ -131,9 +136,24 @@ func TestCOMPort(t *testing.T) {
 	unplug = till.Plug("COM40", t.TempDir())
 	s = c.sell(ctx, "till", 0)
 	c.awaitReason(ctx, s, "another program is using it")
+	harness.Until(ctx, t, "the alarm is raised", func() bool {
+		stopped, _ := c.Metric(ctx, "printq_printers_stopped_with_jobs")
+		return stopped == 1
+	})
 	unplug()
-	till.Plug("COM40", c.line.path)
+	unplug = till.Plug("COM40", c.line.path)
 	c.wantReceipt(ctx, s, 5)
+
+	t.Log("unplugged during a job")
+	limit := c.line.received.Load() + 20_000
+	c.line.limit.Store(limit)
+	s = c.sell(ctx, "till", 8)
+	harness.Until(ctx, t, "the printer has a part", func() bool { return c.line.received.Load() >= limit })
+	unplug()
+	c.line.terminal.Close()
+	if job := c.await(ctx, s, func(j *api.Job) bool { return j.InDoubt != nil || strings.Contains(j.Waits, "unplugged") }); job.Printed != 0 {
+		t.Errorf("the torn receipt counts as printed: %+v", job)
+	}
 }
 
 func TestCancelAtAStalledCOMPort(t *testing.T) {
@@ -154,6 +174,59 @@ func TestCancelAtAStalledCOMPort(t *testing.T) {
 	if size := len(c.line.Pages()[0].Data); size > len(s.receipt)/2 {
 		t.Errorf("the canceled receipt has %d bytes on the roll", size)
 	}
+}
+
+func TestCheckAtACOMPort(t *testing.T) {
+	t.Parallel()
+	till := wine.New(t)
+	ctx := harness.Within(t, 2*time.Minute)
+	c := checkout{harness.StartSingle(ctx, t), newSerialLine(t)}
+	siteagent.New(c.Cluster, till, "shop", "--device-net", "127.0.0.1").Enroll(ctx)
+	till.Plug("COM40", c.line.path)
+	c.mustAddPrinter(ctx, "till", "COM40?speaks=escpos")
+	check := exec.CommandContext(ctx, harness.Program(), "printer", "check", "till", "--server", c.Leader(ctx).Addr, "--record", filepath.Join(t.TempDir(), "record"))
+	keyboard, _ := check.StdinPipe() // these fail only after Start
+	screen, _ := check.StderrPipe()
+	var report strings.Builder
+	check.Stdout = &report
+	if err := check.Start(); err != nil {
+		t.Fatal(err)
+	}
+	person := owner{printer: c.line.JetDirect}
+	for lines, question := bufio.NewScanner(screen), ""; lines.Scan(); {
+		t.Log(lines.Text())
+		if question += lines.Text(); strings.HasPrefix(lines.Text(), "[") {
+			fmt.Fprintln(keyboard, person.answer(ctx, question))
+			question = ""
+		}
+	}
+	if err := check.Wait(); err != nil || !strings.Contains(report.String(), "status=escpos") {
+		t.Errorf("%v:\n%s", err, &report)
+	}
+	harness.Until(ctx, t, "the port is released", c.line.released)
+}
+
+// An owner stands at the printer during a check, and skips the optional steps.
+type owner struct {
+	printer *emulator.JetDirect
+	taken   int // receipts
+}
+
+func (o *owner) answer(ctx context.Context, question string) (numbers string) {
+	switch {
+	case strings.Contains(question, "Which numbers"):
+		due := o.taken + 1 + strings.Count(question, "two receipts")
+		roll, _ := o.printer.Wait(ctx, func(roll []emulator.Page) bool { return len(roll) >= due })
+		for ; o.taken < len(roll); o.taken++ {
+			numbers += strings.TrimPrefix(regexp.MustCompile(`number \d+`).FindString(string(roll[o.taken].Data)), "number")
+		}
+		return numbers
+	case strings.Contains(question, "yes or no"):
+		return "no"
+	case strings.Contains(question, "skip"):
+		return "skip"
+	}
+	return ""
 }
 
 func TestDevicePaths(t *testing.T) {

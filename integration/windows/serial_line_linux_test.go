@@ -19,8 +19,9 @@ import (
 // A serialLine is a pseudo-terminal with a receipt printer at its other end.
 type serialLine struct {
 	*emulator.JetDirect
-	path string
-	fd   int
+	path     string
+	terminal *os.File // the printer's end
+	fd       int
 	// The printer takes data only while it has received less than limit.
 	received, limit atomic.Int64
 }
@@ -35,7 +36,7 @@ func newSerialLine(t *testing.T) *serialLine {
 	}
 	terminal := os.NewFile(uintptr(fd), "terminal")
 	number, errNumber := unix.IoctlGetUint32(fd, unix.TIOCGPTN)
-	l := &serialLine{JetDirect: emulator.NewJetDirect(emulator.EpsonTMT88V), path: fmt.Sprint("/dev/pts/", number), fd: fd}
+	l := &serialLine{JetDirect: emulator.NewJetDirect(emulator.EpsonTMT88V), path: fmt.Sprint("/dev/pts/", number), terminal: terminal, fd: fd}
 	l.limit.Store(noLimit)
 	address, err := l.Start()
 	if err := errors.Join(err, errNumber, unix.IoctlSetPointerInt(fd, unix.TIOCSPTLCK, 0)); err != nil {

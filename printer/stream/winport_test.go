@@ -6,8 +6,11 @@ import (
 	"net/url"
 	"testing"
 	"testing/synctest"
+	"time"
 
 	"printq/internal/device/winport"
+	"printq/printer/device"
+	"printq/queue"
 )
 
 // A waitingDriver is a USB driver whose reads wait for data.
@@ -33,4 +36,17 @@ func TestReceiptOnAWindowsPort(t *testing.T) {
 			t.Errorf("the paper has %q", p.paper)
 		}
 	})
+}
+
+// The till may have printed while the agent was down.
+func TestCounterOnAWindowsPortConfirmsNothingAfterARestart(t *testing.T) {
+	for _, windows := range []bool{false, true} {
+		withPrinter(t, &fakePrinter{status: ready}, Options{}, textJob(1), func(t *testing.T, d *Device) {
+			d.port = &port{windows: windows}
+			s, err := d.Open(t.Context(), device.Opening{InFlight: true, Since: time.Now(), Traits: queue.CountsPromptly})
+			if err != nil || s.Unwatched != windows {
+				t.Errorf("on Windows: %v, unwatched: %v, %v", windows, s.Unwatched, err)
+			}
+		})
+	}
 }
