@@ -53,9 +53,9 @@ func TestOnlyPackageURIEditsOptions(t *testing.T) {
 		splits = `strings\.(Cut|Split|Index|LastIndex)\w*\(.*, ["'][?&]["']|url\.ParseQuery\(|\.Query\(\)`
 		joins  = `\+=? "[?&]([a-z]+=[^" ]*)?"|"[?&]([a-z]+=)?" ?\+|, "&"\)| = "&"`
 	)
-	// Besides queue, whose reading is fixed by the cluster version, these handle other queries, mostly of HTTP requests.
+	// Besides queue and winpath, whose reading is fixed by the cluster version, these handle other queries, mostly of HTTP requests.
 	exempt := []string{
-		"internal/device/uri", "queue", "http/client", "http/health.go", "http/internal/call", "http/internal/people", "http/internal/submit", "internal/directory",
+		"internal/device/uri", "queue", "internal/device/winpath", "http/client", "http/health.go", "http/internal/call", "http/internal/people", "http/internal/submit", "internal/directory",
 		"internal/site/tunnel/relay.go", "printer/internal/setting", "printer/reach/secrets.go", "cmd/printq/internal/cli/jobs/job_document.go",
 	}
 	byHand := regexp.MustCompile(splits + "|" + joins)

@@ -43,7 +43,7 @@ func (p usbPrinter) names() (byModel, bySerial string) {
 		}
 		serial = m[4] + "-" + function // a fax may be a second printer of the same device
 	}
-	if strings.Contains(serial, "&") { // Windows has made it up
+	if strings.ContainsRune(serial, '&') { // Windows has made it up
 		return byModel, ""
 	}
 	return byModel, byModel + "/" + needsQuote.ReplaceAllString(serial, "-")
