@@ -9,9 +9,9 @@ import (
 	"strconv"
 	"strings"
 	"sync"
-	"syscall"
 
 	"printq/http/api"
+	"printq/internal/connect/sockerr"
 	"printq/internal/device/dialect"
 	"printq/internal/device/ql"
 	"printq/internal/device/snmp"
@@ -198,7 +198,6 @@ func (s *survey) notAllowed() string {
 
 // noteConnection notes what came of an attempt to connect, and reports whether the port is open.
 func (s *survey) noteConnection(protocol string, port uint16, err error) bool {
-	const windowsRefused = syscall.Errno(10061) // WSAECONNREFUSED
 	result := "no answer"
 	switch {
 	case errors.Is(err, errNotTried):
@@ -209,9 +208,9 @@ func (s *survey) noteConnection(protocol string, port uint16, err error) bool {
 		return false
 	case err == nil:
 		s.alive, result = true, "open"
-	case errors.Is(err, syscall.ECONNREFUSED), errors.Is(err, windowsRefused):
+	case sockerr.Refused(err):
 		s.alive, result = true, "closed"
-	case errors.Is(err, syscall.ECONNRESET):
+	case sockerr.Reset(err):
 		s.alive, result = true, "the connection was reset: the printer may be serving another host"
 	}
 	s.contacted = true
