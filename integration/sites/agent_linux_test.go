@@ -14,18 +14,19 @@ import (
 // An agentProcess is the agent of a site on a host.
 type agentProcess struct {
 	*siteagent.Agent
-	c  *harness.Cluster
-	on *host
+	c      *harness.Cluster
+	on     *host
+	prefix *wine.Prefix // nil on Linux
 }
 
 // newAgent returns an agent with an empty disk.
 func newAgent(c *harness.Cluster, on *host, site string, allowed ...string) *agentProcess {
 	c.T.Helper()
-	var computer siteagent.Computer = on
 	if onWindows(c.T) {
-		computer = wine.NewOn(c.T, on.Launcher)
+		prefix := wine.NewOn(c.T, on.Launcher)
+		return &agentProcess{siteagent.New(c, prefix, site, allowed...), c, on, prefix}
 	}
-	return &agentProcess{siteagent.New(c, computer, site, allowed...), c, on}
+	return &agentProcess{siteagent.New(c, on, site, allowed...), c, on, nil}
 }
 
 // enroll calls Enroll, and returns a.
@@ -35,9 +36,16 @@ func (a *agentProcess) enroll(ctx context.Context, addresses ...string) *agentPr
 	return a
 }
 
+// Kill kills the agent, which ends its connections.
+func (a *agentProcess) Kill() {
+	if a.Agent.Kill(); a.prefix != nil {
+		a.prefix.CloseOrphans()
+	}
+}
+
 // stop asks the agent to exit. Under Wine, SIGTERM would kill it, and SIGINT arrives as Ctrl-C.
 func (a *agentProcess) stop() {
-	if onWindows(a.c.T) {
+	if a.prefix != nil {
 		a.on.must(a.Process.Cmd.Process.Signal(os.Interrupt))
 	} else {
 		a.Process.Terminate()

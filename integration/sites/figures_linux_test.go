@@ -20,6 +20,7 @@ import (
 	"printq/integration/internal/harness"
 	"printq/integration/internal/press"
 	"printq/integration/internal/siteagent"
+	"printq/integration/internal/wine"
 	"printq/internal/site/agent"
 	"printq/internal/site/tunnel"
 	"printq/printer/reach"
@@ -128,7 +129,16 @@ func TestAgentFigures(t *testing.T) {
 	t.Logf("memory at rest:\n%s", strings.Join(regexp.MustCompile(`(VmRSS|Rss\w+):.*`).FindAllString(string(status), -1), "\n"))
 }
 
-func TestWindowsAgentFigures(t *testing.T) { TestAgentFigures(t) }
+// Windows loads only the pages of a program that are used. Wine does so only if the file's sections are aligned to pages, and
+// otherwise copies the whole program into memory. So this benchmark aligns them first.
+func TestWindowsAgentFigures(t *testing.T) {
+	if *agentFigures {
+		wine.Need(t)
+		here := thisHost(t)
+		here.must(here.sh("x86_64-w64-mingw32-objcopy --strip-all --file-alignment 4096 %s", wine.Program()))
+	}
+	TestAgentFigures(t)
+}
 
 // A fleet is many sites whose agents run in the test's process. Each has a printer.
 type fleet struct {

@@ -5,9 +5,11 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"regexp"
 	"strings"
 	"syscall"
 	"testing"
+	"time"
 
 	"printq/integration/internal/harness"
 )
@@ -58,6 +60,23 @@ func (p *Prefix) Reboot() {
 	if err := p.Do(p.command(p.t.Context(), "sh", "-ec", boot).Run); err != nil {
 		p.t.Fatalf("start Wine: %v", err)
 	}
+}
+
+// orphan matches a connection in the output of ss that only Wine's server has open.
+var orphan = regexp.MustCompile(`users:\(\("wineserver[^()]*\)\)`)
+
+// CloseOrphans ends the TCP connections of killed programs, as Windows does. The server of Wine 8.0 sometimes keeps one open forever,
+// which blocks a printer. CloseOrphans then reboots the prefix.
+func (p *Prefix) CloseOrphans() {
+	p.t.Helper()
+	for range 20 {
+		if !orphan.MatchString(p.Run(exec.Command("ss", "-Htnp")).Stdout) {
+			return
+		}
+		time.Sleep(100 * time.Millisecond)
+	}
+	p.t.Log("restarting Wine, which has kept a connection of a killed program")
+	p.Reboot()
 }
 
 // command returns a Linux command with the environment of the prefix.
