@@ -203,6 +203,7 @@ func (b *branch) completed(ctx context.Context, p *press.Press, id uint64) bool 
 			if !p.Resolve(ctx, b.c, []*api.Job{j}) {
 				b.c.T.FailNow()
 			}
+			b.c.T.Logf("%s, %s: job %d was in doubt: %s", p.Name, b.fault, id, j.InDoubt.Why)
 		}
 	} else if j.State == "held" || api.Ended(j.State) && j.State != "completed" {
 		b.c.T.Fatalf("%s: job %d is %s, and no death of its agent explains that (%s)\n%s", p.Name, id, j.State, b.fault, b.c.Describe([]uint64{id}))
