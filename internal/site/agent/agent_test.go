@@ -6,6 +6,7 @@ import (
 	"net/http/httptest"
 	"os"
 	"path/filepath"
+	"runtime"
 	"slices"
 	"strings"
 	"testing"
@@ -26,7 +27,10 @@ func TestDefaultReach(t *testing.T) {
 			t.Errorf("%s: %v", address, err)
 		}
 	}
-	for path, allowed := range map[string]bool{"/dev/usb/lp0": true, "/dev/ttyUSB0": true, "/dev/sda": false, "/dev/usb/../sda": false, "/etc/passwd": false} {
+	windows := runtime.GOOS == "windows"
+	for path, allowed := range map[string]bool{
+		"/dev/usb/lp0": !windows, "/dev/ttyUSB0": !windows, "/COM40": windows, "/dev/sda": false, "/dev/usb/../sda": false, "/etc/passwd": false,
+	} {
 		if err := policy.CheckFile(path); (err == nil) != allowed {
 			t.Errorf("%s: %v", path, err)
 		}
