@@ -1,0 +1,87 @@
+package windows
+
+import (
+	"fmt"
+	"net/http"
+	"strings"
+	"testing"
+	"time"
+
+	"printq/http/api"
+	"printq/integration/emulator"
+	"printq/integration/internal/harness"
+	"printq/integration/internal/press"
+	"printq/integration/internal/siteagent"
+	"printq/integration/internal/wine"
+	"printq/internal/wait"
+)
+
+// SIGSTOP stands in for sleep: as on Windows, the monotonic clock keeps running. The sleep is too short to end the tunnel or a lease.
+func TestSleepingTill(t *testing.T) {
+	t.Parallel()
+	till := wine.New(t)
+	ctx := harness.Within(t, time.Minute)
+	c := harness.StartSingle(ctx, t)
+	a := siteagent.New(c, till, "prn.north", "--device-net", "127.0.0.1").Enroll(ctx)
+	serve := func(name, options string) *press.Press {
+		return a.Serve(ctx, press.Socket(t, name, options, press.Small(emulator.ZebraZT410, 300*time.Millisecond), false).WithLabels())
+	}
+	wanted, canceled, expired := serve("wanted", "?status=zpl&count=on"), serve("canceled", "?speaks=zpl"), serve("expired", "?status=zpl")
+	awaitEnd := func(id uint64) (j api.Job) {
+		harness.Until(ctx, t, "the job ends", func() bool {
+			return c.Client.Call(ctx, http.MethodGet, fmt.Sprint("/v1/jobs/", id), nil, &j) == nil && api.Ended(j.State)
+		})
+		return j
+	}
+
+	expired.Printer.PaperOut()
+	wanted.Submit(ctx, c, 12)
+	canceled.Submit(ctx, c, 100)
+	harness.Until(ctx, t, "both jobs print", func() bool { return len(wanted.Pages()) > 0 && len(canceled.Pages()) > 0 })
+	late := harness.TextOf(expired.Name, "late", 1, 1)
+	late.Data = harness.InMemory([]byte("^XA^FDlate^XZ"))
+	r := late.Request()
+	r.Query.Set("ttl", "3s")
+	if _, err := late.SendAs(ctx, c.Client, r); err != nil {
+		t.Fatal(err)
+	}
+	asleep := make(chan struct{})
+	canceled.Printer.DuringPage(1, func() { a.Process.Pause(t); close(asleep) }) // the agent holds the next labels
+	harness.Until(ctx, t, "the till sleeps", func() bool { return wait.Closed(asleep) })
+
+	expired.Printer.PaperIn()
+	c.Post(ctx, fmt.Sprintf("/v1/jobs/%d/cancel", canceled.Jobs[0]))
+	harness.Sleep(ctx, 3500*time.Millisecond)
+	harness.Until(ctx, t, "the printer rests", func() bool { return canceled.Printer.Status().Display == "00 READY" })
+	before := len(canceled.Pages())
+	a.Process.Wake()
+
+	stopped, aborted := awaitEnd(canceled.Jobs[0]), awaitEnd(late.Job)
+	if press.Reckon(ctx, c, []*press.Press{wanted}); wanted.Doubts > 0 {
+		t.Error("the wanted job was in doubt")
+	}
+	if n := len(canceled.Pages()); n != before || stopped.State != "canceled" || int(stopped.Printed) != n {
+		t.Errorf("%d labels before waking, and %d after\n%s", before, n, c.Describe(canceled.Jobs))
+	}
+	if n := len(expired.Pages()); n > 0 || aborted.State != "aborted" {
+		t.Errorf("%d labels after the time to live\n%s", n, c.Describe([]uint64{late.Job}))
+	}
+}
+
+func TestWarningsAndSecondAgent(t *testing.T) {
+	t.Parallel()
+	till := wine.New(t)
+	ctx := harness.Within(t, 30*time.Second)
+	c := harness.StartSingle(ctx, t)
+	a := siteagent.New(c, till, "shop", "--device-net", "127.0.0.1").Enroll(ctx)
+	for command, want := range map[string]string{
+		"site show shop": "windows",
+		"printer add p socket://127.0.0.1?speaks=zpl --site shop --dry-run": "about one label or page a second",
+	} {
+		out := harness.Command(ctx, t, append(strings.Fields(command), "--server", c.Leader(ctx).Addr)...)
+		if !strings.Contains(out.Stdout+out.Stderr, want) {
+			t.Errorf("%s does not say %q: %+v", command, want, out)
+		}
+	}
+	harness.WantFailure(t, till.Run(till.Printq(ctx, "site", "run", "--data", till.Path(a.Dir))), 1, "another agent runs there")
+}
