@@ -136,6 +136,8 @@ func (b *browser) addsAtSiteThatIsOut(ctx context.Context, h *hospital) {
 	b.reads("cannot detect a printer on this port")
 	b.run(chromedp.KeyEvent("Receipt"))
 	b.choose("Add")
+	b.reads("may complete although the printer is off")
+	b.choose("Continue")
 	b.reads("shop-5 has not joined yet")
 	b.sees("body:not(:has(dialog[open]))")
 	h.hasDevices(ctx, "serial", "file:/COM3?speaks=escpos&dpi=180&site=shop-5")

@@ -193,10 +193,23 @@ function agree(found, address, add) {
   });
 }
 
+/**
+ * Returns what a new printer cannot do because its site runs Windows, or "". The printer is added even if this request fails.
+ * @param {string} name
+ */
+async function windowsLimits(name) {
+  const answer = await post("/v1/printers:check", { changes: [{ name }] }, { change: false }).catch(() => null);
+  /** @type {{code: string, message: string}[]} */
+  const warnings = answer?.checks[0].printer?.warnings ?? [];
+  const notes = warnings.filter((w) => w.code.startsWith("windows-")).map((w) => sentence(w.message));
+  return notes.join(" ");
+}
+
 /** @param {string} [site] The one that is chosen at first. */
 export async function addPrinter(site = "") {
   const draft = { name: "", info: "", location: "", address: "", site };
   let made = ""; // the printer that an earlier try has added, but perhaps not described
+  let limits = "";
   const nameTaken = () => new Problem({ detail: `there is already a printer with the queue name ${isolate(draft.name)}: choose another one` });
   const checkName = () => {
     const taken = [...printers.value.keys()].some((other) => other.toLowerCase() === draft.name.toLowerCase());
@@ -212,6 +225,7 @@ export async function addPrinter(site = "") {
     });
     made = draft.name;
     await post(`${path}/describe`, { info: draft.info, location: draft.location });
+    if (draft.site) limits = await windowsLimits(made);
   };
   for (let added = false; !added; ) {
     /** @type {Detection | undefined} */
@@ -234,5 +248,6 @@ export async function addPrinter(site = "") {
     if (!(await confirmed({ title: "Add a printer", fields: html`<${Where} draft=${draft} onAddress=${onAddress}/>`, yes, done: "added", work }))) return;
     added = !found || Boolean(await agree(found, draft.address, add));
   }
+  if (limits) await confirmed({ title: "The printer was added", text: limits, yes: "Continue", no: "" });
   location.hash = `#/printers/${encodeURIComponent(made)}`;
 }

@@ -88,7 +88,9 @@ function Row({ site }) {
   const [word, remedy] = wordsOf(site);
   const since = site.state === "absent" ? site.absent_since : site.connected_since;
   const state = since ? `${word} since ${clock(since)}` : word;
-  const agent = [site.software && `Version ${site.software}`, site.system === "windows" && "on Windows", site.from && `from ${site.from}`].filter(Boolean).join(", ");
+  const agent = [site.software && `Version ${site.software}`, site.system === "windows" && "on Windows", site.from && `from ${site.from}`]
+    .filter(Boolean)
+    .join(", ");
   return html`<li><b>${site.name}</b>
     <span>${remedy ? html`<mark>${state}</mark>` : state}${[remedy, agent, codeOf(site)].map((note) => note && html`<span class="note">${note}</span>`)}</span>
     <span><${Printers} names=${site.printers}/></span>

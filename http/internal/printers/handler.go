@@ -24,12 +24,13 @@ type Handler struct {
 	deviceCheck func(uri string) error                        // nil: no check
 	choices     func(*node.PrinterStatus) map[string][]string // nil: none
 	detect      Detection
+	tunnels     Tunnels
 	checks      *call.Limit // of changes to many printers
 }
 
-// New returns a Handler. Package http describes the options CheckDevice, Choices, Detect and DetectAtSite.
-func New(m *call.Member, n Node, checkDevice func(uri string) error, choices func(*node.PrinterStatus) map[string][]string, detect Detection) *Handler {
-	return &Handler{Member: m, node: n, deviceCheck: checkDevice, choices: choices, detect: detect, checks: call.NewLimit(MaxChecks)}
+// New returns a Handler. Package http describes the options CheckDevice, Choices, Detect, DetectAtSite and SiteConnections.
+func New(m *call.Member, n Node, checkDevice func(uri string) error, choices func(*node.PrinterStatus) map[string][]string, detect Detection, tunnels Tunnels) *Handler {
+	return &Handler{Member: m, node: n, deviceCheck: checkDevice, choices: choices, detect: detect, tunnels: tunnels, checks: call.NewLimit(MaxChecks)}
 }
 
 // Routes returns the routes of this package.

@@ -81,13 +81,13 @@ func (h *Handler) checkPrinters(w *call.Response, r *nethttp.Request) error {
 		}
 	}
 	rehearse(rehearsal, body.Changes)
-	checks := make([]api.PrinterCheck, len(body.Changes))
+	checks, onWindows := make([]api.PrinterCheck, len(body.Changes)), h.tunnels.windowsSites(r.Context())
 	for i, c := range body.Changes {
 		if c.refused != nil {
 			checks[i].Problem = new(call.ProblemOf(c.refused, true))
 		} else if p, settings := rehearsal.Printer(c.Name); p != nil {
 			checks[i].Printer = new(view.PrinterOf(&node.PrinterStatus{Printer: p, Settings: settings}))
-			checks[i].Printer.Warnings = settingWarnings(&settings)
+			checks[i].Printer.Warnings = append(settingWarnings(&settings), windowsWarnings(checks[i].Printer.Devices, onWindows)...)
 		}
 		checks[i].Step = c.step
 	}
