@@ -2,8 +2,11 @@ package windows
 
 import (
 	"fmt"
+	"io"
+	"net"
 	"net/http"
 	"strings"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -16,13 +19,44 @@ import (
 	"printq/internal/wait"
 )
 
+// lineTo returns an address that leads to a member. While down is set, the member's data is delayed.
+func lineTo(t *testing.T, address string, down *atomic.Bool) string {
+	l, err := net.Listen("tcp", "127.0.0.1:0")
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(func() { l.Close(); down.Store(false) })
+	relay := func(agent net.Conn) {
+		defer agent.Close()
+		member, err := net.Dial("tcp", address)
+		if err != nil {
+			return
+		}
+		go func() { _, _ = io.Copy(member, agent); member.Close() }()
+		for buffer := make([]byte, 4096); err == nil; {
+			var n int
+			for n, err = member.Read(buffer); down.Load(); {
+				time.Sleep(10 * time.Millisecond)
+			}
+			_, _ = agent.Write(buffer[:n])
+		}
+	}
+	go func() {
+		for agent, err := l.Accept(); err == nil; agent, err = l.Accept() {
+			go relay(agent)
+		}
+	}()
+	return l.Addr().String()
+}
+
 // SIGSTOP stands in for sleep: as on Windows, the monotonic clock keeps running. The sleep is too short to end the tunnel or a lease.
 func TestSleepingTill(t *testing.T) {
 	t.Parallel()
 	till := wine.New(t)
 	ctx := harness.Within(t, time.Minute)
 	c := harness.StartSingle(ctx, t)
-	a := siteagent.New(c, till, "prn.north", "--device-net", "127.0.0.1").Enroll(ctx)
+	var down atomic.Bool
+	a := siteagent.New(c, till, "prn.north", "--device-net", "127.0.0.1").Enroll(ctx, lineTo(t, c.Leader(ctx).Addr, &down))
 	serve := func(name, options string) *press.Press {
 		return a.Serve(ctx, press.Socket(t, name, options, press.Small(emulator.ZebraZT410, 300*time.Millisecond), false).WithLabels())
 	}
@@ -49,12 +83,15 @@ func TestSleepingTill(t *testing.T) {
 	canceled.Printer.DuringPage(1, func() { a.Process.Pause(t); close(asleep) }) // the agent holds the next labels
 	harness.Until(ctx, t, "the till sleeps", func() bool { return wait.Closed(asleep) })
 
+	down.Store(true)
 	expired.Printer.PaperIn()
 	c.Post(ctx, fmt.Sprintf("/v1/jobs/%d/cancel", canceled.Jobs[0]))
 	harness.Sleep(ctx, 3500*time.Millisecond)
 	harness.Until(ctx, t, "the printer rests", func() bool { return canceled.Printer.Status().Display == "00 READY" })
 	before := len(canceled.Pages())
 	a.Process.Wake()
+	harness.Sleep(ctx, 1500*time.Millisecond) // the till reaches its printers before it reaches the cluster
+	down.Store(false)
 
 	stopped, aborted := awaitEnd(canceled.Jobs[0]), awaitEnd(late.Job)
 	if press.Reckon(ctx, c, []*press.Press{wanted}); wanted.Doubts > 0 {
