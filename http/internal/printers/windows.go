@@ -43,16 +43,22 @@ func windowsWarnings(devices []string, onWindows func(site string) bool) (warnin
 		if winpath.IsUSB(path) {
 			warn("windows-usb", "printq uses USB on Windows, which is experimental: test the printer with printq printer check")
 		}
-		switch {
-		case uri.Has(device, "status"), uri.Get(device, "pjl") == "on":
-		case winpath.IsPort(path):
+		switch answersPJL := uri.Get(device, "pjl") == "on"; {
+		case uri.Has(device, "status"):
+		case winpath.IsPort(path) && !answersPJL:
 			warn("windows-only-sent", "jobs are only sent, and may complete although the printer is off or out of paper. "+useStatus)
-		case uri.Scheme(device) == "socket" && onWindows(site):
-			warn("windows-only-sent", "Windows cannot tell exactly what the printer has received. Unless the printer answers queries, "+
+		case uri.Scheme(device) != "socket" || !onWindows(site):
+		case answersPJL:
+			warn("windows-doubt", crashDoubt)
+		default:
+			warn("windows-only-sent", crashDoubt+". Unless the printer answers queries, "+
 				"jobs are only sent, at about one label or page a second. "+useStatus)
 		}
 	}
 	return warnings
 }
 
-const useStatus = "Run printq printer check to find out whether it can report its status"
+const (
+	crashDoubt = "Windows cannot tell exactly what the printer has received, so a crash of the agent usually leaves the current job in doubt"
+	useStatus  = "Run printq printer check to find out whether it can report its status"
+)

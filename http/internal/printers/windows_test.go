@@ -15,7 +15,7 @@ func TestWarningsAtWindowsSites(t *testing.T) {
 	for device, want := range map[string]string{
 		"socket://p?site=till&speaks=zpl":          "windows-only-sent",
 		"socket://p?site=till&status=zpl":          "",
-		"socket://p?site=till&pjl=on":              "",
+		"socket://p?site=till&pjl=on":              "windows-doubt",
 		"ipp://p/ipp/print?site=till":              "",
 		"socket://p?site=pi&speaks=zpl":            "",
 		"file:/dev/usb/lp0?site=pi":                "",
