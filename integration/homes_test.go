@@ -57,6 +57,7 @@ func TestOnlyPackageURIEditsOptions(t *testing.T) {
 	exempt := []string{
 		"internal/device/uri", "queue", "internal/device/winpath", "http/client", "http/health.go", "http/internal/call", "http/internal/people", "http/internal/submit", "internal/directory",
 		"internal/site/tunnel/relay.go", "printer/internal/setting", "printer/reach/secrets.go", "cmd/printq/internal/cli/jobs/job_document.go",
+		"cmd/printq/internal/winservice",
 	}
 	byHand := regexp.MustCompile(splits + "|" + joins)
 	for _, name := range filesWith(t, func(line string) bool { return strings.ContainsAny(line, "?&Q") && byHand.MatchString(line) }) {

@@ -3,7 +3,12 @@ package main
 import "github.com/spf13/cobra"
 
 // explainDoubleClick sets what cobra shows if File Explorer has started the program, and keeps that window open.
-func explainDoubleClick() {
+// With arguments, as from a shortcut in the Startup folder, the command runs instead.
+func explainDoubleClick(args []string) {
+	if len(args) > 0 {
+		cobra.MousetrapHelpText = ""
+		return
+	}
 	cobra.MousetrapDisplayDuration = 0
 	cobra.MousetrapHelpText = `printq is a command-line program. To connect this computer's printers to a cluster:
 

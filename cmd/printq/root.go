@@ -94,7 +94,7 @@ func checkUsage(c *cobra.Command) {
 		c.Args = cobra.ArbitraryArgs
 		c.RunE = func(c *cobra.Command, args []string) error {
 			if len(args) > 0 {
-				return cli.Usage("%s has no command %q: %s", c.CommandPath(), args[0], adviceFor(c, args[0]))
+				return cli.Usage("%s has no command %q: see %s --help%s", c.CommandPath(), args[0], c.CommandPath(), suggestSynonym(c, args[0]))
 			}
 			return c.Help()
 		}
@@ -104,13 +104,13 @@ func checkUsage(c *cobra.Command) {
 	}
 }
 
-// adviceFor says what to type instead of an unknown command below c.
-func adviceFor(c *cobra.Command, typed string) string {
+// suggestSynonym returns a clause that names the subcommand of c that means the same as an unknown one, or "".
+func suggestSynonym(c *cobra.Command, typed string) string {
 	synonyms := []string{"rm", "remove", "delete"}
 	for _, sub := range c.Commands() {
 		if slices.Contains(synonyms, typed) && slices.Contains(synonyms, sub.Name()) {
-			return "use " + sub.CommandPath()
+			return ", or use " + sub.CommandPath()
 		}
 	}
-	return "see " + c.CommandPath() + " --help"
+	return ""
 }

@@ -37,7 +37,7 @@ func ShellWord(s string) string {
 var (
 	plainOnWindows = regexp.MustCompile(`^[\w./:\\][\w./:\\-]*$`)
 	// activeInQuotes matches what cmd.exe or PowerShell interprets between double quotes. %C3%A4 in a URI names no variable.
-	activeInQuotes = regexp.MustCompile("[$`\"“”„]|%[A-Za-z_][\\w()]{2,}[%:]")
+	activeInQuotes = regexp.MustCompile("[$`\"“”„]|%(?i:cd|os|[a-z_][\\w()]{2,})[%:]")
 	singleQuote    = regexp.MustCompile("['‘’‚‛]")
 )
 

@@ -26,6 +26,7 @@ func TestWindowsWord(t *testing.T) {
 		`C:\Ann's site\`:                `"C:\Ann's site\\"`,
 		`file:COM3?baud=9600&flow=none`: `"file:COM3?baud=9600&flow=none"`,
 		`ipp://host/B%C3%BCro`:          `"ipp://host/B%C3%BCro"`,
+		`ipp://host/%CD%B0`:             `'ipp://host/%CD%B0'`,
 		`@a,b`:                          `"@a,b"`,
 		`C:\Ann's $site`:                `'C:\Ann''s $site'`,
 		`C:\%TEMP%`:                     `'C:\%TEMP%'`,

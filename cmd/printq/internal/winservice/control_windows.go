@@ -15,7 +15,7 @@ import (
 type Service struct {
 	Name, DisplayName string
 	Program           string   // the installed copy of this program
-	Args              []string // must make the program call Run
+	Args              []string // must make the program call Run, and also an older program that a rollback restores
 	Dir               string   // holds the log and the status
 }
 
@@ -29,7 +29,7 @@ func CheckRights() error {
 }
 
 // Enable creates the service if it is missing, and makes Windows start it at each boot and after each failure.
-// An existing service keeps its account, which an administrator may have changed.
+// An existing service keeps its account, which an administrator may have changed to LocalSystem.
 func (s *Service) Enable() error {
 	m, err := mgr.Connect()
 	if err != nil {

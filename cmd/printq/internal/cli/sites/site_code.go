@@ -90,7 +90,9 @@ func printCode(ctx context.Context, a *cli.App, c *client.Client, path string, b
 			strings.Join(code.Addresses, ", "))}})
 	}
 	explain(a, "The code works once, until %s. On the computer at the site, run: sudo printq site join CODE", localTime(code.Expires))
-	explain(a, `On Windows, run as an administrator: .\printq.exe site join CODE`)
+	if a.Terminal { // scripts may rely on the number of lines
+		explain(a, `On Windows, run as an administrator: .\printq.exe site join CODE`)
+	}
 	return nil
 }
 
