@@ -124,7 +124,7 @@ func addPrinter(ctx context.Context, a *cli.App, name, address string, patch api
 			}
 			f.kind, f.paper = k.Name, paper
 		}
-	} else if fleet.IsAddress(address, f.site) {
+	} else if fleet.IsAddress(address, f.site) || isHostNamedLikePort(ctx, c, address, f.site) {
 		if added.Detection, err = detectPrinter(ctx, a, c, api.Detect{Address: address, Printer: name, Site: f.site}); err != nil {
 			return err
 		}

@@ -1,14 +1,18 @@
 package printers
 
 import (
+	"context"
 	"fmt"
+	"regexp"
 	"slices"
 
 	"github.com/spf13/cobra"
 
 	"printq/cmd/printq/internal/cli"
+	"printq/cmd/printq/internal/cli/sites"
 	"printq/cmd/printq/internal/fleet"
 	"printq/http/api"
+	"printq/http/client"
 	"printq/queue"
 )
 
@@ -41,6 +45,17 @@ func putAtSite(cmd *cobra.Command, patch api.PrinterPatch) error {
 		}
 	}
 	return nil
+}
+
+var comName = regexp.MustCompile(`(?i)^com\d+$`)
+
+// isHostNamedLikePort reports whether an address such as com3 is a host name, because the site's agent does not run on Windows.
+func isHostNamedLikePort(ctx context.Context, c *client.Client, address, site string) bool {
+	if !comName.MatchString(address) {
+		return false
+	}
+	s, err := sites.Get(ctx, c, site)
+	return err == nil && s.State == "connected" && s.System != "windows"
 }
 
 func isAtSite(p *api.Printer, site string) bool {
