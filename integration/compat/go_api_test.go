@@ -69,6 +69,7 @@ var decided = []string{
 	"./integration/sim.Plan.FloodsMemory",
 	"./integration/sim.Plan.Lasers",
 	"./integration/sim.Plan.LimitsJobs",
+	"./integration/sim.Plan.Rolls",
 	"./log.(*Log).MissingFile",
 	"./node.(*Node).ProposeInOrder",
 	"./node.ErrNotMoved",
@@ -146,6 +147,7 @@ var decided = []string{
 	"./queue.Work.CutsGroups",
 	"./queue.Work.Reprints",
 	"package printq/integration/testsize",
+	"package printq/integration/windows",
 }
 
 // testGoAPI lets apidiff compare all packages that are not internal. Since the newest release, additions must be decided on, too.
