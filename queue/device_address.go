@@ -42,9 +42,6 @@ func (a address) overlaps(b address, version uint32) bool {
 // member that reaches the device, or "" if all do.
 func DeviceEndpoint(uri string) (endpoint, member string, err error) {
 	at, err := addressOf(uri)
-	if at.windows != "" {
-		at.endpoint = "@" + at.site + " file:" + strings.ToUpper(at.windows)
-	}
 	return at.endpoint, at.member, err
 }
 
@@ -100,9 +97,10 @@ func devicesVersion(uris []string) (version uint32) {
 	for _, uri := range uris {
 		scheme, rest, _ := strings.Cut(uri, ":")
 		address, query, _ := strings.Cut(rest, "?")
-		options, _ := url.ParseQuery(query) // a malformed query is refused where devices are opened
+		options, _ := url.ParseQuery(query)                                    // a malformed query is refused where devices are opened
+		relative := !strings.HasPrefix(strings.TrimPrefix(address, "//"), "/") // older members accept only absolute paths
 		switch {
-		case options.Has("jobs"), options.Has("rewrite"), namesLanguage(options, ownerLanguages), options.Has("site") && winpath.OfURI(uri) != "":
+		case options.Has("jobs"), options.Has("rewrite"), namesLanguage(options, ownerLanguages), options.Has("site") && winpath.OfURI(uri) != "" && relative:
 			version = max(version, OwnerVersion)
 		case strings.EqualFold(lastOption(query, "images"), "columns"), strings.EqualFold(lastOption(query, "pjl"), "listed"), slidesLabels(query),
 			options.Has("jpeg"), options.Has("streams"):

@@ -12,6 +12,8 @@ func TestWindowsPortBelongsToOnePrinter(t *testing.T) {
 		{"file:/COM3?site=a", "file:COM3?site=b", ""},
 		{"file:/usb/04b8-0202?site=a", "file:/usb/04B8-0202/X1?site=a", "device-taken"},
 		{"file:/usb/04B8-0202/X2?site=a", "file:/usb/04B8-0202/X1?site=a", ""},
+		{"file:/usb/04B8-0202/AT-00000001?site=a", "file:/usb/04B8-0202/X1?site=a", "device-taken"},
+		{"file:/usb/04B8-0202/AT-00000001?site=a", "file:/usb/04B8-0202/AT-00000002?site=a", ""},
 		{"file:/COM3", "file:/com3", ""},
 	} {
 		w := tillWorld(t)
@@ -30,5 +32,15 @@ func TestWindowsPortBelongsToOnePrinter(t *testing.T) {
 	}
 	if v := VersionOf(withDevices("p", "file:COM3?site=a")); v != OwnerVersion {
 		t.Errorf("a COM port needs version %d", v)
+	}
+}
+
+// Release 0.13 accepted these paths. The endpoint names the agent's record of printed pages, and is part of the device's identity.
+func TestLinuxPathThatLooksLikeAWindowsPort(t *testing.T) {
+	for _, file := range []string{"file:/COM3", "file:/com3", "file:/usb/04b8-0202"} {
+		endpoint, _, _ := DeviceEndpoint(file + "?site=a")
+		if v := VersionOf(withDevices("p", file+"?site=a")); endpoint != "@a "+file || v >= OwnerVersion {
+			t.Errorf("%s has the endpoint %q, and needs version %d", file, endpoint, v)
+		}
 	}
 }

@@ -13,7 +13,7 @@ type USBPort struct {
 	Printer *JetDirect
 	Conn    net.Conn
 
-	closed bool // guarded by the printer's mu
+	canceled bool // guarded by the printer's mu
 }
 
 // Read returns zero bytes if the printer has nothing to say.
@@ -29,9 +29,11 @@ func (u *USBPort) Read(p []byte) (int, error) {
 // Write waits while the cover is open. If it fails halfway, it does not tell how much was sent.
 func (u *USBPort) Write(p []byte) (int, error) {
 	const packet = 64
+	u.Printer.press(&u.canceled, false)
+	_ = u.Conn.SetWriteDeadline(time.Time{}) // if it is closed, the write fails
 	for sent := 0; sent < len(p); sent += packet {
 		u.Printer.mu.Lock()
-		for u.Printer.coverOpen && !u.closed {
+		for u.Printer.coverOpen && !u.canceled {
 			u.Printer.cond.Wait()
 		}
 		u.Printer.mu.Unlock()
@@ -43,10 +45,13 @@ func (u *USBPort) Write(p []byte) (int, error) {
 }
 
 // Queued returns 0, because the driver has no buffer.
-func (*USBPort) Queued() (int, error) { return 0, nil }
+func (*USBPort) Queued() (n int, stopped bool, err error) { return 0, false, nil }
 
-// Close cancels a write that waits.
-func (u *USBPort) Close(bool) error {
-	defer u.Printer.press(&u.closed, true)
-	return u.Conn.Close()
+// Cancel ends a write that waits.
+func (u *USBPort) Cancel(bool) {
+	_ = u.Conn.SetWriteDeadline(time.Unix(1, 0)) // if it is closed, no write waits for it
+	u.Printer.press(&u.canceled, true)
 }
+
+// Close closes Conn.
+func (u *USBPort) Close() error { return u.Conn.Close() }

@@ -24,7 +24,10 @@ func overUSB(t *testing.T, name string, model emulator.Options, o stream.Options
 			if err != nil {
 				return nil, err
 			}
-			return winport.NewConn("usb", &emulator.USBPort{Printer: j.JetDirect, Conn: conn.(net.Conn)}, 0, o.HostStatus), nil
+			port := winport.Shared{Open: func() (winport.Driver, int, error) {
+				return &emulator.USBPort{Printer: j.JetDirect, Conn: conn.(net.Conn)}, 0, nil
+			}}
+			return port.Connect(ctx, o.HostStatus)
 		}, o)
 		defer j.device.Release()
 		j.open()

@@ -127,7 +127,9 @@ const (
 
 // Open implements device.Device.
 func (d *Device) Open(ctx context.Context, o device.Opening) (device.State, error) {
-	d.keepTurn(o)
+	if d.keepTurn(o); o.Midway {
+		d.reservePort(true)
+	}
 	if err := d.releaseAfterReports(ctx, o.AwaitsPages()); err != nil {
 		return device.State{}, err
 	}
@@ -171,8 +173,8 @@ func (d *Device) Open(ctx context.Context, o device.Opening) (device.State, erro
 		return d.Open(ctx, o)
 	}
 	state.Address, state.Risk = d.resolved, c.monitor.earlierRisk()
-	shared := d.traits.MayCountOthers() || d.port != nil && d.port.windows
-	state.Unwatched = o.InFlight && state.Counts && (state.Unwatched || d.hearing.gapEnd.After(o.Since) || shared)
+	d.ignoreOthersPaper(o, &state)
+	state.Unwatched = o.InFlight && state.Counts && (state.Unwatched || d.hearing.gapEnd.After(o.Since) || d.traits.MayCountOthers())
 	if o.InFlight && d.pjl.counts && state.Counts && (!d.watch.OnSince(o.Since) || d.hearing.broke.After(o.Since)) {
 		// After the counter, so that the uptime covers the time until it was read.
 		state.MayHaveRestarted, state.Uptime = true, d.agent.Uptime(ctx)
@@ -277,14 +279,20 @@ func (d *Device) Ready(ctx context.Context, j device.Job) (device.Readiness, err
 
 // Release implements device.Device.
 func (d *Device) Release() error {
+	d.reservePort(false)
+	d.disconnect()
+	return nil
+}
+
+// disconnect ends the connection, if there is one.
+func (d *Device) disconnect() {
 	if d.conn == nil {
-		return nil
+		return
 	}
 	d.inside.checkReports()
 	ctx, cancel := context.WithTimeout(context.Background(), 2*time.Second)
 	defer cancel()
 	d.finishJob(ctx)
-	return nil
 }
 
 // HungUp reports whether the printer has closed its side of the socket that Ready made.

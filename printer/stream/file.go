@@ -36,14 +36,15 @@ type port struct {
 	devices string // deviceDir, except in tests
 	hint    string // why else the path may be missing
 	special bool   // the path has been a device or a FIFO
-	windows bool   // the path names a port of Windows, which other programs use between our connections
+
+	shared *winport.Shared // nil unless the path names a port of Windows
 }
 
 // open is a Dial. It does not wait for the reader of a FIFO or for a serial line's carrier. A missing path is created as
 // a plain file, unless a device belongs there: an unplugged printer has no node.
 func (p *port) open(ctx context.Context) (Conn, error) {
-	if p.windows {
-		conn, err := winport.Open(ctx, p.path, winport.Options{Read: p.read, Baud: p.line.baud, Flow: string(p.line.flow)})
+	if p.shared != nil {
+		conn, err := p.shared.Connect(ctx, p.read)
 		if err != nil {
 			return nil, fmt.Errorf("%w%s", err, p.hint)
 		}

@@ -134,6 +134,8 @@ func (d *Device) timeForLateCounts(r labelReading, wasBusy bool) time.Duration {
 		return labelLag
 	case !known, r.count != d.odometer.settled.count, d.odometer.trails, time.Now().Before(d.odometer.settles):
 		return settleIdle
+	case d.sharesPort(): // another program's label may not show yet
+		return settleIdle
 	}
 	return 0
 }

@@ -73,7 +73,8 @@ func (d *Device) releaseAfterReports(ctx context.Context, waits bool) error {
 			return err
 		}
 	}
-	return d.Release()
+	d.disconnect()
+	return nil
 }
 
 // awaitReports ends an unfinished job, waits until the printer has finished its pages, and records their risk. After an error it can

@@ -302,6 +302,7 @@ func (s *sending) shorten(pause time.Duration) time.Duration {
 // finish decides what happens to the connection after run has returned err, and what Send returns.
 func (s *sending) finish(err error) (device.Sent, error) {
 	s.progress.end()
+	s.d.reservePort(s.begun > 0 && s.sent.Out < s.w.Job.Total())
 	s.d.hearing.since(s.progress.advanced)
 	if s.job.canceled && s.begun > s.w.From {
 		s.monitor.carryOver()

@@ -7,7 +7,6 @@ import (
 	"path/filepath"
 	"time"
 
-	"printq/internal/device/winport"
 	"printq/internal/wait"
 	"printq/printer/device"
 )
@@ -41,8 +40,6 @@ func (d *Device) resolve(conn Conn) string {
 	switch conn := conn.(type) {
 	case net.Conn:
 		return conn.RemoteAddr().String()
-	case *winport.Conn:
-		return conn.Name()
 	case *file:
 		if path, err := filepath.EvalSymlinks(d.port.path); err == nil {
 			return path

@@ -62,7 +62,7 @@ func File(address string, options url.Values, policy *reach.Policy) (*Device, er
 	case err != nil:
 		return nil, err
 	case runtime.GOOS == "windows" && winpath.IsPort(name):
-		return newPort(&port{policy: policy, path: name, windows: true}, options)
+		return newSharedPort(&port{policy: policy, path: name}, options)
 	case runtime.GOOS == "windows" && name != "":
 		path = name[1:]
 	case filepath.IsAbs(path):
@@ -82,11 +82,10 @@ func RemoteFile(address string, options url.Values) (*Device, error) {
 	if err != nil {
 		return nil, err
 	}
-	name := winpath.Clean(path)
-	if !strings.HasPrefix(path, "/") && name == "" {
+	if !strings.HasPrefix(path, "/") && winpath.Clean(path) == "" {
 		return nil, fmt.Errorf("%w, or on Windows file:/COM3 or file:/C:/labels/out.zpl", errRelative)
 	}
-	return newPort(&port{policy: reach.Unlimited(), path: cmp.Or(name, path), windows: winpath.IsPort(name)}, options)
+	return newPort(&port{policy: reach.Unlimited(), path: path}, options)
 }
 
 // newPort completes a port with the options of its URI, and returns its device.
@@ -95,9 +94,6 @@ func newPort(p *port, options url.Values) (*Device, error) {
 	line, err := takeSerialLine(options)
 	if err != nil {
 		return nil, err
-	}
-	if line.given() && p.windows && winpath.IsUSB(p.path) {
-		return nil, errNotSerial
 	}
 	o, err := parseOptions(options, Off)
 	if err != nil {

@@ -2,32 +2,36 @@ package stream
 
 import (
 	"context"
+	"io"
 	"net"
 	"net/url"
 	"testing"
 	"testing/synctest"
 	"time"
 
+	"printq/integration/emulator"
 	"printq/internal/device/winport"
 	"printq/printer/device"
+	"printq/printer/document"
 	"printq/queue"
 )
 
 // A waitingDriver is a USB driver whose reads wait for data.
 type waitingDriver struct{ net.Conn }
 
-func (waitingDriver) Queued() (int, error) { return 0, nil }
-func (d waitingDriver) Close(bool) error   { return d.Conn.Close() }
+func (waitingDriver) Queued() (int, bool, error) { return 0, false, nil }
+func (d waitingDriver) Cancel(bool)              { d.SetDeadline(time.Now()) }
 
 func TestReceiptOnAWindowsPort(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		p := new(fakeReceiptPrinter)
 		o, _ := parseOptions(url.Values{"status": {"escpos"}}, Off)
-		d := New("file:/usb/04B8-0202", func(context.Context) (Conn, error) {
+		d := New("file:/usb/04B8-0202", func(ctx context.Context) (Conn, error) {
 			here, there := net.Pipe()
 			p.serve(there)
 			p.answers <- "\x32\x72" // an old "no paper" that the till has not read
-			return winport.NewConn("usb", waitingDriver{here}, 0, true), nil
+			port := winport.Shared{Open: func() (winport.Driver, int, error) { return waitingDriver{here}, 0, nil }}
+			return port.Connect(ctx, true)
 		}, o)
 		defer d.abort()
 		w, _ := receipts(t, d, 2, imageReceipt)
@@ -38,15 +42,99 @@ func TestReceiptOnAWindowsPort(t *testing.T) {
 	})
 }
 
-// The till may have printed while the agent was down.
-func TestCounterOnAWindowsPortConfirmsNothingAfterARestart(t *testing.T) {
-	for _, windows := range []bool{false, true} {
+func TestPageCounterOnAWindowsPortProvesNothingAfterARestart(t *testing.T) {
+	for _, shared := range []*winport.Shared{nil, {}} {
 		withPrinter(t, &fakePrinter{status: ready}, Options{}, textJob(1), func(t *testing.T, d *Device) {
-			d.port = &port{windows: windows}
+			d.port = &port{shared: shared}
 			s, err := d.Open(t.Context(), device.Opening{InFlight: true, Since: time.Now(), Traits: queue.CountsPromptly})
-			if err != nil || s.Unwatched != windows {
-				t.Errorf("on Windows: %v, unwatched: %v, %v", windows, s.Unwatched, err)
+			if err != nil || s.Counts != (shared == nil) {
+				t.Errorf("on Windows: %v, counts: %v, %v", shared != nil, s.Counts, err)
 			}
 		})
 	}
+}
+
+const priceLabel = "^XA^FO1,1^FD<price>^FS^XZ"
+
+// A sharedZebra is on a USB port of Windows.
+type sharedZebra struct {
+	*labelRig
+	dial   Dial
+	opened int // times, by the device
+}
+
+func withSharedZebra(t *testing.T, query string, test func(*sharedZebra)) {
+	withLabelRig(t, query, func(x *labelRig) {
+		z := &sharedZebra{labelRig: x, dial: x.d.dial}
+		x.d.port = &port{read: true, shared: &winport.Shared{Open: func() (winport.Driver, int, error) {
+			z.opened++
+			conn, err := z.dial(x.t.Context())
+			return &emulator.USBPort{Printer: x.JetDirect, Conn: conn.(net.Conn)}, 0, err
+		}}}
+		x.d.dial = x.d.port.open
+		defer x.d.Release()
+		test(z)
+	})
+}
+
+func (z *sharedZebra) tillPrints(text string) {
+	z.t.Helper()
+	if synctest.Wait(); z.Connected() {
+		z.t.Fatal("the port is busy")
+	}
+	conn, _ := z.dial(z.t.Context())
+	io.WriteString(conn, text)
+	conn.Close()
+}
+
+// printOfThree prints one label of a job on a new connection.
+func (z *sharedZebra) printOfThree(n int) error {
+	job := device.Job{Attempt: 1, Format: document.ZPL, Units: 3, Copies: 1}
+	_, err := z.d.Ready(z.t.Context(), job)
+	if err == nil {
+		wantOut(z.t, z.d, window(job, n-1, n, func(int) (device.Piece, error) { return piece(priceLabel), nil }))
+	}
+	return err
+}
+
+func TestTillsLabelsDoNotStandInForALostOne(t *testing.T) {
+	for _, c := range []struct{ query, till string }{
+		{"status=zpl&count=on", ""}, {"status=zpl&count=on", priceLabel}, {"status=zpl", "^XA^FO1,1^FDtill^FS^PQ9^XZ"},
+	} {
+		withSharedZebra(t, c.query, func(z *sharedZebra) {
+			before, _ := z.d.Ready(z.t.Context(), device.Job{Attempt: 1, Format: document.ZPL})
+			z.d.abort() // the agent dies before its label has arrived
+			z.tillPrints(c.till)
+			s, err := z.d.Open(z.t.Context(), device.Opening{
+				InFlight: true, Midway: true, Discard: make(chan struct{}), Traits: queue.LabelsAddUp | queue.CountsPrinted,
+				Batch: &queue.Batch{Counter: before.Counter, Labels: 1, BootID: before.BootID},
+			})
+			if err != nil || s.Counts != (c.till == "") || s.Drain != (device.Drain{}) {
+				z.t.Errorf("%+v: counts: %v, %+v, %v", c, s.Counts, s.Drain, err)
+			}
+			if synctest.Wait(); !z.Connected() {
+				z.t.Error("the port was released before the job could continue")
+			}
+		})
+	}
+}
+
+func TestJobKeepsItsWindowsPort(t *testing.T) {
+	withSharedZebra(t, "status=zpl&count=on", func(z *sharedZebra) {
+		z.printOfThree(1)
+		if z.PaperOut(); z.printOfThree(2) == nil {
+			z.t.Fatal("the printer is ready without paper")
+		}
+		z.PaperIn()
+		z.d.Open(z.t.Context(), device.Opening{Midway: true}) // a failover
+		if err := z.printOfThree(2); err != nil || z.opened != 1 {
+			z.t.Fatalf("the port was opened %d times: %v", z.opened, err)
+		}
+		z.d.Release() // the cluster has been away for a minute
+		z.tillPrints(priceLabel)
+		if err := z.printOfThree(3); err != nil || len(z.Pages()) != 4 {
+			z.t.Errorf("the job has ended after %d labels: %v", len(z.Pages()), err)
+		}
+		z.tillPrints("")
+	})
 }

@@ -14,6 +14,9 @@ import (
 // USB is the folder of all USB printers. A printer is USB/VID-PID, or USB/VID-PID/SERIAL.
 const USB = "/usb"
 
+// AtSocket and a code take the place of /SERIAL for a printer that is named by its USB socket.
+const AtSocket = "/AT-"
+
 var (
 	usb  = regexp.MustCompile(`^/USB/[0-9A-F]{4}-[0-9A-F]{4}(/[\w-]+)?$`)
 	com  = regexp.MustCompile(`^/COM[1-9]\d{0,3}:?$`)
@@ -61,7 +64,12 @@ func ToURI(typed string) string {
 	return typed
 }
 
-// Overlap reports whether two results of Clean may name the same device. A USB model may be any printer of that model.
+// Overlap reports whether two results of Clean may name the same device. USB printers of one model are known to differ only if both
+// are named by serial number, or both by socket.
 func Overlap(a, b string) bool {
-	return a != "" && strings.EqualFold(a, b) || IsUSB(a) && (a == path.Dir(b) || b == path.Dir(a))
+	const model = len(USB + "/0000-0000")
+	if IsUSB(a) && IsUSB(b) && a[:model] == b[:model] {
+		return a == b || min(len(a), len(b)) == model || strings.Contains(a, AtSocket) != strings.Contains(b, AtSocket)
+	}
+	return a != "" && strings.EqualFold(a, b)
 }

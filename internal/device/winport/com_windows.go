@@ -24,10 +24,10 @@ const (
 
 var flowFlags = map[string]uint32{"none": 0, "xonxoff": dcbOutXOFF, "rtscts": dcbOutCTS}
 
-func openCOM(name string, o Options) (*Conn, error) {
+func openCOM(name string, o Options) (d Driver, baud int, err error) {
 	h, err := openHandle(`\\.\` + name[1:])
 	if err != nil {
-		return nil, err
+		return nil, 0, err
 	}
 	h.serial = true
 	line := windows.DCB{DCBlength: uint32(unsafe.Sizeof(windows.DCB{}))}
@@ -38,10 +38,10 @@ func openCOM(name string, o Options) (*Conn, error) {
 		err = cmp.Or(windows.SetCommState(h.port, &line), windows.SetCommTimeouts(h.port, &timeouts), windows.PurgeComm(h.port, windows.PURGE_RXCLEAR))
 	}
 	if err != nil {
-		_ = h.Close(false) // nothing was written
-		return nil, fmt.Errorf("set up the port: %w", err)
+		_ = h.Close() // nothing was written
+		return nil, 0, fmt.Errorf("set up the port: %w", err)
 	}
-	return NewConn(name, h, int(line.BaudRate), o.Read), nil
+	return h, int(line.BaudRate), nil
 }
 
 // setLine applies the options, and turns off all that would change the data. Character size and parity stay as the last program

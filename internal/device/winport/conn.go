@@ -24,7 +24,7 @@ const (
 	readPause = 10 * time.Millisecond
 	// A new connection drops old answers until the printer has been silent for quietTime, but for no longer than staleLimit.
 	quietTime, staleLimit = 3 * readPause, time.Second
-	// adapterTime is the longest that Close waits for a serial adapter to empty its own buffer, which drivers do not report.
+	// adapterTime is the longest that a serial adapter is given to empty its own buffer, which drivers do not report.
 	adapterTime = time.Second
 	// closeLimit is how long Close waits for the driver. After that, the port is busy until the driver releases it.
 	closeLimit = 5 * time.Second
@@ -38,52 +38,50 @@ type Driver interface {
 	io.Reader
 	// Write waits until the driver has taken all data.
 	io.Writer
-	// Queued returns how many bytes the driver has taken but not sent.
-	Queued() (int, error)
-	// Close ends all reads and writes. With discard, it also drops the queued bytes.
-	Close(discard bool) error
+	// Queued returns how many bytes the driver has taken but not sent, and whether flow control has stopped the line.
+	Queued() (n int, stopped bool, err error)
+	// Cancel makes the reads and writes in progress return. With discard, it also drops the queued bytes.
+	Cancel(discard bool)
+	// Close is called only while no other call is in progress.
+	io.Closer
 }
 
 // A Conn is a connection to a printer. One goroutine may read while another writes and a third closes it.
 type Conn struct {
-	name     string
+	port     *Shared
 	driver   Driver
 	byteTime time.Duration // on a serial line; else 0
 	closed   chan struct{}
 	closing  sync.Once
+	running  sync.WaitGroup // the goroutines that read and write
 
-	answers chan []byte // nil if the port is not read; closed after readErr is set
-	readErr error
+	answers chan []byte // nil if the port is not read; closed when reading ends
 	unread  []byte
 
 	deadline time.Time
 	idle     chan struct{} // closed when the last write has completed
 
-	mu       sync.Mutex // guards what follows
-	writing  int        // the size of the write in progress
-	writeErr error
-	sentAt   time.Time // when the line will have carried all completed writes
-	discard  bool
+	mu      sync.Mutex // guards what follows
+	writing int        // the size of the write in progress
+	err     error      // the first that the driver has returned before Close
+	sentAt  time.Time  // when the line will have carried all completed writes
+	checked time.Time  // when sentAt was last updated
+	discard bool
 }
 
-// NewConn returns the connection through a driver. baud is 0 unless the port is serial. If read is set, NewConn first drops
-// what the printer still has to say to the port's previous user.
-func NewConn(name string, d Driver, baud int, read bool) *Conn {
-	c := &Conn{name: name, driver: d, closed: make(chan struct{}), idle: make(chan struct{})}
+func newConn(port *Shared, d Driver, baud int, read bool) *Conn {
+	c := &Conn{port: port, driver: d, closed: make(chan struct{}), idle: make(chan struct{})}
 	close(c.idle)
 	if baud > 0 {
 		c.byteTime = 11 * time.Second / time.Duration(baud) // with start, parity and stop bits
 	}
 	if read {
 		c.answers = make(chan []byte)
-		go c.receive()
+		c.running.Go(c.receive)
 		c.dropStale()
 	}
 	return c
 }
-
-// Name returns a name that is the same however the port was addressed.
-func (c *Conn) Name() string { return c.name }
 
 // WriteOnly reports whether the port is not read.
 func (c *Conn) WriteOnly() bool { return c.answers == nil }
@@ -93,7 +91,7 @@ func (c *Conn) receive() {
 	for buffer := make([]byte, blockSize); ; {
 		n, err := c.driver.Read(buffer)
 		if err != nil {
-			c.readErr = lost(err)
+			c.fail(err)
 			return
 		}
 		answers, pause := c.answers, (<-chan time.Time)(nil)
@@ -130,7 +128,9 @@ func (c *Conn) Read(p []byte) (int, error) {
 	if wait.Closed(c.closed) {
 		return 0, os.ErrClosed
 	} else if len(c.unread) == 0 {
-		return 0, c.readErr
+		c.mu.Lock()
+		defer c.mu.Unlock()
+		return 0, c.err
 	}
 	n := copy(p, c.unread)
 	c.unread = c.unread[n:]
@@ -166,43 +166,64 @@ func (c *Conn) Write(p []byte) (n int, err error) {
 	}
 }
 
-// startWrite begins to write the first block of p, and returns its size. It returns the error of any earlier write.
+// startWrite begins to write the first block of p, and returns its size. It fails if the port has failed before.
 func (c *Conn) startWrite(p []byte) (int, error) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if wait.Closed(c.closed) {
 		return 0, os.ErrClosed
-	} else if c.writeErr != nil || len(p) == 0 {
-		return 0, c.writeErr
+	} else if c.err != nil || len(p) == 0 {
+		return 0, c.err
 	}
 	if c.writing = min(len(p), blockSize); c.byteTime > 0 {
 		c.writing = min(len(p), serialBlockSize)
 	}
-	c.idle = make(chan struct{})
-	go c.write(bytes.Clone(p[:c.writing]), c.idle)
+	block, done := bytes.Clone(p[:c.writing]), make(chan struct{})
+	c.idle = done
+	c.running.Go(func() { c.write(block, done) })
 	return c.writing, nil
 }
 
 func (c *Conn) write(block []byte, done chan<- struct{}) {
 	defer close(done)
-	n, err := c.driver.Write(block)
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	if err != nil || n != len(block) {
-		c.writeErr = lost(cmp.Or(err, io.ErrShortWrite))
+	if n, err := c.driver.Write(block); err != nil || n != len(block) {
+		c.fail(cmp.Or(err, io.ErrShortWrite))
 		return
 	}
-	backlog := max(time.Until(c.sentAt), 0) + time.Duration(n)*c.byteTime
-	c.writing, c.sentAt = 0, time.Now().Add(min(backlog, adapterTime))
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	backlog := max(time.Until(c.sentAt), 0) + time.Duration(len(block))*c.byteTime
+	c.writing, c.checked = 0, time.Now()
+	c.sentAt = c.checked.Add(min(backlog, adapterTime))
 }
 
-// Unacknowledged returns how many written bytes the driver has not sent yet, at most.
+// fail records an error of the driver, unless Close has caused it.
+func (c *Conn) fail(err error) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if !wait.Closed(c.closed) {
+		c.err = cmp.Or(c.err, lost(err))
+	}
+}
+
+// Unacknowledged returns how many written bytes may not have reached the printer. It estimates those in a serial adapter from the
+// time for which the line has been running.
 func (c *Conn) Unacknowledged() (int, error) {
 	c.mu.Lock()
-	writing, writeErr := c.writing, c.writeErr // first, because a block moves from here into the queue
-	c.mu.Unlock()
-	queued, err := c.driver.Queued()
-	return writing + queued, cmp.Or(writeErr, lost(err))
+	defer c.mu.Unlock()
+	if wait.Closed(c.closed) {
+		return 0, os.ErrClosed
+	}
+	queued, stopped, err := c.driver.Queued()
+	now := time.Now()
+	if stopped {
+		c.sentAt = now.Add(c.sentAt.Sub(c.checked))
+	}
+	if left := c.sentAt.Sub(now); left > 0 {
+		queued += int((left + c.byteTime - 1) / c.byteTime)
+	}
+	c.checked, c.err = now, cmp.Or(c.err, lost(err))
+	return c.writing + queued, c.err
 }
 
 // Discard makes Close drop the bytes that are still in the driver.
@@ -213,18 +234,21 @@ func (c *Conn) Discard() {
 	c.discard = n > 0 || err != nil
 }
 
-// Close releases the port, and cancels the write in progress. To lose nothing, first wait until Unacknowledged returns 0.
+// Close ends the connection, and cancels the write in progress. To lose nothing, first wait until Unacknowledged returns 0.
 func (c *Conn) Close() (err error) {
 	c.closing.Do(func() {
 		close(c.closed)
 		c.mu.Lock()
-		discard, sentAt := c.discard || c.writing > 0, c.sentAt
+		discard, sentAt, failed := c.discard || c.writing > 0, c.sentAt, c.err != nil
 		c.mu.Unlock()
 		if !discard {
 			time.Sleep(time.Until(sentAt))
 		}
 		done := make(chan error, 1)
-		go func() { done <- c.driver.Close(discard) }()
+		go func() {
+			c.cancel(discard)
+			done <- c.port.takeBack(c.driver, failed)
+		}()
 		select {
 		case err = <-done:
 		case <-time.After(closeLimit):
@@ -232,6 +256,23 @@ func (c *Conn) Close() (err error) {
 		}
 	})
 	return err
+}
+
+// cancel returns when all reads and writes have ended. It repeats the request, because one of them may have been about to begin.
+func (c *Conn) cancel(discard bool) {
+	ended := make(chan struct{})
+	go func() {
+		c.running.Wait()
+		close(ended)
+	}()
+	for {
+		c.driver.Cancel(discard)
+		select {
+		case <-ended:
+			return
+		case <-time.After(retryPause):
+		}
+	}
 }
 
 // lost explains a driver's error, if there is one.

@@ -15,11 +15,11 @@ import (
 
 // A fakeDriver returns at once from a read without data, and reports no bytes for a write that ended halfway.
 type fakeDriver struct {
-	line          net.Conn
-	answers       chan string
-	reads, queued atomic.Int32
-	hangs         time.Duration // in Close
-	discarded     bool
+	line                       net.Conn
+	answers                    chan string
+	reads, queued              atomic.Int32
+	hangs                      time.Duration // in Close
+	discarded, stopped, closed bool
 }
 
 func (d *fakeDriver) Read(p []byte) (int, error) {
@@ -42,11 +42,16 @@ func (d *fakeDriver) Write(p []byte) (int, error) {
 	return len(p), nil
 }
 
-func (d *fakeDriver) Queued() (int, error) { return int(d.queued.Load()), nil }
+func (d *fakeDriver) Queued() (int, bool, error) { return int(d.queued.Load()), d.stopped, nil }
 
-func (d *fakeDriver) Close(discard bool) error {
-	time.Sleep(d.hangs)
+func (d *fakeDriver) Cancel(discard bool) {
 	d.discarded = discard
+	d.line.SetWriteDeadline(time.Now())
+}
+
+func (d *fakeDriver) Close() error {
+	time.Sleep(d.hangs)
+	d.closed = true
 	return d.line.Close()
 }
 
@@ -56,7 +61,7 @@ func withPort(t *testing.T, test func(t *testing.T, c *Conn, d *fakeDriver, prin
 		line, printer := net.Pipe()
 		d := &fakeDriver{line: line, answers: make(chan string, 1)}
 		d.answers <- "stale"
-		c := NewConn("/COM3", d, 9600, true)
+		c := newConn(new(Shared), d, 9600, true)
 		defer c.Close()
 		test(t, c, d, printer)
 	})
@@ -84,7 +89,7 @@ func TestDeadlinesRepeatNoByte(t *testing.T) {
 			}
 			io.CopyN(&got, printer, int64(min(100, written-got.Len())))
 		}
-		synctest.Wait()
+		time.Sleep(adapterTime)
 		if n, _ := c.Unacknowledged(); n != 0 || !bytes.Equal(got.Bytes(), job) {
 			t.Errorf("the job has changed, or %d bytes are left", n)
 		}
@@ -119,17 +124,51 @@ func TestFailedWriteMayHaveArrived(t *testing.T) {
 	})
 }
 
-func TestDiscardKeepsAcknowledgedBytes(t *testing.T) {
-	for queued, discards := range map[int32]bool{0: false, 1: true} {
+func TestCloseWaitsForTheAdapterUnlessDiscarding(t *testing.T) {
+	for _, discards := range []bool{false, true} {
 		withPort(t, func(t *testing.T, c *Conn, d *fakeDriver, printer net.Conn) {
 			go io.Copy(io.Discard, printer)
 			begun := time.Now()
 			writeBriefly(t, c, make([]byte, 480)) // half a second on the line
-			d.queued.Store(queued)
-			c.Discard()
+			if discards {
+				c.Discard()
+			}
 			c.Close()
 			if took := time.Since(begun); d.discarded != discards || (took < time.Second/2) != discards {
-				t.Errorf("%d bytes queued: discarded %v after %v", queued, d.discarded, took)
+				t.Errorf("discarded %v after %v, want %v", d.discarded, took, discards)
+			}
+		})
+	}
+}
+
+func TestBytesOnTheirWayAreUnacknowledged(t *testing.T) {
+	withPort(t, func(t *testing.T, c *Conn, d *fakeDriver, printer net.Conn) {
+		go io.Copy(io.Discard, printer)
+		writeBriefly(t, c, make([]byte, 100))
+		for _, step := range []struct {
+			stopped      bool
+			queued, want int32
+		}{{true, 0, 100}, {false, 7, 7}, {false, 0, 0}, {true, 0, 0}} {
+			d.stopped = step.stopped
+			d.queued.Store(step.queued)
+			time.Sleep(2 * adapterTime)
+			if n, err := c.Unacknowledged(); n != int(step.want) || err != nil {
+				t.Errorf("%+v: %d, %v", step, n, err)
+			}
+		}
+	})
+}
+
+func TestReservedPortIsClosedOnlyAfterAFailure(t *testing.T) {
+	for _, unplugged := range []bool{false, true} {
+		withPort(t, func(t *testing.T, c *Conn, d *fakeDriver, _ net.Conn) {
+			c.port.Reserve(true)
+			if writeBriefly(t, c, []byte("a write that waits")); unplugged {
+				close(d.answers)
+			}
+			time.Sleep(time.Second)
+			if c.Close(); d.closed != unplugged {
+				t.Errorf("unplugged: %v, closed: %v", unplugged, d.closed)
 			}
 		})
 	}

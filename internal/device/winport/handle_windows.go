@@ -3,9 +3,7 @@ package winport
 import (
 	"errors"
 	"fmt"
-	"os"
 	"runtime"
-	"sync"
 
 	"golang.org/x/sys/windows"
 )
@@ -13,12 +11,8 @@ import (
 // A handle is a Driver that uses overlapped I/O. An os.File would not do: on Windows, its reads and writes share a lock, so
 // waiting for an answer would block the question.
 type handle struct {
-	port    windows.Handle
-	serial  bool
-	pending sync.WaitGroup // reads and writes
-
-	mu     sync.RWMutex // guards closed; held for reading while a request begins
-	closed bool
+	port   windows.Handle
+	serial bool
 }
 
 // openHandle opens a device without sharing. It never creates a file.
@@ -64,41 +58,29 @@ func (h *handle) transfer(start func(windows.Handle, []byte, *uint32, *windows.O
 	pinner.Pin(request)
 	pinner.Pin(&p[0])
 
-	h.mu.RLock()
-	if h.closed {
-		h.mu.RUnlock()
-		return 0, os.ErrClosed
-	}
-	h.pending.Add(1)
-	defer h.pending.Done()
+	runtime.LockOSThread() // Windows cancels a request if the thread that started it exits
+	defer runtime.UnlockOSThread()
 	var n uint32
-	err = start(h.port, p, &n, request)
-	h.mu.RUnlock()
-	if errors.Is(err, windows.ERROR_IO_PENDING) {
-		err = windows.GetOverlappedResult(h.port, request, &n, true)
+	if err = start(h.port, p, &n, request); err == nil || errors.Is(err, windows.ERROR_IO_PENDING) {
+		err = windows.GetOverlappedResult(h.port, request, &n, true) // only this count is reliable
 	}
 	return int(n), err
 }
 
-func (h *handle) Queued() (int, error) {
-	h.mu.RLock()
-	defer h.mu.RUnlock()
-	if h.closed || !h.serial {
-		return 0, nil
-	}
+func (h *handle) Queued() (n int, stopped bool, err error) {
+	const holds = 1<<0 | 1<<1 | 1<<3 // fCtsHold, fDsrHold and fXoffHold
 	var status windows.ComStat
-	err := windows.ClearCommError(h.port, new(uint32), &status)
-	return int(status.CBOutQue), err
+	if h.serial {
+		err = windows.ClearCommError(h.port, new(uint32), &status)
+	}
+	return int(status.CBOutQue), status.Flags&holds != 0, err
 }
 
-func (h *handle) Close(discard bool) error {
-	h.mu.Lock()
-	h.closed = true
-	h.mu.Unlock()
+func (h *handle) Cancel(discard bool) {
 	_ = windows.CancelIoEx(h.port, nil) // it fails if nothing is pending
 	if discard && h.serial {
 		_ = windows.PurgeComm(h.port, windows.PURGE_TXABORT|windows.PURGE_TXCLEAR) // it fails if the port is gone
 	}
-	h.pending.Wait()
-	return windows.CloseHandle(h.port)
 }
+
+func (h *handle) Close() error { return windows.CloseHandle(h.port) }

@@ -4,7 +4,7 @@ package winport
 
 import "errors"
 
-func open(string, Options) (*Conn, error) { return nil, errors.ErrUnsupported }
+func open(string, Options) (Driver, int, error) { return nil, 0, errors.ErrUnsupported }
 
 // List works only on Windows.
 func List() ([]Port, error) { return nil, errors.ErrUnsupported }

@@ -6,9 +6,10 @@ import (
 	"printq/internal/device/winpath"
 )
 
-func open(name string, o Options) (*Conn, error) {
+func open(name string, o Options) (d Driver, baud int, err error) {
 	if winpath.IsUSB(name) {
-		return openUSB(name, o)
+		d, err = openUSB(name)
+		return d, 0, err
 	}
 	return openCOM(name, o)
 }

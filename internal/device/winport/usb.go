@@ -8,6 +8,8 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+
+	"printq/internal/device/winpath"
 )
 
 // A Port is a place where a printer may be connected.
@@ -52,24 +54,22 @@ func (p usbPrinter) names() (byModel, bySerial string) {
 // bySocket returns the name of this model in this USB socket.
 func (p usbPrinter) bySocket() string {
 	byModel, _ := p.names()
-	return fmt.Sprintf("%s/AT-%08X", byModel, crc32.ChecksumIEEE([]byte(cmp.Or(p.location, p.id))))
+	return fmt.Sprintf("%s%s%08X", byModel, winpath.AtSocket, crc32.ChecksumIEEE([]byte(cmp.Or(p.location, p.id))))
 }
 
-// nameAmong returns the best name that none of the other printers could have.
+// nameAmong returns the best name that none of the other printers could have. It prefers the serial number, because a printer of the
+// same model may be turned off.
 func (p usbPrinter) nameAmong(all []usbPrinter) string {
 	byModel, bySerial := p.names()
-	name := byModel
 	for _, other := range all {
 		switch otherModel, otherSerial := other.names(); {
 		case other == p, otherModel != byModel:
 		case bySerial == "", otherSerial == "", bySerial == otherSerial:
 			// Cheap printers share a serial number. Windows shows it for whichever was turned on first.
 			return p.bySocket()
-		default:
-			name = bySerial
 		}
 	}
-	return name
+	return cmp.Or(bySerial, byModel)
 }
 
 var errAmbiguous = errors.New("several printers of this model are plugged in: use a URI from printq site ports")
@@ -78,9 +78,13 @@ var errAmbiguous = errors.New("several printers of this model are plugged in: us
 func findUSB(all []usbPrinter, name string) (usbPrinter, error) {
 	for _, p := range all {
 		byModel, bySerial := p.names()
-		switch best := p.nameAmong(all); {
+		hasTwin := slices.ContainsFunc(all, func(other usbPrinter) bool {
+			otherModel, _ := other.names()
+			return other != p && otherModel == byModel
+		})
+		switch {
 		case !slices.Contains([]string{byModel, bySerial, p.bySocket()}, name):
-		case best == byModel, name == best, name == p.bySocket():
+		case !hasTwin, name == p.nameAmong(all), name == p.bySocket():
 			return p, nil
 		default:
 			return usbPrinter{}, errAmbiguous

@@ -21,7 +21,7 @@ var (
 	}}
 )
 
-func openUSB(name string, o Options) (*Conn, error) {
+func openUSB(name string) (*handle, error) {
 	all, err := usbPrinters()
 	if err != nil {
 		return nil, fmt.Errorf("list the USB printers: %w", err)
@@ -30,11 +30,7 @@ func openUSB(name string, o Options) (*Conn, error) {
 	if err != nil {
 		return nil, err
 	}
-	h, err := openHandle(p.path)
-	if err != nil {
-		return nil, err
-	}
-	return NewConn(p.id, h, 0, o.Read), nil
+	return openHandle(p.path)
 }
 
 // usbPrinters returns the printers that are plugged in. It opens none of them.
