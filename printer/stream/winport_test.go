@@ -13,6 +13,7 @@ import (
 	"printq/internal/device/winport"
 	"printq/printer/device"
 	"printq/printer/document"
+	"printq/printer/reach"
 	"printq/queue"
 )
 
@@ -137,4 +138,14 @@ func TestJobKeepsItsWindowsPort(t *testing.T) {
 		}
 		z.tillPrints("")
 	})
+}
+
+func TestOnlyAWindowsPortRefusesBaudOnUSB(t *testing.T) {
+	path, options := "/usb/0403-6001", url.Values{"baud": {"9600"}}
+	if _, err := RemoteFile(path, options); err != nil { // on Linux, it may be a link to a serial adapter
+		t.Error(err)
+	}
+	if _, err := newSharedPort(&port{policy: reach.Unlimited(), path: path}, options); err != errNotSerial {
+		t.Errorf("got %v", err)
+	}
 }

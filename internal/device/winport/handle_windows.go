@@ -80,6 +80,7 @@ func (h *handle) Cancel(discard bool) {
 	_ = windows.CancelIoEx(h.port, nil) // it fails if nothing is pending
 	if discard && h.serial {
 		_ = windows.PurgeComm(h.port, windows.PURGE_TXABORT|windows.PURGE_TXCLEAR) // it fails if the port is gone
+		_ = windows.EscapeCommFunction(h.port, windows.SETXON)                     // or a lost XON would stall a reserved port for good
 	}
 }
 
