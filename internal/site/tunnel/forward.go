@@ -10,6 +10,8 @@ import (
 	"net/http"
 	"sync"
 	"time"
+
+	"printq/internal/wait"
 )
 
 // ForwardPath is where a member asks for a [Stream] to a TCP port at the site.
@@ -70,7 +72,9 @@ func HandleForwarding(routes *http.ServeMux, dial func(context.Context, Forwardi
 			streams.Store(name, answers)
 			defer streams.Delete(name)
 			w.Header().Set(streamHeader, name)
-			splice(w, r, conn, frames, func(ctx context.Context) error { return passWanted(ctx, conn, r.Body, frames, answers) })
+			splice(w, r, conn, frames, func(ctx context.Context) error {
+				return passWanted(ctx, conn, r.Body, frames, answers, wait.StartPulse(ctx, silentAfter))
+			})
 		}
 	})
 }

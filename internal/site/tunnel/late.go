@@ -70,14 +70,15 @@ func (f *frameWriter) frame(p []byte) error {
 	return err
 }
 
-// passWanted copies a member's bytes to a printer.
-func passWanted(ctx context.Context, printer io.Writer, member io.Reader, questions *frameWriter, answers <-chan struct{}) error {
+// passWanted copies a member's bytes to a printer. It also asks after the agent has slept, since the bytes in its buffers are old then.
+func passWanted(ctx context.Context, printer io.Writer, member io.Reader, questions *frameWriter, answers <-chan struct{}, pulse *wait.Pulse) error {
+	var woke time.Time // at the last question
 	for buffer := make([]byte, 2*maxFrame); ; {
 		began := time.Now()
 		n, end := member.Read(buffer)
 		// An answer may be caught in the next cut, so a late one does not count. The limit grows for a line that is always slow.
-		for asked := 0; n > 0 && wait.Elapsed(began) > time.Duration(max(1, asked))*latePause; asked++ {
-			began = time.Now()
+		for asked := 0; n > 0 && (wait.Elapsed(began) > time.Duration(max(1, asked))*latePause || pulse.Woke().After(woke)); asked++ {
+			began, woke = time.Now(), pulse.Woke()
 			if err := questions.frame(nil); err != nil {
 				return err
 			}

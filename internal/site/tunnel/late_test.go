@@ -10,6 +10,8 @@ import (
 	"testing"
 	"testing/synctest"
 	"time"
+
+	"printq/internal/wait"
 )
 
 // A cutLine is a listener with one connection. It keeps what is written during a cut, and delivers it afterwards.
@@ -118,8 +120,32 @@ func TestLateAnswerIsAskedForAgain(t *testing.T) {
 					answers <- struct{}{}
 				}
 			})
-			if passWanted(ctx, paper, body, &frameWriter{w: io.Discard}, answers); paper.String() != want {
+			if passWanted(ctx, paper, body, &frameWriter{w: io.Discard}, answers, nil); paper.String() != want {
 				t.Errorf("with answers after %v, the printer got %q", delays, paper)
+			}
+		})
+	}
+}
+
+// The agent sleeps while it waits for the printer. The rest of the document is already in its buffers.
+func TestBufferedBytesWaitAfterSleep(t *testing.T) {
+	for want, wanted := range map[string]bool{"one": false, "onetwo": true} {
+		synctest.Test(t, func(t *testing.T) {
+			ctx, cancel := context.WithTimeout(t.Context(), time.Hour)
+			defer cancel()
+			awake, sleep := context.WithCancel(ctx)
+			pulse, answers := wait.StartPulse(awake, silentAfter), make(chan struct{}, 1)
+			printer, port := io.Pipe()
+			go func() {
+				body := io.MultiReader(strings.NewReader("one"), strings.NewReader("two"))
+				port.CloseWithError(passWanted(ctx, port, body, &frameWriter{w: io.Discard}, answers, pulse))
+			}()
+			sleep()
+			if time.Sleep(time.Minute); wanted {
+				answers <- struct{}{}
+			}
+			if paper, _ := io.ReadAll(printer); string(paper) != want {
+				t.Errorf("the printer got %q, want %q", paper, want)
 			}
 		})
 	}
