@@ -37,6 +37,7 @@ var decided = []string{
 	"./integration/emulator.Page.Darkness",
 	"./integration/emulator.USBPort",
 	"./printer/stream.RemoteFile",
+	"./printer/stream.(*Device).EndLingering",
 	"./integration/emulator.StarCut",
 	"./integration/emulator.StarMCPrint3",
 	"./integration/emulator.StarTSP143",

@@ -122,3 +122,26 @@ func (b *branch) loadUntilMidJob(ctx context.Context, random *rand.Rand) {
 	harness.Until(ctx, b.c.T, p.Name+" is printing", func() bool { return len(p.Pages()) >= sheets })
 	harness.Sleep(ctx, time.Duration(random.Int64N(int64(pageTime))))
 }
+
+// TestWindowsCleanStop stops and starts the agent while four printers are printing, as an upgrade does. No job may be in doubt.
+func TestWindowsCleanStop(t *testing.T) {
+	t.Parallel()
+	wine.Need(t)
+	ctx := harness.Within(t, time.Minute)
+	b := newDataCenter(ctx, t).newBranch("north", "on").open(ctx)
+	for i, p := range b.presses {
+		if i == blindPress {
+			b.submit(ctx, p, 12)
+		} else {
+			b.submit(ctx, p, 40)
+		}
+	}
+	for _, p := range b.presses {
+		harness.Until(ctx, t, p.Name+" has begun", func() bool { return len(p.Pages()) > 0 })
+	}
+	b.agent.stop()
+	harness.Until(ctx, t, "the agent exits", func() bool { return !b.agent.Process.Running() })
+	b.computer.must(b.agent.Start())
+	harness.Until(ctx, t, "all jobs are completed", func() bool { return b.attend(ctx) })
+	b.judge(ctx)
+}

@@ -1,6 +1,7 @@
 package windows
 
 import (
+	"context"
 	"fmt"
 	"io"
 	"net"
@@ -121,4 +122,53 @@ func TestWarningsAndSecondAgent(t *testing.T) {
 		}
 	}
 	harness.WantFailure(t, till.Run(till.Printq(ctx, "site", "run", "--data", till.Path(a.Dir))), 1, "another agent runs there")
+}
+
+// The till sleeps in the middle of two documents that cannot be split, for longer than an overloaded computer would pause.
+func TestSleepInsideADocument(t *testing.T) {
+	t.Parallel()
+	till := wine.New(t)
+	ctx := harness.Within(t, time.Minute)
+	c := harness.StartSingle(ctx, t)
+	var down atomic.Bool
+	a := siteagent.New(c, till, "shop", "--device-net", "127.0.0.1").Enroll(ctx, lineTo(t, c.Leader(ctx).Addr, &down))
+	const size = 4 << 20
+	begin := func(name string) (job uint64, printer net.Conn) {
+		l, err := net.Listen("tcp", "127.0.0.1:0")
+		if err != nil {
+			t.Fatal(err)
+		}
+		context.AfterFunc(ctx, func() { l.Close() })
+		harness.Command(ctx, t, "printer", "add", name, fmt.Sprintf("socket://%s?pjl=off", l.Addr()), "--site", "shop", "--server", c.Leader(ctx).Addr)
+		d := harness.TextOf(name, name, 1, 1)
+		d.Data = harness.InMemory([]byte("\x1bE" + strings.Repeat("x", size)))
+		if _, err := d.Send(ctx, c.Client); err != nil {
+			t.Fatal(err)
+		}
+		for {
+			conn, err := l.Accept()
+			if err != nil {
+				t.Fatal(err)
+			}
+			context.AfterFunc(ctx, func() { conn.Close() })
+			if _, err := io.CopyN(io.Discard, conn, 2); err == nil {
+				return d.Job, conn
+			}
+		}
+	}
+	wantedJob, wanted := begin("wanted")
+	canceledJob, canceled := begin("canceled")
+	a.Process.Pause(t)
+	down.Store(true)
+	c.Post(ctx, fmt.Sprintf("/v1/jobs/%d/cancel", canceledJob))
+	time.AfterFunc(11*time.Second, a.Process.Wake)
+	time.AfterFunc(13*time.Second, func() { down.Store(false) })
+	if n, _ := io.Copy(io.Discard, canceled); n > size/2 {
+		t.Errorf("the printer got %d bytes of the canceled document, which is more than the system buffers", n)
+	}
+	if n, err := io.Copy(io.Discard, wanted); n != size {
+		t.Errorf("the printer got %d bytes of the wanted document: %v", n, err)
+	}
+	awaitState(ctx, c, wantedJob, "completed")
+	awaitState(ctx, c, canceledJob, "canceled")
 }

@@ -89,14 +89,20 @@ func (s *Server) refuseStale(o Open) (*State, error) {
 func (s *Server) idle(ctx context.Context, c Close) error {
 	s.mu.Lock()
 	t := s.task
-	if t != nil && !c.Token.queue().Less(t.unit.Token.queue()) && (c.Attempt >= t.unit.Attempt || t.unit.wholeJob() && (t.hasAhead(c.Attempt) || c.Token != t.unit.Token)) {
+	current := t != nil && !c.Token.queue().Less(t.unit.Token.queue())
+	if current && (c.Attempt >= t.unit.Attempt || t.unit.wholeJob() && (t.hasAhead(c.Attempt) || c.Token != t.unit.Token)) {
 		s.callOff(t, c)
+	}
+	var suspended *suspension
+	patience := Patience
+	if current && t.suspension != nil {
+		suspended, patience = t.suspension, newsDelay
 	}
 	s.mu.Unlock()
 	if t == nil {
 		return nil
 	}
-	timer, stop := s.after(Patience)
+	timer, stop := s.after(patience)
 	defer stop()
 	select {
 	case <-t.done:
@@ -106,6 +112,7 @@ func (s *Server) idle(ctx context.Context, c Close) error {
 	}
 	s.mu.Lock()
 	defer s.mu.Unlock()
+	suspended.noteAnswer(ctx)
 	return s.busyWith(t, "a unit is printing")
 }
 

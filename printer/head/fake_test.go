@@ -99,6 +99,7 @@ func start(t *testing.T, dir string, p device.Stream) (*Server, *Device) {
 	if err != nil {
 		t.Fatal(err)
 	}
+	s.sleep.paused = func() time.Duration { return 0 } // unlike the driver, these tests do not repeat an offer after a pause
 	h := httptest.NewUnstartedServer(s)
 	h.TLS = TLSConfig(certificate)
 	h.StartTLS()

@@ -6,12 +6,6 @@ import (
 	"testing"
 )
 
-func TestWindowsKnowsItsBoot(t *testing.T) {
-	if first, second := hostBoot(), hostBoot(); first == "" || first != second {
-		t.Errorf("%q, then %q", first, second)
-	}
-}
-
 func TestWindowsErasesAUnitByItself(t *testing.T) {
 	s := &Server{options: Options{Dir: os.TempDir()}}
 	f, _, err := s.beginning(new(http.Request), Unit{})

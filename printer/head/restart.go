@@ -34,8 +34,12 @@ func (s *Server) awaitPages(ctx context.Context) {
 }
 
 // noteReturn records that the head has been away from that laser, unless no page was inside. It may have missed a power cut.
+// It also puts the pages in doubt that a reset may have destroyed.
 func (s *store) noteReturn() error {
 	r := s.record
+	if r.exposedToReset() && r.Risk.Raise(r.Mark.Attempt, risk.Dropped) {
+		return s.save(r)
+	}
 	if !r.watchesLaser() || r.Begun == nil && r.Mark == r.Rested {
 		return nil
 	}

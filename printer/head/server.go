@@ -106,7 +106,7 @@ func NewServer(identity string, o Options) (*Server, error) {
 		}
 	}
 	s.ctx, s.stop = context.WithCancelCause(context.Background())
-	s.sleep.woke = wait.StartPulse(s.ctx, sleepTime).Woke
+	s.sleep.paused = wait.StartPulse(s.ctx, sleepTime).Paused
 	return s, nil
 }
 
@@ -167,7 +167,14 @@ func (s *Server) Close() error {
 	s.shelf.clear(math.MaxUint64)
 	s.printing.Lock()
 	defer s.printing.Unlock()
-	return errors.Join(s.printer.Release(), s.store.close())
+	err := s.printer.Release()
+	if p, ok := s.printer.(interface{ EndLingering() }); ok && crashResets {
+		p.EndLingering()
+	}
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.noteReleased()
+	return errors.Join(err, s.store.close())
 }
 
 // Failed returns a channel that is closed when the server cannot go on. Err says why.

@@ -12,12 +12,12 @@ import (
 func (r *manualRig) sleepWhen(condition func(*begun) bool) {
 	r.s.mu.Lock()
 	defer r.s.mu.Unlock()
-	var woke time.Time
-	r.s.sleep.woke = func() time.Time {
-		if woke.IsZero() && condition(r.s.store.record.Begun) {
-			woke = time.Now()
+	var paused time.Duration
+	r.s.sleep.paused = func() time.Duration {
+		if paused == 0 && condition(r.s.store.record.Begun) {
+			paused = time.Hour
 		}
-		return woke
+		return paused
 	}
 }
 

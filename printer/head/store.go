@@ -46,6 +46,7 @@ type record struct {
 	Risk risk.Note `json:"risk,omitzero"`
 	// Rested and Missed are kept for a laser without a counter. Rested is the last mark whose pages were all out when the head
 	// stopped. Missed is the last attempt that may have had pages in the printer while the head was not running.
+	// For a printer that is exposedToReset, Rested is the last mark at which its connection was closed in order.
 	Rested Mark   `json:"rested,omitzero"`
 	Missed uint64 `json:"missed,omitempty"`
 	// Recent is as in State.

@@ -42,6 +42,9 @@ type task struct {
 	worksUntil     time.Time     // unless there are more
 	saidToWork     bool          // in the last answer about it
 
+	paused     time.Duration // sleepWatch.paused when the job was last known to be wanted
+	suspension *suspension   // nil: none
+
 	ahead    []device.JobMark // earlier jobs that are still in the printer
 	room     int              // device.Sent.Room
 	follower *heldUnit        // the next job, until it begins
@@ -118,7 +121,7 @@ func (s *Server) begin(u Unit, deadline reading, spooled *os.File) (*task, error
 	if s.last == nil || s.last.err == nil || s.last.unit != u { // else a printer that is off would seem to work at each try
 		t.worksUntil = time.Now().Add(readyTime)
 	}
-	s.task = t
+	s.task, t.paused = t, s.sleep.noted
 	t.out, t.sent, t.told = u.number()-1, u.number()-1, u.number()-1
 	t.held, t.changed, t.lease = []heldUnit{{u, spooled}}, make(chan struct{}), time.AfterFunc(leaseTime, func() { s.lapse(t) })
 	s.running.Go(func() { s.run(motion.Count(ctx, &t.motions), t) })
@@ -137,6 +140,7 @@ func (s *Server) await(ctx context.Context, t *task, u Unit) error {
 	defer stop()
 	s.mu.Lock()
 	defer s.mu.Unlock()
+	defer t.suspension.noteAnswer(ctx)
 	var news <-chan time.Time
 	if t.takesFollower() { // the driver cannot offer one while it waits here
 		timer = time.After(newsDelay)
@@ -144,6 +148,9 @@ func (s *Server) await(ctx context.Context, t *task, u Unit) error {
 	for waits := true; waits && s.task == t && !t.hasRoom() && !(t.news && t.room > 1); {
 		if news == nil && (t.out > t.told || t.news) {
 			news = time.After(newsDelay)
+		}
+		if t.suspension != nil {
+			timer = time.After(newsDelay)
 		}
 		changed := t.changed
 		s.mu.Unlock()

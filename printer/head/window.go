@@ -11,6 +11,7 @@ import (
 
 	"printq/internal/device/dialect"
 	"printq/printer/device"
+	"printq/printer/internal/gate"
 	"printq/printer/internal/labelrun"
 )
 
@@ -95,7 +96,7 @@ func (s *Server) send(ctx context.Context, t *task, first heldUnit) (out int, er
 		Token: u.Token.queue(), Job: job, From: w.from, To: to, Extended: w.extended, Next: w.next,
 		Progress: w.progress, Waits: s.waits, Stop: t.stop, Discard: t.unwanted, Holding: t.holding.Load, Pass: w.pass,
 	}
-	ctx = s.witnessing(ctx)
+	ctx = gate.With(s.witnessing(ctx), func() bool { return s.suspends(t) })
 	sent, err := s.printer.Send(ctx, call)
 	for w.madeWay(sent, err) {
 		sent, err = w.follow(ctx, call, sent)

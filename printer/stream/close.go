@@ -3,6 +3,7 @@ package stream
 import (
 	"time"
 
+	"printq/internal/wait"
 	"printq/printer/internal/unsent"
 )
 
@@ -31,7 +32,7 @@ func (d *Device) close(c *connection) {
 	close(c.closing)
 	half, ok := c.conn.(interface{ CloseWrite() error })
 	c.halfClosed = ok && half.CloseWrite() == nil
-	over := c.awaitEnd(linger) || c.unsent() && c.awaitEnd(lingerUnsent-linger)
+	over := c.awaitEnd(linger, nil) || c.unsent() && c.awaitEnd(lingerUnsent-linger, nil)
 	if over || !c.unconfirmed && !c.unanswered && !c.unsent() {
 		c.end()
 		return
@@ -43,7 +44,7 @@ func (d *Device) close(c *connection) {
 	case d.lingering <- struct{}{}:
 		d.draining.Store(!ok)
 		go func() {
-			c.awaitEnd(lingerLimit)
+			c.awaitEnd(lingerLimit, d.exiting)
 			c.end()
 			d.draining.Store(false)
 			<-d.lingering
@@ -53,9 +54,20 @@ func (d *Device) close(c *connection) {
 	}
 }
 
+// EndLingering closes the sockets that Release has left open in the background, and lets no further socket stay open.
+// Call it before the process exits on Windows, which would reset them.
+func (d *Device) EndLingering() {
+	if !d.socket || wait.Closed(d.exiting) {
+		return
+	}
+	for close(d.exiting); len(d.lingering) > 0; {
+		time.Sleep(time.Millisecond)
+	}
+}
+
 // awaitEnd drops what the printer sends until it has closed its side of a socket, or has taken all data from a device.
 // It reports whether that has happened within the limit, or the connection has to be given up.
-func (c *connection) awaitEnd(limit time.Duration) bool {
+func (c *connection) awaitEnd(limit time.Duration, exiting <-chan struct{}) bool {
 	until := time.Now().Add(limit)
 	silentUntil := time.Now().Add(lingerSilent)
 	for pause := time.Millisecond; c.halfClosed || c.unsent(); pause = min(2*pause, 250*time.Millisecond) {
@@ -71,6 +83,8 @@ func (c *connection) awaitEnd(limit time.Duration) bool {
 			return false
 		}
 		select {
+		case <-exiting:
+			return true
 		case <-c.ended:
 			return true
 		case <-time.After(min(pause, left)):

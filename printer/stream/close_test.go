@@ -141,3 +141,17 @@ func TestPortIsClosedAfterLastTransfer(t *testing.T) {
 		})
 	}
 }
+
+func TestEndLingering(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		d := socketDevice()
+		d.socket = true
+		conn, sent := sendFirst(t, d, textJob(1)).(*fakeSocket), time.Now()
+		if conn.closed.Load() {
+			t.Fatal("the socket does not linger")
+		}
+		if d.EndLingering(); !conn.closed.Load() || time.Since(sent) > linger {
+			t.Errorf("closed is %v after %v", conn.closed.Load(), time.Since(sent))
+		}
+	})
+}

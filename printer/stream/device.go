@@ -86,6 +86,7 @@ type Device struct {
 	resolved string        // where the last connection led
 
 	lingering chan struct{} // has an element for each connection that is closing in the background
+	exiting   chan struct{} // closed by EndLingering
 	draining  atomic.Bool   // one of them is to a port, which two connections cannot share
 
 	term    uint64   // of the last Open
@@ -115,7 +116,7 @@ func New(name string, dial Dial, o Options) *Device {
 		o.Probe = cmp.Or(o.Probe, wakeTime)
 	}
 	o.Probe = cmp.Or(o.Probe, 3*time.Second)
-	return &Device{name: name, dial: dial, o: o, lingering: make(chan struct{}, maxLingering)}
+	return &Device{name: name, dial: dial, o: o, lingering: make(chan struct{}, maxLingering), exiting: make(chan struct{})}
 }
 
 // The values of device.State.Learned: how the printer reacted to a PJL question. A printer that does not know PJL prints the

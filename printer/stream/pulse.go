@@ -1,6 +1,12 @@
 package stream
 
-import "time"
+import (
+	"cmp"
+	"time"
+
+	"printq/internal/wait"
+	"printq/printer/internal/gate"
+)
 
 // A leader that was frozen may have been replaced, and a person may have counted its job's pages since. No printer can refuse its units, so
 // after a freeze it begins none until it has had time to hear of that.
@@ -10,11 +16,21 @@ const thawTime = 4 * time.Second
 
 // awaitThaw is called before the first byte of a unit. It returns errStopped if the unit was called off during a freeze.
 func (s *sending) awaitThaw() error {
-	if time.Since(s.pulse.Woke()) >= thawTime {
+	if time.Since(s.pulse.Woke()) >= thawTime && !gate.Closed(s.ctx) {
 		return nil
 	}
-	if err := s.pulse.Settle(s.ctx, thawTime); err != nil || !s.stopping() {
+	if err := cmp.Or(s.pulse.Settle(s.ctx, thawTime), s.awaitGate()); err != nil || !s.stopping() {
 		return err
 	}
 	return errStopped
+}
+
+// awaitGate waits while an agent that has slept finds out whether the job is still wanted.
+func (s *sending) awaitGate() error {
+	for gate.Closed(s.ctx) {
+		if err := cmp.Or(wait.Sleep(s.ctx, writeSlice/2), s.check()); err != nil {
+			return err
+		}
+	}
+	return nil
 }

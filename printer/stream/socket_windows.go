@@ -39,10 +39,11 @@ func (s *socket) Write(p []byte) (written int, err error) {
 			written, s.written = written+int(n), s.written+uint64(n)
 		case !errors.Is(err, windows.WSAEWOULDBLOCK):
 			return written, err
-		case !time.Now().Before(s.deadline):
-			return written, os.ErrDeadlineExceeded
 		default:
-			time.Sleep(pause)
+			time.Sleep(pause) // first, so that nothing is sent if the computer has slept meanwhile
+			if !s.deadline.IsZero() && !time.Now().Before(s.deadline) {
+				return written, os.ErrDeadlineExceeded
+			}
 			pause = min(2*pause, writeSlice/8)
 		}
 	}

@@ -170,21 +170,26 @@ func (s *sending) trailer(number int) []byte {
 
 func (s *sending) writeData(number int, p []byte) error {
 	s.guardDelivery()
-	return s.writeBlocking(p, func() {
-		s.begun = number
-		s.progress.advance()
-	})
+	return s.writeBlocking(number, p)
 }
 
-func (s *sending) writeCommands(p []byte) error { return s.writeBlocking(p, func() {}) }
+func (s *sending) writeCommands(p []byte) error { return s.writeBlocking(0, p) }
 
-// writeBlocking writes all of p, however long the printer takes. It calls written each time that a part was written.
-func (s *sending) writeBlocking(p []byte, written func()) error {
+// writeBlocking writes all of p, however long the printer takes. number is the unit that p belongs to, or 0 for commands.
+func (s *sending) writeBlocking(number int, p []byte) error {
 	defer func() { s.blocked = false }()
 	for len(p) > 0 {
+		if number > 0 {
+			if err := s.awaitGate(); err != nil {
+				return err
+			}
+		}
 		n, err := s.write(p)
 		if n > 0 {
-			written()
+			if number > 0 {
+				s.begun = number
+				s.progress.advance()
+			}
 			p = p[n:]
 		}
 		s.blocked = len(p) > 0
