@@ -102,7 +102,7 @@ func onURI(t *testing.T, way, uri string, plugIn func(l *fakeLog, spare bool) (*
 	x, devices := &route{way: way, uri: uri, options: withoutPJL, dir: t.TempDir()}, map[string]device.Device{}
 	driveWith(t, 0, func(_ *fakeLog, o *Options) {
 		o.Version = func() uint32 { return queue.Version }
-		o.Open = func(uri string) (device.Device, error) { return devices[uri], nil }
+		o.Open = func(uri string) (device.Device, error) { return devices[strings.TrimSuffix(uri, editedOption)], nil }
 	}, func(l *fakeLog, _ []*fakeDevice) {
 		var p *stream.Device
 		x.zebraRig, p = plugIn(l, false)
@@ -277,6 +277,9 @@ func TestContractQLDoubt(t *testing.T) {
 			time.Sleep(time.Minute)
 			if x.atMost(3); !strings.HasPrefix(x.shown(), "held (doubt to 3") || x.firstJob().Printed != 2 {
 				x.t.Errorf("the job is %s after %d labels", x.shown(), x.firstJob().Printed)
+			}
+			if x.firstJob().InDoubt.GetWhy() == "cut-off" {
+				x.t.Error("the doubt blames the connection")
 			}
 		})
 	}

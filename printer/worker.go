@@ -33,6 +33,7 @@ type worker struct {
 	uri      string        // of device
 	used     bool          // it may hold connections
 	unmade   bool          // the last window has failed because this member could not make a unit
+	qlSent   time.Time     // when a Brother QL last got a label
 	document documentReader
 	unended  *device.Closing // stops the unit that a print head may still be sending; nil: none
 }
@@ -45,6 +46,10 @@ func (w *worker) run(ctx context.Context, d *Driver, uri string, op *Operation) 
 		r.Pages, r.Warnings, r.Err = w.document.inspect(ctx, d, op)
 		return r
 	}
+	if r.Err = w.awaitOldLabels(ctx, uri); r.Err != nil {
+		return r
+	}
+	defer w.noteLabelSent(op)
 	if r.Err = w.open(d, uri); r.Err != nil {
 		return r
 	}

@@ -77,6 +77,9 @@ func (t *transition) recoverFenced(d *device, m *queuepb.Resume, amnesia bool) (
 			return "stopped"
 		}
 		e := j.cutOff(mark.GetFurther())
+		if t.version >= OwnerVersion && d.lists(formatQL) { // any error ends its label, and the mark does not say which
+			e.Why = "stopped-unclear"
+		}
 		if mark.GetFurther() == 0 { // otherwise the reason has to warn of a gap
 			e.Why = causeOfDoubt(m, e.Why)
 		}

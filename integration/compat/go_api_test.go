@@ -119,6 +119,7 @@ var decided = []string{
 	"./printer/document.CountOneCopy",
 	"./printer/document.Found.CutsGroups",
 	"./printer/document.Found.Layered",
+	"./printer/document.Found.RawQL",
 	"./printer/document.LabelTracker.Feeds",
 	"./printer/document.ShiftsCuts",
 	"./printer/head.(*Server).Ping",

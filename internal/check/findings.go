@@ -133,7 +133,7 @@ func (j *judge) stateIn(step, when string) (result, text string) {
 	if whyNot != "" {
 		return unknown, fmt.Sprintf("%s, the printer's state was not checked: %s.", when, whyNot)
 	}
-	switch state := s.state(); {
+	switch state := j.heldState(s); {
 	case isStop(state):
 		return good, fmt.Sprintf("%s, the printer %s.", when, stateWords[state])
 	case state == ready:

@@ -1,6 +1,7 @@
 package check
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"io"
@@ -32,18 +33,43 @@ func (c *checker) useRoll() {
 	c.yes(askRoll, fmt.Sprintf("printq detects a roll of %v. Is that the roll in the printer?", p.Roll))
 }
 
-// resetQL returns the reset before a test label, if it gets one. A reset also erases whole labels, and those of earlier jobs may still be
-// in the printer until the person has seen the first test label.
+// resetQL returns the reset before a test label, if the previous label may be torn. A reset also erases whole labels, so no other label gets one.
 func (c *checker) resetQL() string {
-	first := c.printed.IsZero()
-	if c.dialect != dialect.QL || first && !c.printer.Torn {
-		return ""
-	}
-	if first {
+	switch {
+	case c.dialect != dialect.QL:
+	case c.printed.IsZero() && c.printer.Torn:
 		c.tell(fmt.Sprintf("An earlier job was interrupted. Waiting %.0f seconds for its labels. Ignore them when you answer the questions.", ql.StartTime.Seconds()))
 		c.watch(ql.StartTime, nil)
+		return ql.Reset
+	case c.record.lastLabelFailed():
+		return ql.Reset
 	}
-	return ql.Reset
+	return ""
+}
+
+// lastLabelFailed reports whether the printer has shown an error for the latest test label. A QL then discards all that it has.
+func (r Record) lastLabelFailed() (failed bool) {
+	for _, s := range r.Steps {
+		state, sent := "", false
+		for _, e := range s.Events {
+			if len(e.Sent) > 0 {
+				sent, failed = true, false
+			}
+			state = cmp.Or(e.State, state)
+			failed = failed || sent && isStop(state)
+		}
+	}
+	return failed
+}
+
+// heldState returns the state of a printer that the person has stopped. A QL has discarded the test label, so nothing shows
+// whether the person has fixed the printer before answering. Its state at the time of the question therefore counts, too.
+func (j *judge) heldState(s Step) string {
+	asked := s.last(func(e Event) bool { return len(e.Sent) > 0 }).Ms + holdTime.Milliseconds()
+	if then := s.last(func(e Event) bool { return hasState(e) && e.Ms < asked }).State; j.dialect == dialect.QL && isStop(then) {
+		return then
+	}
+	return s.state()
 }
 
 func (j *judge) roll() (result, text string) {

@@ -66,6 +66,14 @@ func TestStarAndQL(t *testing.T) {
 			endsInside(o)
 			o.instead[askSoFar] = func(context.Context) (string, error) { o.says(askSeen, "4 6"); time.Sleep(thinkTime); return "4", nil }
 		}, promise: "watched", findings: usual + " run-out:note"},
+		{name: "ql-reloaded-early", uri: network, owner: func(o *owner) {
+			o.instead[askCameOut] = func(context.Context) (string, error) {
+				time.Sleep(time.Second)
+				o.p.PaperIn()
+				time.Sleep(thinkTime)
+				return no, nil
+			}
+		}, promise: "watched", findings: usual},
 		{name: "ql-wrong-roll", uri: network, owner: func(o *owner) { o.says(askRoll, "no") }, promise: "watched", findings: "roll:bad " + usual},
 		{name: "ql-no-snmp", uri: network, printer: func(o *options) { o.NoStatus, o.Thermal.Roll = true, emulator.Roll{Width: 62} }, findings: "queries:bad"},
 	} {
@@ -129,6 +137,21 @@ func TestQLKeepsTheLabelOfAnEarlierJob(t *testing.T) {
 			}
 		})
 	}
+}
+
+func TestQLKeepsLabelsDespiteHastyAnswers(t *testing.T) {
+	model := emulator.BrotherQL820NWB
+	model.Thermal.USB, model.Thermal.StartDelays[0] = true, time.Minute
+	withOwner(t, model, "file:/dev/usb/lp0?status=ql&confirm=off", func(t *testing.T, o *owner) {
+		for question, answer := range map[string]string{askSeen: "1", askStray: no, askPaperOut: "", askCameOut: "stop"} {
+			o.instead[question] = func(context.Context) (string, error) { return answer, nil }
+		}
+		o.run(t)
+		time.Sleep(3 * time.Minute)
+		if n := len(o.p.Pages()); n != 2 {
+			t.Errorf("got %d labels, want 2", n)
+		}
+	})
 }
 
 // A QL crops what is outside the printable area, which must not take a side of the frame.

@@ -94,6 +94,9 @@ func flaws(found document.Found) []Warning {
 			"save it as a PDF, or declare it as text/plain to drop this warning"}}
 	case found.PDFSource:
 		return []Warning{{Code: Flaw + "pdf-source", Message: "the document is a PDF without its header, and its source prints as text: save it as a PDF again"}}
+	case found.RawQL:
+		return []Warning{{Code: Flaw + "brother-raster", Message: "the document is in Brother's raster language, and printq cannot see whether its labels print: " +
+			"if the printer is a Brother QL on USB or socket://, add status=ql to its device URI"}}
 	case found.Portfolio:
 		return []Warning{{Code: Flaw + "portfolio", Message: "only the cover of this PDF portfolio prints: send each of its files as a job"}}
 	case found.Unfinished && found.Format == document.ZPL:

@@ -1,6 +1,9 @@
 package document
 
-import "printq/internal/device/ql"
+import (
+	"printq/internal/device/language"
+	"printq/internal/device/ql"
+)
 
 // A qlScanner finds the labels of a document for a Brother QL. Its spans lack the modes that earlier labels have set.
 type qlScanner struct {
@@ -25,6 +28,8 @@ func (s *qlScanner) pages() int {
 	}
 	return s.Labels
 }
+
+func (d detector) isRawQL(head []byte) bool { return !d.speaks(language.QL) && ql.Begins(head) }
 
 // finishQL makes a unit of each label if the device is known to be a QL. Any other device gets the document unchanged.
 func (d detector) finishQL(info Info, s *qlScanner) (_ Info, separable bool, err error) {

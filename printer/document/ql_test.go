@@ -15,7 +15,7 @@ func TestQLDocuments(t *testing.T) {
 		_, found, err := Read(strings.NewReader(data), Hints{Edition: layersEdition, Speaks: []string{language.QL, OctetStream}}, io.ReadAll)
 		return found, err
 	}
-	if f, err := read(label + "\x0c" + label + "\x1a"); err != nil || f.Info != (Info{Format: language.QL, Pages: 2, Units: 2}) || !f.Separable {
+	if f, err := read(label + "\x0c" + label + "\x1a"); err != nil || f.Info != (Info{Format: language.QL, Pages: 2, Units: 2}) || !f.Separable || f.RawQL {
 		t.Errorf("two labels: %+v, %v", f, err)
 	}
 	for data, want := range map[string]string{
@@ -29,7 +29,7 @@ func TestQLDocuments(t *testing.T) {
 		}
 	}
 	for _, data := range []string{label, label + "\x0c" + label + "\x1a"} {
-		if _, f, err := Read(strings.NewReader(data), Hints{Edition: layersEdition, Declared: language.QL}, io.ReadAll); err != nil || f.Units != 1 || f.Separable {
+		if _, f, err := Read(strings.NewReader(data), Hints{Edition: layersEdition, Declared: language.QL}, io.ReadAll); err != nil || f.Units != 1 || f.Separable || !f.RawQL {
 			t.Errorf("for an unknown printer: %+v, %v", f, err)
 		}
 	}

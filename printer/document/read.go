@@ -68,6 +68,8 @@ type Found struct {
 	Layered bool
 	// CutsGroups, from edition 5 on, is set for ZPL that cuts or pauses after groups of labels (^PQ).
 	CutsGroups bool
+	// RawQL, from edition 5 on, is set for Brother's raster language if the device is not known to be a Brother QL.
+	RawQL bool
 }
 
 // Read is like [Receive], but also uses what the sender declared and what the device speaks. store gets the bytes of body
@@ -91,6 +93,7 @@ func Read[S any](body io.Reader, h Hints, store func(io.Reader) (S, error)) (S, 
 		return none, Found{}, err
 	}
 	found := Found{Original: declared, Unconfirmed: unconfirmed, PreambleSkipped: d.skipsPreamble(format, pjl)}
+	found.RawQL = h.Edition >= layersEdition && d.isRawQL(head)
 	if declared == "" {
 		found.Original = Sniff(head)
 	}

@@ -263,6 +263,9 @@ func (d *Device) Ready(ctx context.Context, j device.Job) (device.Readiness, err
 		if err == nil {
 			err = d.readyModel(ctx, c)
 		}
+		if err == nil {
+			err = d.awaitSentLabels(ctx, j)
+		}
 		switch stop, stopped := errors.AsType[*device.Trouble](err); {
 		case err == nil:
 			d.inside.followed, d.inside.stranded = j.Attempt, 0

@@ -2,7 +2,7 @@ package stream
 
 import (
 	"cmp"
-	"errors"
+	"context"
 	"time"
 
 	"printq/internal/device/dialect"
@@ -20,6 +20,9 @@ const qlBlindTime = 10 * time.Second
 // qlBacklog is how much printing a QL without status may have left when it gets another label. It is less than the wait before a reset.
 const qlBacklog = ql.StartTime / 2
 
+// qlWakeTime is how long a QL usually takes, at most, to begin a document.
+const qlWakeTime = 2 * time.Second
+
 const errNotSeen = device.Lost("the printer was not seen to print the label (if labels always come out, add confirm=off to the device URI)")
 
 // seesLabels reports whether a label counts as sent only after the QL was seen to print it.
@@ -34,41 +37,56 @@ func (s *sending) resetQL(number int) []byte {
 	return nil
 }
 
-// awaitSentLabels gives such a printer time to print those labels before the reset.
-func (s *sending) awaitSentLabels() error {
-	if s.d.o.seesLabels() || s.resetQL(s.w.From+1) == nil {
+// awaitSentLabels gives such a printer time to print those labels before the reset. It is part of Ready, where no label is announced yet,
+// so a change of leader during the wait causes no doubt.
+func (d *Device) awaitSentLabels(ctx context.Context, j device.Job) error {
+	if !j.Torn || !d.o.speaksQL() || d.o.seesLabels() {
 		return nil
 	}
-	return s.pauseUntil(time.Now().Add(max(ql.StartTime, time.Until(s.d.roll.idleAt))))
+	return motion.Sleep(ctx, max(ql.StartTime, time.Until(d.roll.idleAt)))
 }
 
-// pacesQL reports whether only an estimate can limit the labels that wait in a QL.
-func (o *Options) pacesQL() bool { return o.speaksQL() && !o.asksQL() && !o.spooled }
+// pacesQL reports whether only an estimate can limit the labels that wait in a QL. Any printer that is not asked may be one.
+func (s *sending) pacesQL() bool { return s.d.o.dialect() == nil && !s.d.o.spooled }
 
-// limitBacklog waits after a label until such a printer should have no more than qlBacklog left.
+// estimate adds the next bytes of a unit to the printing time of a QL. The scanner stops at once in other languages.
+func (s *sending) estimate(data []byte) {
+	if s.paced.Scan(data); s.paced.PrintTime > 0 && (s.paced.Named || s.d.o.speaksQL()) {
+		r := &s.d.roll
+		r.idleAt, s.paced.PrintTime = time.Now().Add(max(0, time.Until(r.idleAt))+s.paced.PrintTime), 0
+	}
+}
+
+// awaitRawLabels waits until a QL should have printed a document that it got unchanged, because the next such document begins with a reset.
+// The unit does not count as sent before, and a stop does not end the wait: the next leader would not know the estimate.
+func (s *sending) awaitRawLabels() error {
+	if s.d.o.speaksQL() || !s.paced.Named || s.paced.Labels == 0 {
+		return nil
+	}
+	return s.pauseUntil(s.d.roll.idleAt.Add(qlWakeTime), nil)
+}
+
+// limitBacklog waits after a label until a QL without status should have no more than qlBacklog left.
 func (s *sending) limitBacklog() error {
-	if !s.d.o.pacesQL() {
-		return nil
-	}
-	r := &s.d.roll
-	r.idleAt, s.paced = time.Now().Add(max(0, time.Until(r.idleAt))+s.paced.PrintTime), ql.Scanner{}
-	if err := s.pauseUntil(r.idleAt.Add(-qlBacklog)); !errors.Is(err, errStopped) { // the label is whole, so a stop must not put it in doubt
-		return err
-	}
-	return nil
+	return s.pauseUntil(s.d.roll.idleAt.Add(-qlBacklog), s.w.Stop)
 }
 
-func (s *sending) pauseUntil(end time.Time) error {
-	for time.Now().Before(end) {
+func (s *sending) pauseUntil(end time.Time, stop <-chan struct{}) error {
+	for time.Now().Before(end) && !wait.Closed(stop) {
 		s.progress.advance() // the printer is not stalled
 		if err := cmp.Or(s.check(), wait.Sleep(s.ctx, writeSlice)); err != nil {
 			return err
 		}
-		if s.stopping() {
-			return errStopped
-		}
 	}
 	return nil
+}
+
+// stopLimit returns stopTimeout, plus the time that a QL may take to begin a label that it has received.
+func (s *sending) stopLimit() time.Duration {
+	if s.ql != nil && s.begun > s.sent.Out && !s.partial {
+		return ql.StartTime + stopTimeout
+	}
+	return stopTimeout
 }
 
 func (p *stateWatcher) shortfall() error { return p.loss }
@@ -88,6 +106,8 @@ func (p *stateWatcher) lossAtQL(now dialect.State) error {
 	switch {
 	case now.Stopped():
 		return device.Lost("the printer has stopped during a label, and may have dropped it: " + now.String())
+	case now.QL.Roll != p.status.QL.Roll:
+		return device.Lost("the roll was changed during a label, and the printer may have dropped the label")
 	case now.QL != p.status.QL, p.away() && !now.Busy, unreported:
 		return device.Lost("the printer was not seen to finish the label: it may have restarted")
 	}

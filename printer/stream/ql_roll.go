@@ -119,8 +119,8 @@ func wrongRoll(needed, loaded ql.Roll) *device.Trouble {
 // admit takes the next bytes of a unit for a QL, and returns an error if they are for another roll, or cannot be followed.
 // Only an older leader sends an agent a unit that is not one label.
 func (s *sending) admit(number int, data []byte) error {
-	if s.d.o.pacesQL() {
-		s.paced.Scan(data)
+	if s.pacesQL() {
+		s.estimate(data)
 	}
 	if s.ql == nil {
 		return nil

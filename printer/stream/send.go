@@ -110,9 +110,6 @@ func (d *Device) checkConnection(w *device.Window) error {
 // run sends the window and waits until all that was sent is out. A documentError is returned after that, if the units
 // before it could be finished.
 func (s *sending) run() error {
-	if err := s.awaitSentLabels(); err != nil {
-		return err
-	}
 	if len(s.ahead) == 0 {
 		if err := s.monitor.awaitReady(s); err != nil {
 			return err
@@ -170,7 +167,7 @@ func (s *sending) check() error {
 		return readErr
 	case s.stopping() && (len(s.ahead) > 0 || s.awaitsRefill()): // the jobs ahead are still wanted
 		s.stopped = time.Now()
-	case s.stopping() && time.Since(s.stopped) > stopTimeout && time.Since(s.progress.advanced) > stopTimeout && (!s.answers() || !s.laser.mayStillPrint()):
+	case s.stopping() && time.Since(s.stopped) > stopTimeout && time.Since(s.progress.advanced) > s.stopLimit() && (!s.answers() || !s.laser.mayStillPrint()):
 		return errStopped
 	}
 	return s.ctx.Err()

@@ -9,6 +9,7 @@ import (
 	"io"
 	"slices"
 
+	"printq/internal/device/ql"
 	"printq/printer/device"
 	"printq/printer/document"
 	"printq/printer/internal/setting"
@@ -28,7 +29,7 @@ const (
 
 // sendUnit writes a unit. It returns nil when the system has all of it.
 func (s *sending) sendUnit(number int, piece device.Piece) error {
-	s.ending = s.newEnding()
+	s.ending, s.paced = s.newEnding(), ql.Scanner{}
 	send := s.sendWhole
 	if piece.Size > maxWholeUnit {
 		send = s.sendChunks
@@ -37,6 +38,9 @@ func (s *sending) sendUnit(number int, piece device.Piece) error {
 		return err
 	}
 	s.begun = max(s.begun, number) // also for an empty unit
+	if err := s.awaitRawLabels(); err != nil {
+		return err
+	}
 	s.ends = append(s.ends, s.written)
 	if err := s.monitor.afterUnit(s, number); err != nil {
 		return err

@@ -16,7 +16,7 @@ var ErrNotSplit = errors.New("its labels were not counted for a Brother QL when 
 func Begins(data []byte) bool {
 	var s Scanner
 	s.Scan(data[:min(len(data), 4<<10)])
-	return s.named
+	return s.Named
 }
 
 // A Scanner follows the commands of a document. It stops at one that it does not know.
@@ -24,13 +24,14 @@ type Scanner struct {
 	// Loaded is set by the caller. Needed is the first other roll that a label asks for, or zero.
 	Loaded, Needed Roll
 	Labels         int
+	// Named reports that ESC i z has named a roll, which no other language does.
+	Named bool
 	// PrintTime estimates how long a slow model takes for the labels so far.
 	PrintTime time.Duration
 	// Err says why the Scanner has stopped.
 	Err error
 
 	asked   Roll   // by the last ESC i z
-	named   bool   // there was such a command
 	open    bool   // a label has begun, and lacks its print command
 	inRows  bool   // that label has rows
 	page    Page   // that label, or the next one
@@ -107,7 +108,7 @@ func (s *Scanner) obey(name string, pages []Page) []Page {
 
 // ask takes the arguments of ESC i z.
 func (s *Scanner) ask(args []byte) {
-	if s.asked, s.named, s.open = s.Loaded, true, true; args[0]&checkWidth != 0 {
+	if s.asked, s.Named, s.open = s.Loaded, true, true; args[0]&checkWidth != 0 {
 		s.asked.Width = int(args[2])
 	}
 	if kind := args[0]&checkKind != 0; kind && args[1] == tape {

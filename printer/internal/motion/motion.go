@@ -7,6 +7,8 @@ import (
 	"io"
 	"sync/atomic"
 	"time"
+
+	"printq/internal/wait"
 )
 
 // PageTime is how long a printer that says that it prints, but counts nothing, is believed for each page.
@@ -31,6 +33,15 @@ func Note(ctx context.Context) {
 	if n, ok := ctx.Value(key{}).(*atomic.Int64); ok {
 		n.Add(1)
 	}
+}
+
+// Sleep waits for a fixed time, and notes a motion every second so that the wait raises no alarm.
+func Sleep(ctx context.Context, d time.Duration) (err error) {
+	for ; d > 0 && err == nil; d -= time.Second {
+		Note(ctx)
+		err = wait.Sleep(ctx, min(d, time.Second))
+	}
+	return err
 }
 
 // Reader returns a reader that notes a motion whenever r has given bytes.

@@ -8,6 +8,7 @@ import (
 	"io"
 	"net/http"
 	"net/url"
+	"regexp"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -141,7 +142,7 @@ func addPrinter(ctx context.Context, a *cli.App, name, address string, patch api
 	}
 	a.Warn("printer "+name, added.Warnings)
 	warnSameHost(ctx, a, c, name, []string{uri})
-	if warning := cmp.Or(check.QueryWarning(uri), webAddressWarning(uri)); warning != "" && (added.Detection == nil || asksPerson(added.Detection)) {
+	if warning := cmp.Or(check.QueryWarning(uri), webAddressWarning(uri), portWarning(uri)); warning != "" && (added.Detection == nil || asksPerson(added.Detection)) {
 		a.Warn("printer "+name, []api.Warning{{Message: warning}})
 	}
 	if err := cli.PrintOne(a, added, added.write); err != nil {
@@ -162,6 +163,17 @@ func webAddressWarning(uri string) string {
 		return ""
 	}
 	return "this URI is used for IPP, but looks like that of the printer's web page. To have the printer detected, give only its address, " + u.Host
+}
+
+// portURI matches the URI of a USB, parallel or serial port.
+var portURI = regexp.MustCompile(`(?i)^file:(/+(dev|usb)/|/*(COM|LPT)\d)`)
+
+// portWarning is for a port whose URI says nothing about the printer. It is empty for any other URI.
+func portWarning(device string) string {
+	if !portURI.MatchString(device) || uri.Has(device, "speaks") || uri.Has(device, "status") || uri.Has(device, "pjl") {
+		return ""
+	}
+	return "printq cannot detect a printer on a port, so it does not know this printer's language. To name it, add the printer with --kind " + kindNames()
 }
 
 // checkUnused refuses the name of a printer that exists, before any device is contacted.

@@ -1,0 +1,96 @@
+package printer
+
+import (
+	"fmt"
+	"testing"
+	"time"
+
+	"printq/internal/device/ql"
+	"printq/printer/document"
+	"printq/queue/queuepb"
+)
+
+// editedOption changes the URI of a printer of onURI, which keeps its device.
+const editedOption = "&timeout=9s"
+
+// atLateQL runs a scenario at a QL that begins its first label late, with and without an agent.
+func atLateQL(t *testing.T, options string, late time.Duration, scenario func(*route)) {
+	t.Parallel()
+	for _, way := range []string{direct, atShop} {
+		t.Run(way, func(t *testing.T) {
+			link := newQLLink(t, "usb")
+			link.uri, link.model.Thermal.StartDelays[0] = stationSocket+options, late
+			link.run(t, way, scenario)
+		})
+	}
+}
+
+// Each document of a driver begins with a reset, which printq passes on if it does not know the printer.
+func TestContractUnknownQLKeepsLabels(t *testing.T) {
+	atLateQL(t, "pjl=off", 1500*time.Millisecond, func(x *route) {
+		for _, data := range []string{driverJob(1, 20, ""), driverJob(21, 21, ""), driverJob(22, 23, "")} {
+			x.submitDocument(&queuepb.Submit{Printer: "p", Format: document.OctetStream, Units: 1, Copies: 1}, data)
+		}
+		x.shows("sent")
+		x.wantSheets(23, 0)
+		x.wantNeverStopped()
+	})
+}
+
+func TestContractQLCancelAwaitsLateLabel(t *testing.T) {
+	atLateQL(t, "status=ql", 25*time.Second, func(x *route) {
+		x.submitQL(1, 5, 1)
+		time.Sleep(2 * time.Second)
+		x.cancelJob(false)
+		x.shows("canceled")
+		expect(x.t, fmt.Sprint(x.firstJob().Printed), "1")
+		x.wantSheets(1, 0)
+	})
+}
+
+func TestContractQLWaitsAfterEdit(t *testing.T) {
+	atLateQL(t, "status=ql&confirm=off", 0, func(x *route) {
+		x.submitQL(1, 1, 1)
+		time.Sleep(5 * time.Second)
+		x.printer("p", x.uri+editedOption)
+		x.submitQL(2, 2, 1)
+		time.Sleep(ql.StartTime - 5*time.Second)
+		x.wantSheets(1, 0)
+		x.shows("sent")
+		x.wantSheets(2, 0)
+		x.wantNeverStopped()
+	})
+}
+
+// awaitReset leaves job 2 in the wait before a reset.
+func (x *route) awaitReset() {
+	x.zebra.LoadRoll(0)
+	x.submitQL(1, 1, 1)
+	time.Sleep(time.Minute)
+	x.zebra.PaperIn()
+	x.cancelJob(false)
+	time.Sleep(time.Minute)
+	x.submitQL(1, 1, 1)
+	time.Sleep(5 * time.Second)
+}
+
+func TestContractQLHandoverBeforeReset(t *testing.T) {
+	atLateQL(t, "status=ql&confirm=off", time.Second, func(x *route) {
+		x.awaitReset()
+		x.stepAside()
+		x.lead()
+		time.Sleep(2 * time.Minute)
+		expect(x.t, x.resultOf(2), "sent")
+		x.wantSheets(1, 0)
+	})
+}
+
+func TestContractQLCancelBeforeReset(t *testing.T) {
+	atLateQL(t, "status=ql&confirm=off", time.Second, func(x *route) {
+		x.awaitReset()
+		x.callOff(2, false)
+		time.Sleep(time.Minute)
+		expect(x.t, x.resultOf(2), "canceled at 0")
+		x.wantSheets(0, 0)
+	})
+}
