@@ -40,8 +40,9 @@ const raiseID = "  "
 // receiptState is what is known about a receipt printer between two connections.
 type receiptState struct {
 	model     model
-	cut       bool      // a torn receipt was cut off in this term, and no unit was sent since
-	ignoredID time.Time // when the printer last left GS ( H or GS r unanswered before a job; zero: never
+	cut       bool          // a torn receipt was cut off in this term, and no unit was sent since
+	ignoredID time.Time     // when the printer last left GS ( H or GS r unanswered before a job; zero: never
+	retest    time.Duration // how long after that GS ( H is not sent
 }
 
 // A receiptPrinter is the monitor of status=escpos and status=star.
@@ -279,7 +280,7 @@ func (p *receiptPrinter) out(s *sending) int {
 	switch {
 	case !p.confirms() && !p.paced:
 		return s.acknowledged
-	case p.id == "" && p.inside: // the answer does not show that the rest has arrived
+	case p.id == "" && (p.inside || p.paced): // the answer does not show that the rest has arrived
 		return max(min(p.unit, s.mayHaveArrived()), s.w.From)
 	case p.id == "":
 		return max(p.unit, s.w.From)

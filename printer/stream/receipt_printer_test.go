@@ -31,6 +31,7 @@ type fakeReceiptPrinter struct {
 	mute    bool   // ignores GS r
 	deaf    bool   // does not answer DLE EOT inside an image
 	small   bool   // takes no data while it has stopped
+	busy    bool   // obeys only real-time commands
 	runsOut bool   // of paper, at the next image
 
 	got, buffer, recent, paper string
@@ -117,7 +118,7 @@ var fakeCommands = map[string]int{"\x1b@": 2, "\x1b!S": 3, "\x1b=": 3, "\x1bJ": 
 
 // print obeys the buffer. On the paper, an image is # and a cut is |.
 func (p *fakeReceiptPrinter) print() {
-	for p.buffer != "" && !p.stopped() {
+	for p.buffer != "" && !p.busy && !p.stopped() {
 		if p.image > 0 || p.buffer[0] == 0 {
 			p.buffer, p.image = p.buffer[1:], max(p.image-1, 0)
 			continue

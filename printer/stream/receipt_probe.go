@@ -20,8 +20,9 @@ const (
 	minPadding, maxPadding = 8 << 10, 128 << 10
 	// blindPadding is the one block for a printer that cannot show when it has had enough.
 	blindPadding = dialect.BlindPadding
-	// retestTime is how long a printer that has ignored GS ( H is not asked again. It may print the question.
-	retestTime = time.Hour
+	// A printer that has ignored GS ( H is asked again after firstRetest, because it may only have been busy. It may also print
+	// the question, so each further pause is four times as long, up to retestTime.
+	firstRetest, retestTime = 15 * time.Second, time.Hour
 )
 
 // firstQuery is the first question before a job. An earlier connection may have left the customer display selected, or a Star in raster
@@ -48,24 +49,42 @@ func (p *receiptPrinter) checkConfirms(ctx context.Context) error {
 	d := p.d
 	unsupported := &device.Trouble{Reason: "other", Detail: d.name + " does not confirm receipts (" + p.commands.Query + "), as older models do not: " +
 		"add confirm=off to its device"}
-	if !d.receipts.ignoredID.IsZero() && time.Since(d.receipts.ignoredID) < retestTime {
+	if time.Since(d.receipts.ignoredID) < d.receipts.retest {
 		return unsupported
 	}
 	if err := p.finishImage(ctx); err != nil {
 		return err
 	}
 	for range 2 { // one answer may get lost
-		p.id, p.inOrder = p.commands.NewID(), false
-		err := p.exchange(ctx, []byte(p.commands.AskProcessed(p.id)+p.commands.AskInOrder), func() bool { return p.id == "" && p.inOrder })
+		before := p.inOrders
+		err := p.askNewID(ctx)
+		if err == nil {
+			d.receipts.retest = 0
+		}
 		if !errors.Is(err, errNoAnswer) {
 			return p.explain(err)
 		}
-		if !p.inOrder || p.padded { // it may not have read the question yet
+		if p.inOrders != before+1 || p.padded { // it may not have read the question yet
 			return p.stalled(ctx)
 		}
 	}
-	d.receipts.ignoredID = time.Now()
+	d.receipts.ignoredID, d.receipts.retest = time.Now(), min(max(4*d.receipts.retest, firstRetest), retestTime)
 	return unsupported
+}
+
+// askNewID sends GS ( H and GS r, and waits for both answers. The printer may still have receipts of an interrupted job, each with
+// its own GS r. Their answers look like ours, so the wait continues for as long as they keep coming.
+func (p *receiptPrinter) askNewID(ctx context.Context) error {
+	p.id, p.inOrder = p.commands.NewID(), false
+	answered := func() bool { return p.id == "" && p.inOrder }
+	question := []byte(p.commands.AskProcessed(p.id) + p.commands.AskInOrder)
+	for begun := time.Now(); time.Since(begun) < maxConfirmTime; question = nil {
+		before := p.inOrders
+		if err := p.exchange(ctx, question, func() bool { return answered() || p.inOrders > before }); err != nil || answered() {
+			return err
+		}
+	}
+	return errNoAnswer
 }
 
 // checkInOrder finds out whether a printer with confirm=off answers GS r. One that has ignored it with the question for its model

@@ -51,6 +51,7 @@ type sending struct {
 	blocked      bool        // data waits to be written
 	partial      bool        // the system was given only a part of a unit
 	ending       ending.Unit // of the unit that is being written
+	at           position    // in that unit
 	ql           *ql.Scanner // of that unit; nil without status=ql
 	paced        ql.Scanner  // of that unit, with pacesQL
 	part         int         // a monitor sets it for Sent.Part

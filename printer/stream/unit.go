@@ -29,7 +29,7 @@ const (
 
 // sendUnit writes a unit. It returns nil when the system has all of it.
 func (s *sending) sendUnit(number int, piece device.Piece) error {
-	s.ending, s.paced = s.newEnding(), ql.Scanner{}
+	s.ending, s.at, s.paced = s.newEnding(), s.newPosition(), ql.Scanner{}
 	send := s.sendWhole
 	if piece.Size > maxWholeUnit {
 		send = s.sendChunks
@@ -116,7 +116,7 @@ func (s *sending) sendChunks(number int, piece device.Piece) error {
 			if err := s.writeData(number, s.monitor.withQuery(number, s.track(buffer[:n]), false)); err != nil {
 				return err
 			}
-			if s.w.Job.Units == 1 && s.stopping() {
+			if s.w.Job.Units == 1 && s.stopping() && !s.expectsCut() {
 				return s.monitor.stopInside(s)
 			}
 		}
@@ -187,6 +187,9 @@ func (s *sending) writeBlocking(number int, p []byte) error {
 			if err := s.awaitGate(); err != nil {
 				return err
 			}
+			if s.begun == number && s.endsEarly() {
+				return s.writeToBoundary(number, p)
+			}
 		}
 		n, err := s.write(p)
 		if n > 0 {
@@ -194,6 +197,7 @@ func (s *sending) writeBlocking(number int, p []byte) error {
 				s.begun = number
 				s.progress.advance()
 			}
+			s.at.advance(p[:n])
 			p = p[n:]
 		}
 		s.blocked = len(p) > 0

@@ -11,6 +11,7 @@ type Follower interface {
 	Known() bool
 	InImage() bool
 	Lines() int
+	Cuts() int
 	Receipts() int
 	Missing() int64
 	Finish() (rest []byte, spoiled bool)
@@ -135,7 +136,10 @@ func (s *Scanner) Tail() (n int64, ok bool) {
 	return s.size - s.last.end, s.last.end > 0 && !s.last.buffered && !s.unknown && s.Missing() == 0
 }
 
-// Receipts returns the number of cuts with content before them. Content after the last cut is one more.
+// Cuts returns the number of cuts with content before them.
+func (s *Scanner) Cuts() int { return s.cuts }
+
+// Receipts returns Cuts, and one more if there is content after the last cut.
 func (s *Scanner) Receipts() int {
 	if s.inked {
 		return s.cuts + 1

@@ -113,6 +113,7 @@ func (s *Scanner) endPage(cuts bool) {
 
 func (s *Scanner) Known() bool    { return !s.unknown }
 func (s *Scanner) InImage() bool  { return s.skip > 0 && !s.unknown }
+func (s *Scanner) Cuts() int      { return s.cuts }
 func (s *Scanner) Lines() int     { return s.lines }
 func (s *Scanner) Missing() int64 { rest, data := s.lacks(); return int64(len(rest)) + data }
 
