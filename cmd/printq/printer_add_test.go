@@ -233,3 +233,21 @@ func TestApplyDetectsSeveralAtOnce(t *testing.T) {
 		t.Error(said)
 	}
 }
+
+func TestAddExplainsWindowsPorts(t *testing.T) {
+	s := newSite(t, nil)
+	for name, want := range map[string]string{"LPT1": "Parallel ports", "usb001": "spooler", "COM45": "--site NAME"} {
+		said := s.printq("printer add a "+name, "")
+		if !strings.Contains(said, want) || !strings.Contains(said, "site ports") || strings.Contains(said, "socket:") || !strings.HasSuffix(said, "exit 1\n") {
+			t.Errorf("%s: want %q, got\n%s", name, want, said)
+		}
+	}
+	s.lan.put("LPT1:", `{"status":400,"title":"Invalid request","type":"`+api.ProblemInvalid+`"}`)
+	if said := s.printq("printer add a LPT1:", ""); !strings.Contains(said, "Parallel ports") || !strings.HasSuffix(said, "exit 2\n") {
+		t.Errorf("an invalid host name: %s", said)
+	}
+	s.lan.put("lpt2", `{"found":true,"device":"socket://lpt2?status=zpl"}`)
+	if said := s.printq("printer add a lpt2 --dry-run", ""); !strings.Contains(said, "Dry run") {
+		t.Errorf("a host with the name of a port: %s", said)
+	}
+}

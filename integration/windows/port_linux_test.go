@@ -241,8 +241,8 @@ func TestDevicePaths(t *testing.T) {
 	for i, test := range []struct{ address, reason string }{
 		{"COM41", "unplugged"},
 		{"file:/usb/0000-0000", "unplugged"},
-		{"COM410", "--device-path"},
-		{`C:\my out\..\roll`, "--device-path"},
+		{"COM410", `add "COM410" to device-path in site.toml`},
+		{`C:\my out\..\roll`, `add "C:/roll" to device-path in site.toml`},
 		{`C:\my out\NUL`, "--device-path"},
 		{"/dev/usb/lp40", "runs Windows"},
 	} {

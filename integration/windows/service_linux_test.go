@@ -130,7 +130,9 @@ func TestServiceLifeCycle(t *testing.T) {
 	saved := "\ufeff" + strings.ReplaceAll(string(till.read(settings)), "\n", "\r\n")
 	till.want(restart[0], 0, "")
 	till.awaitStatus("stopped\r\n")
-	till.awaitStop()
+	till.awaitStop() // Wine's net stop does not wait
+	till.want(look[1], 0, "the service is stopping")
+	till.want(look[1], 0, "the service has stopped")
 	till.check(os.WriteFile(settings, []byte(saved+"proxi = 'a'"), 0o600))
 	till.enter(restart[1])
 	till.awaitStatus("stopped: ")

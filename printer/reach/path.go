@@ -6,7 +6,9 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
+	"runtime"
 	"slices"
+	"strings"
 )
 
 // CheckFile returns ErrForbidden if devices may not use the file at an absolute path. It does not look at the disk.
@@ -42,6 +44,11 @@ func (p *Policy) allowed(path string, named []string) (string, error) {
 		if below(path, n) {
 			return filepath.Clean(n), nil
 		}
+	}
+	if p.o.Agent && runtime.GOOS == "windows" {
+		// The advice is not a command, because a new list would replace the ports that other printers use.
+		return "", p.forbid("add %q to device-path in site.toml (or --device-path), list the other ports in use too, and restart the agent",
+			strings.TrimPrefix(filepath.ToSlash(path), "/"))
 	}
 	return "", p.forbid("allow its path with %s --device-path %s (device-path in the configuration file)", p.Command(), path)
 }

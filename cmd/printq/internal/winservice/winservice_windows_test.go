@@ -2,14 +2,19 @@ package winservice
 
 import (
 	"bytes"
+	"context"
+	"io"
 	"os"
 	"os/exec"
 	"path/filepath"
+	"runtime/debug"
 	"strings"
 	"testing"
 	"testing/synctest"
+	"time"
 
 	"golang.org/x/sys/windows"
+	"golang.org/x/sys/windows/svc"
 )
 
 func TestServiceSID(t *testing.T) {
@@ -78,4 +83,30 @@ func TestHangCrashesIntoTheLog(t *testing.T) {
 	if log, _ := os.ReadFile(path); err == nil || !bytes.HasPrefix(log, []byte("earlier\npanic: watchdog")) {
 		t.Errorf("the process ended with %v, and the log is %s", err, log)
 	}
+}
+
+// Programs that stop a service keep waiting only if its checkpoint rises within each wait hint.
+func TestSlowStopReportsProgress(t *testing.T) {
+	s := &Service{Dir: filepath.Dir(newLog(t))}
+	defer debug.SetCrashOutput(nil, debug.CrashOptions{}) // closes the log
+	synctest.Test(t, func(t *testing.T) {
+		requests, states := make(chan svc.ChangeRequest), make(chan svc.Status)
+		go func() {
+			defer close(states)
+			s.supervise(func(context.Context, io.Writer) error { time.Sleep(20 * time.Second); return nil }, requests, states)
+		}()
+		last := <-states
+		requests <- svc.ChangeRequest{Cmd: svc.Stop}
+		for {
+			due := time.Now().Add(time.Duration(last.WaitHint) * time.Millisecond)
+			next, more := <-states
+			if time.Now().After(due) || more && (next.State != svc.StopPending || next.CheckPoint <= last.CheckPoint) {
+				t.Errorf("%+v followed %+v, %v after it was due", next, last, time.Since(due))
+			}
+			if !more {
+				return
+			}
+			last = next
+		}
+	})
 }

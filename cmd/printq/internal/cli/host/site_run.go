@@ -112,7 +112,11 @@ func (f *siteFlags) run(ctx context.Context, stderr io.Writer) error {
 	}
 	if f.report != nil {
 		f.Logger.Info("the service has started", "version", f.Version)
-		defer background(ctx, func(ctx context.Context) { f.report(ctx, status) })()
+		defer f.Logger.Info("the service has stopped")
+		defer background(ctx, func(ctx context.Context) {
+			f.report(ctx, status)
+			f.Logger.Info("the service is stopping")
+		})()
 	}
 	// The agent is ready before it is connected, or a line that is down would hold up the boot and every upgrade.
 	defer notify(ctx, f.Logger, func() (string, error) { return status(), nil })()

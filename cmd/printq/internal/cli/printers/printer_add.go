@@ -203,7 +203,10 @@ func detectPrinter(ctx context.Context, a *cli.App, c *client.Client, what api.D
 	}
 	a.Hint("Asking %s ...", cli.Printable(address))
 	d, err := detect(ctx, c, what)
+	advice := windowsPortAdvice(address)
 	switch {
+	case advice != "" && isProblem(err, api.ProblemInvalid): // such as LPT1: with its colon
+		return nil, fmt.Errorf("%w. %s", err, advice)
 	case err != nil:
 		return nil, err
 	case d.Device != "" || asksPerson(d):
@@ -222,6 +225,8 @@ func detectPrinter(ctx context.Context, a *cli.App, c *client.Client, what api.D
 	}
 	if d.Found {
 		return nil, cli.Usage("nothing was added: say where to print, with %s", command)
+	} else if advice != "" {
+		return nil, errors.New("nothing was added. " + advice)
 	}
 	return nil, fmt.Errorf("nothing was added. To add a printer that is off, use %s", byURI)
 }
@@ -270,12 +275,12 @@ func (added addition) write(w io.Writer) {
 	for _, c := range d.Candidates {
 		if c.Device == d.Device {
 			p := promise.Promise(c.Promise)
-			cli.Fact(w, "promise", strings.Replace(c.Note, p.Sentence(), p.Summary(), 1)) // further notes stay
+			cli.Fact(w, "promise", strings.Replace(c.Note, p.Sentence(), p.SummaryAt(c.Device), 1)) // further notes stay
 		}
 	}
 	for _, c := range d.Candidates {
 		if c.Device != d.Device {
-			cli.Fact(w, "also possible", c.Device+": "+promise.Promise(c.Promise).Summary())
+			cli.Fact(w, "also possible", c.Device+": "+promise.Promise(c.Promise).SummaryAt(c.Device))
 		}
 	}
 }

@@ -115,7 +115,7 @@ func deviceFacts(w io.Writer, d *api.Device) {
 	conditionFacts(w, d.Condition)
 	cli.Fact(w, "about", d.About)
 	cli.Fact(w, "class", d.Class)
-	cli.Fact(w, "promise", cmp.Or(promise.Promise(d.PromiseKeyword).Given(d.About).Summary(), d.Promise))
+	cli.Fact(w, "promise", cmp.Or(promise.Promise(d.PromiseKeyword).Given(d.About).SummaryAt(d.URI), d.Promise))
 	cli.Fact(w, "identity", d.Identity)
 }
 

@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"printq/http/api"
+	"printq/internal/device/promise"
 )
 
 func TestShowHasLinesThatScriptsRead(t *testing.T) {
@@ -13,6 +14,21 @@ func TestShowHasLinesThatScriptsRead(t *testing.T) {
 	for _, want := range []string{"etag abc", "class fenced"} {
 		if !strings.Contains(strings.Join(strings.Fields(out.String()), " "), want) {
 			t.Errorf("no %q in\n%s", want, &out)
+		}
+	}
+}
+
+func TestPromiseBehindAnAgentMentionsDoubts(t *testing.T) {
+	for device, want := range map[string]bool{"socket://till?status=escpos&site=shop": true, "head://till": true, "tray:/out": false} {
+		p := &api.Printer{Devices: []string{device}, Status: []api.Device{{URI: device, PromiseKeyword: "exact"}}}
+		found := &api.Detection{Device: device, Candidates: []api.Candidate{{Device: device, Promise: "exact", Note: promise.Exact.Sentence()}}}
+		var shown, added strings.Builder
+		printerFacts(&shown, p)
+		addition{p, found}.write(&added)
+		for _, out := range []string{shown.String(), added.String()} {
+			if strings.Contains(out, "pages in doubt") != want || strings.Contains(out, "none is lost") == want {
+				t.Errorf("%s:\n%s", device, out)
+			}
 		}
 	}
 }

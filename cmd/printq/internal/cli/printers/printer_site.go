@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"regexp"
 	"slices"
+	"strings"
 
 	"github.com/spf13/cobra"
 
@@ -56,6 +57,24 @@ func isHostNamedLikePort(ctx context.Context, c *client.Client, address, site st
 	}
 	s, err := sites.Get(ctx, c, site)
 	return err == nil && s.State == "connected" && s.System != "windows"
+}
+
+var windowsPortName = regexp.MustCompile(`^(COM|LPT|USB)\d+:?$`)
+
+// windowsPortAdvice is for an address that has failed as a host name. It is empty unless the address looks like a Windows port.
+func windowsPortAdvice(address string) string {
+	match := windowsPortName.FindStringSubmatch(strings.ToUpper(address))
+	if match == nil {
+		return ""
+	}
+	advice := address + " was treated as a host name. "
+	switch match[1] {
+	case "LPT":
+		advice += "Parallel ports are not supported on Windows. "
+	case "USB":
+		advice += "printq does not use the port names of the Windows spooler. "
+	}
+	return advice + "For a COM or USB port, run printq site ports on the printer's computer, and add a URI from that list with --site NAME"
 }
 
 func isAtSite(p *api.Printer, site string) bool {
