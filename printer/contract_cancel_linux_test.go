@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"printq/integration/emulator"
+	"printq/printer/document"
 	"printq/queue/queuepb"
 )
 
@@ -78,4 +79,16 @@ func (x starRoute) wantCancelWithin(most int) {
 	if shown := x.shown(); !strings.HasPrefix(shown, "canceled") || strings.Contains(shown, "printer-stopped") {
 		x.t.Errorf("the jobs are %s", shown)
 	}
+}
+
+func TestContractCancelAmongIndivisiblePages(t *testing.T) {
+	t.Parallel()
+	framed := defaultPrinterNamed("uncounted")
+	framed.format, framed.sheet, framed.model.Buffer = document.PCL, "\x1b&l0Osheet%-70d\r\n\f", 1<<10
+	blind := framed
+	blind.name, blind.uri = "blind", stationSocket+"pjl=off"
+	atStars(t, "cancel", []defaultPrinter{framed, blind}, func(x starRoute) {
+		x.beginDocument(500)
+		x.wantCancelWithin(100)
+	})
 }

@@ -38,6 +38,7 @@ var decided = []string{
 	"./integration/emulator.USBPort",
 	"./printer/stream.RemoteFile",
 	"./printer/stream.(*Device).EndLingering",
+	"./printer/document.PageTracker",
 	"./integration/emulator.StarCut",
 	"./integration/emulator.StarMCPrint3",
 	"./integration/emulator.StarTSP143",

@@ -3,15 +3,17 @@ package stream
 import (
 	"cmp"
 	"regexp"
+	"slices"
 	"time"
 
 	"printq/internal/device/escpos"
 	"printq/internal/wait"
 	"printq/printer/document"
+	"printq/printer/pjl"
 )
 
 // A port takes data only as fast as the printer prints, so writing a document that is one unit can take minutes. After a cancel or a
-// move, receipts and labels end early, at a place where the printer can read the next job. A hold or a handover does not end them
+// move, receipts, labels, PCL 5 and text end early, at a place where the printer can read the next job. A hold or a handover does not end them
 // here, because the job would be in doubt.
 
 // boundaryStep is about how much of a canceled document is written before the time is checked again.
@@ -22,6 +24,7 @@ const boundaryStep = 256
 type position struct {
 	receipts escpos.Follower
 	labels   *document.LabelTracker
+	pages    *document.PageTracker
 }
 
 func (s *sending) newPosition() position {
@@ -31,14 +34,21 @@ func (s *sending) newPosition() position {
 	case s.tracker != nil:
 		return position{labels: s.d.newTracker(s.w.Job.Format)}
 	}
-	return position{receipts: s.newEnding().Receipt}
+	at := position{receipts: s.newEnding().Receipt}
+	if format := document.Canonical(s.w.Job.Format); at.receipts == nil && (format == document.PCL || format == document.Text) {
+		at.pages = new(document.PageTracker)
+	}
+	return at
 }
 
 func (at position) advance(p []byte) {
-	if at.receipts != nil {
+	switch {
+	case at.receipts != nil:
 		_, _ = at.receipts.Write(p) // it never fails
-	} else if at.labels != nil {
+	case at.labels != nil:
 		_, _ = at.labels.Write(p) // it never fails
+	case at.pages != nil:
+		at.pages.Advance(p)
 	}
 }
 
@@ -52,7 +62,7 @@ func (s *sending) overdue() bool { return time.Since(s.stopped) > stopTimeout }
 
 // endsEarly reports whether the rest of the unit goes to writeToBoundary.
 func (s *sending) endsEarly() bool {
-	return s.abandoned() && (s.at.receipts != nil || s.at.labels != nil && s.overdue())
+	return s.abandoned() && (s.at.receipts != nil || s.at != position{} && s.overdue())
 }
 
 // expectsCut reports whether an abandoned document continues into its next chunk, to finish one of its receipts.
@@ -70,6 +80,11 @@ func (s *sending) writeToBoundary(number int, p []byte) error {
 		if end := labelBoundary(s.w.Job.Format).FindIndex(p); end != nil && len(p)-end[1] >= maxFraming {
 			s.tracker = at.labels
 			return s.stopLabelsAfter(number, s.track(p[:end[1]]))
+		}
+	}
+	if at.pages != nil {
+		if end := at.pages.PageEnd(p); end > 0 && len(p)-end >= maxFraming {
+			return s.stopPagesAfter(number, p[:end])
 		}
 	}
 	for at.receipts != nil && len(p) > maxFraming {
@@ -104,6 +119,18 @@ func (s *sending) stopLabelsAfter(number int, last []byte) error {
 		return s.cutShort()
 	}
 	return s.stopAfter(number, s.endLabel(number))
+}
+
+// stopPagesAfter is like stopAfter, and resets the printer, so that the next job inherits neither its settings nor the back of its sheet.
+func (s *sending) stopPagesAfter(number int, last []byte) error {
+	var reset []byte
+	if document.Canonical(s.w.Job.Format) == document.PCL {
+		reset = []byte("\x1bE")
+	}
+	if s.job.framed { // without EOJ, which the printer would answer as if the document were complete
+		reset = append(reset, pjl.UEL...)
+	}
+	return s.stopAfter(number, slices.Concat(last, reset))
 }
 
 // scanToCut gives r the first n bytes of p, and reports whether they end with a cut. With anyCommand, the end of any command will do.
