@@ -10,8 +10,8 @@ import (
 
 func TestUSBNames(t *testing.T) {
 	const model, id = "/usb/04B8-0E15", `USB\VID_04B8&PID_0E15`
-	first := usbPrinter{id: id + `\x1`, location: "USB(1)"}
-	second := usbPrinter{id: id + `\X.2`, location: "USB(2)"}
+	first := usbPrinter{path: "first", id: id + `\x1`, location: "USB(1)"}
+	second := usbPrinter{path: "second", id: id + `\X.2`, location: "USB(2)"}
 	nameless := usbPrinter{id: id + `\5&2A0B&0&3`, location: "USB(3)"}
 	function := usbPrinter{id: id + `&MI_01\6&1&0&0001`, parentID: id + `\X4`}
 	fax := usbPrinter{id: id + `&MI_03\6&1&0&0003`, parentID: id + `\X4`}
