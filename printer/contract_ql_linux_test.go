@@ -36,6 +36,7 @@ type qlLink struct {
 func newQLLink(t *testing.T, kind string) *qlLink {
 	l := &qlLink{uri: stationSocket + "status=ql", model: emulator.BrotherQL820NWB}
 	if l.model.Thermal.USB = kind == "usb"; l.model.Thermal.USB {
+		l.uri += "&snmp=off"
 		return l
 	}
 	conn, err := net.ListenPacket("udp", "127.0.0.1:0")
@@ -350,7 +351,7 @@ func TestContractQLKeepsSentLabels(t *testing.T) {
 		for _, way := range []string{direct, atShop} {
 			t.Run(options+"/"+way, func(t *testing.T) {
 				link := newQLLink(t, "usb")
-				link.uri, link.model.Thermal.StartDelays[0] = stationSocket+options, 45*time.Second
+				link.uri, link.model.Thermal.StartDelays[0] = stationSocket+options+"&snmp=off", 45*time.Second
 				link.run(t, way, func(x *route) {
 					x.submitQL(1, 2, 1)
 					x.submitForRoll(3, smallLabels) // not compressed

@@ -19,7 +19,7 @@ func atLateQL(t *testing.T, options string, late time.Duration, scenario func(*r
 	for _, way := range []string{direct, atShop} {
 		t.Run(way, func(t *testing.T) {
 			link := newQLLink(t, "usb")
-			link.uri, link.model.Thermal.StartDelays[0] = stationSocket+options, late
+			link.uri, link.model.Thermal.StartDelays[0] = stationSocket+options+"&snmp=off", late
 			link.run(t, way, scenario)
 		})
 	}
@@ -34,6 +34,20 @@ func TestContractUnknownQLKeepsLabels(t *testing.T) {
 		x.shows("sent")
 		x.wantSheets(23, 0)
 		x.wantNeverStopped()
+	})
+}
+
+// A forced cancel frees the device while it prints, as the policy hold does.
+func TestContractUnknownQLWaitsAfterDoubt(t *testing.T) {
+	atLateQL(t, "pjl=off", time.Second, func(x *route) {
+		for _, data := range []string{driverJob(1, 20, ""), driverJob(21, 21, "")} {
+			x.submitDocument(&queuepb.Submit{Printer: "p", Format: document.OctetStream, Units: 1, Copies: 1}, data)
+		}
+		time.Sleep(2 * time.Second)
+		x.cancelJob(true)
+		time.Sleep(3 * time.Minute)
+		expect(x.t, x.resultOf(2), "sent")
+		x.wantSheets(21, 0)
 	})
 }
 

@@ -37,8 +37,15 @@ func (d *device) unfinished() uint64 {
 	return 0
 }
 
-// severalSheets reports whether the job is known to take more than one sheet or label.
-func (j *job) severalSheets() bool { return j.pieces().in(j.total()) > 1 || !j.Planned && j.Pages > 1 }
+// severalSheets reports whether the job is known to take more than one sheet or label, or must be treated so.
+func (j *job) severalSheets() bool {
+	return j.pieces().in(j.total()) > 1 || !j.Planned && j.Pages > 1 || j.isRawQL()
+}
+
+// isRawQL reports whether the job goes unchanged to a Brother printer. The next such job erases the labels that have not printed yet.
+func (j *job) isRawQL() bool {
+	return j.Edition >= Edition(OwnerVersion) && hasWarning(&j.Job, "document-brother-raster")
+}
 
 // unreserve frees the device that is reserved for a job, if there is one.
 func (t *transition) unreserve(j *job) {

@@ -241,3 +241,16 @@ func TestDefaultPolicy(t *testing.T) {
 		}
 	}
 }
+
+func TestRawQLInDoubtBlocks(t *testing.T) {
+	for version, next := range map[uint32]uint64{OwnerVersion - 1: 2, OwnerVersion: 0} {
+		w := newWorldAt(t, version)
+		w.blindPrinter(&queuepb.PrinterSettings{InDoubt: policyWait}, 1)
+		c := submit("p", 1, 1)
+		c.GetSubmit().Intake = &queuepb.Intake{Edition: Edition(version), Warnings: []*queuepb.Warning{{Code: "document-brother-raster"}}}
+		w.send(c)
+		w.send(submit("p", 1, 1))
+		w.breakAt(1, 1)
+		w.prints(next)
+	}
+}

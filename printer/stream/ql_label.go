@@ -9,6 +9,7 @@ import (
 	"printq/internal/device/ql"
 	"printq/internal/wait"
 	"printq/printer/device"
+	"printq/printer/internal/ending"
 	"printq/printer/internal/motion"
 )
 
@@ -22,6 +23,9 @@ const qlBacklog = ql.StartTime / 2
 
 // qlWakeTime is how long a QL usually takes, at most, to begin a document.
 const qlWakeTime = 2 * time.Second
+
+// Of a document in doubt, only the size is known. A QL is given qlByteTime for each byte, up to qlDoubtLimit.
+const qlByteTime, qlDoubtLimit = time.Second / (16 << 10), 5 * time.Minute
 
 const errNotSeen = device.Lost("the printer was not seen to print the label (if labels always come out, add confirm=off to the device URI)")
 
@@ -64,6 +68,21 @@ func (s *sending) awaitRawLabels() error {
 		return nil
 	}
 	return s.pauseUntil(s.d.roll.idleAt.Add(qlWakeTime), nil)
+}
+
+// awaitDoubtfulLabels delays such a document, which begins with head, if it is the first after a doubt. A policy or a person may have
+// freed the device while it still prints.
+func (s *sending) awaitDoubtfulLabels(number int, head []byte) error {
+	j := &s.w.Job
+	if !j.Torn || number != j.Start+1 || !s.pacesQL() || s.d.o.speaksQL() || !ql.Begins(head) {
+		return nil
+	}
+	left := min(time.Duration(max(0, j.TornBytes-ending.MaxFill))*qlByteTime, qlDoubtLimit)
+	err := s.pauseUntil(time.Now().Add(max(ql.StartTime+left, time.Until(s.d.roll.idleAt))), s.w.Stop)
+	if err == nil && s.stopping() {
+		return errStopped
+	}
+	return err
 }
 
 // limitBacklog waits after a label until a QL without status should have no more than qlBacklog left.

@@ -13,13 +13,14 @@ func TestQLAdvice(t *testing.T) {
 	if got := wrongRoll(ql.Roll{Width: 62}, ql.Roll{Width: 62, Red: true}).Detail; !strings.Contains(got, "needs 62mm black-only tape") {
 		t.Errorf("on the red roll: %s", got)
 	}
-	for _, snmp := range []string{"on", "off"} {
-		d, err := Socket("//127.0.0.1", url.Values{"status": {"ql"}, "snmp": {snmp}}, reach.Unlimited())
+	for _, snmp := range []string{"", "&snmp=on", "&snmp=off"} {
+		options, _ := url.ParseQuery("status=ql" + snmp)
+		d, err := Socket("//127.0.0.1", options, reach.Unlimited())
 		if err != nil {
 			t.Fatal(err)
 		}
-		if got := newStateQuery(d, nil).explain(errNoAnswer).Error(); strings.Contains(got, "in the URI") != (snmp == "off") {
-			t.Errorf("snmp=%s: %s", snmp, got)
+		if got := newStateQuery(d, nil).explain(errNoAnswer).Error(); strings.Contains(got, "snmp=on") != (snmp == "&snmp=off") {
+			t.Errorf("status=ql%s: %s", snmp, got)
 		}
 	}
 }

@@ -112,7 +112,7 @@ func (q *stateQuery) pause(ctx context.Context) {
 func (q *stateQuery) explain(err error) error {
 	if d := q.d; errors.Is(err, errNoAnswer) {
 		if q.dialect.StateOID != "" && d.socket {
-			advice := "turn on SNMP at the printer and in the URI"
+			advice := "turn on SNMP at the printer and set snmp=on in the URI"
 			if d.asksBySNMP() {
 				advice = "check that SNMP is on at the printer and that no firewall blocks it"
 			}

@@ -37,6 +37,9 @@ func Socket(address string, options url.Values, policy *reach.Policy) (*Device, 
 		return nil, fmt.Errorf("port must be 1 to 65535, got %s", port)
 	}
 	options = maps.Clone(options)
+	if strings.EqualFold(options.Get("status"), dialect.QL.Name) && !options.Has("snmp") {
+		options.Set("snmp", "on") // also on a loopback address, because a QL answers in no other way
+	}
 	agent, err := snmp.Take(host, options, policy)
 	if err != nil {
 		return nil, err
