@@ -47,7 +47,7 @@ func (t *transition) noteSpoiled(d *device) {
 // maxFill is the most that a driver adds to a document that ends inside an image. It must cover ending.MaxFill.
 const maxFill = 1 << 20
 
-// noteTorn records whether the attempt that ends now may leave a part of a receipt on the roll, or of a label in a Brother QL.
+// noteTorn records whether the attempt that ends now may leave a part of a receipt on the roll, or of a page or label in the printer.
 func (t *transition) noteTorn(d *device, a *queuepb.Attempt) {
 	switch {
 	case t.version < PaperVersion:
@@ -58,6 +58,8 @@ func (t *transition) noteTorn(d *device, a *queuepb.Attempt) {
 			d.TornBytes = max(d.TornBytes, uint64(j.Bytes)+maxFill)
 		case isReceiptFormat(j.Format, t.version):
 			d.TornBytes = max(d.TornBytes, uint64(j.Bytes))
+		case t.version >= OwnerVersion:
+			d.TornBytes = max(d.TornBytes, d.mostLacking())
 		}
 	case t.version >= OwnerVersion && d.job.isCheck() && a.Outcome != "completed":
 		d.Torn = true
@@ -66,4 +68,15 @@ func (t *transition) noteTorn(d *device, a *queuepb.Attempt) {
 		d.Torn = a.Printed%d.job.Units != 0 && a.Outcome != outcomeContinued && !wholeLabels
 		d.TornBytes = 0
 	}
+}
+
+// mostLacking returns how many bytes a command of a sheet or label may lack if the document is cut off. It is at least 1, which tells
+// the driver that the attempt may have ended inside a unit.
+func (d *device) mostLacking() uint64 {
+	const pcl, pclXL = "application/vnd.hp-pcl", "application/vnd.hp-pclxl"
+	binary := d.job.Format == pcl || d.job.Format == pclXL || isLabelFormat(d.job.Format, d.job.Edition)
+	if binary || d.lists(pclXL) { // rendered PCL XL can contain a document's JPEG in one piece
+		return max(1, uint64(d.job.Bytes))
+	}
+	return 1
 }

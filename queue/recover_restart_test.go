@@ -104,7 +104,7 @@ func TestNextJobKnowsTheSizeOfATornReceipt(t *testing.T) {
 	for _, c := range []struct {
 		format, warning string
 		fill            int64
-	}{{formatReceipt, "other", 0}, {formatReceipt, "document-unfinished", 1 << 20}, {"application/octet-stream", "other", 1 << 20}} {
+	}{{formatReceipt, "other", 0}, {formatEPL, "other", 0}, {formatReceipt, "document-unfinished", 1 << 20}, {"application/octet-stream", "other", 1 << 20}} {
 		w := newWorld(t)
 		w.must(setPrinter("p", &queuepb.PrinterSettings{Devices: []string{"socket://a"}, InDoubt: "skip"}))
 		w.answers(1, &queuepb.Resume{Class: uint32(Blind)})

@@ -25,6 +25,7 @@ type Job struct {
 	// Torn means that an earlier attempt may have left a part of a receipt on the roll, which has to be cut off first.
 	Torn bool
 	// TornBytes, with Torn, is the most that an image in that receipt may lack, unless printq has rendered it.
+	// Both also apply to a sheet or label at a port. There, 0 means that the attempt ended between two units.
 	TornBytes int64
 	// Limited means that the log limits the tries of a job in doubt (rule R27), so the device need not fail it for that. Such a log
 	// also keeps Sent.NoPaper through a failover.

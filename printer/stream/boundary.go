@@ -25,6 +25,7 @@ type position struct {
 	receipts escpos.Follower
 	labels   *document.LabelTracker
 	pages    *document.PageTracker
+	inChunks bool // with pages: a large document is being written to a port, and this is not its last chunk
 }
 
 func (s *sending) newPosition() position {
@@ -62,12 +63,17 @@ func (s *sending) overdue() bool { return time.Since(s.stopped) > stopTimeout }
 
 // endsEarly reports whether the rest of the unit goes to writeToBoundary.
 func (s *sending) endsEarly() bool {
-	return s.abandoned() && (s.at.receipts != nil || s.at != position{} && s.overdue())
+	return s.abandoned() && (s.at.receipts != nil || s.at.inChunks || s.at != position{} && s.overdue())
 }
 
 // expectsCut reports whether an abandoned document continues into its next chunk, to finish one of its receipts.
 func (s *sending) expectsCut() bool {
 	return s.at.receipts != nil && s.at.receipts.Cuts() > 0 && s.abandoned() && !s.overdue()
+}
+
+// expectsPageEnd is like expectsCut for a page of PCL at a port. It limits the unwanted bytes, because a document may have no form feeds.
+func (s *sending) expectsPageEnd(unwanted int64) bool {
+	return s.at.inChunks && document.Canonical(s.w.Job.Format) == document.PCL && s.abandoned() && unwanted <= maxWholeUnit
 }
 
 // writeToBoundary writes p up to the next place where the document can end, and returns errStopped there. It returns nil if it has
@@ -83,7 +89,7 @@ func (s *sending) writeToBoundary(number int, p []byte) error {
 		}
 	}
 	if at.pages != nil {
-		if end := at.pages.PageEnd(p); end > 0 && len(p)-end >= maxFraming {
+		if end := at.pages.PageEnd(p); end > 0 && (at.inChunks || len(p)-end >= maxFraming) {
 			return s.stopPagesAfter(number, p[:end])
 		}
 	}
@@ -125,7 +131,7 @@ func (s *sending) stopLabelsAfter(number int, last []byte) error {
 func (s *sending) stopPagesAfter(number int, last []byte) error {
 	var reset []byte
 	if document.Canonical(s.w.Job.Format) == document.PCL {
-		reset = []byte("\x1bE")
+		reset = []byte(pclReset)
 	}
 	if s.job.framed { // without EOJ, which the printer would answer as if the document were complete
 		reset = append(reset, pjl.UEL...)

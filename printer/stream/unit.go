@@ -111,6 +111,8 @@ func (s *sending) sendChunks(number int, piece device.Piece) error {
 	s.progress.blanks.add(s.w.Job, number, nil)
 	size, buffer := int64(used), make([]byte, chunkSize)
 	s.partial = true
+	s.at.inChunks = s.at.pages != nil && s.atPort()
+	wanted := size // how much was written before a stop
 	front := io.LimitReader(body, piece.Size-size-lastChunkSize)
 	for {
 		n, err := front.Read(buffer)
@@ -122,7 +124,9 @@ func (s *sending) sendChunks(number int, piece device.Piece) error {
 			if err := s.writeData(number, s.monitor.withQuery(number, s.track(buffer[:n]), false)); err != nil {
 				return err
 			}
-			if s.w.Job.Units == 1 && s.stopping() && !s.expectsCut() {
+			if !s.stopping() {
+				wanted = size
+			} else if s.w.Job.Units == 1 && !s.expectsCut() && !s.expectsPageEnd(size-wanted) {
 				return s.monitor.stopInside(s)
 			}
 		}
@@ -132,6 +136,7 @@ func (s *sending) sendChunks(number int, piece device.Piece) error {
 			return documentError{fmt.Errorf("read unit %d: %w", number, err)}
 		}
 	}
+	s.at.inChunks = false
 	return s.sendLastChunk(number, body, size, piece.Size)
 }
 
@@ -163,7 +168,7 @@ func (s *sending) header(number int, head []byte) (header []byte, used int) {
 		before, used = s.monitor.beforeUnit(head)
 	}
 	rawLines := s.d.o.RawLines || setting.Raw(s.w.Job.Options)
-	lead := slices.Concat(s.monitor.preamble(), s.resetQL(number), s.cutTorn(number))
+	lead := slices.Concat(s.resetPort(number), s.monitor.preamble(), s.resetQL(number), s.cutTorn(number))
 	return slices.Concat(lead, s.job.begin(s.w, number, head, rawLines, s.answers()), head[:used], s.track(before), s.beginLabel()), used
 }
 

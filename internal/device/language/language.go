@@ -36,6 +36,7 @@ type Language struct {
 	Margin     int    // of a sheet, in hundredths of a millimeter
 	Width      int    // of a roll by default, in hundredths of a millimeter
 	Dialect    string // in which its printers are questioned; "": none
+	Clear      string // the line that erases a label which has not printed yet; "": none
 }
 
 // Roll reports whether it is a language of label or receipt printers.

@@ -54,12 +54,12 @@ var Table = []Language{
 	{
 		Keyword: "epl", Title: "EPL", Hint: "older Zebra and Eltron label printers", Format: EPL, Extension: "epl", Typed: []string{"epl2"},
 		Rank: 6, Commands: []string{"EPL", "EPL2"},
-		Paper: Labels, DPI: 203, Width: labelRoll,
+		Paper: Labels, DPI: 203, Width: labelRoll, Clear: "N",
 	},
 	{
 		Keyword: "tspl", Title: "TSPL", Hint: "TSC label printers", Format: TSPL, Extension: "tspl", Typed: []string{"tspl2"},
 		Rank: 4, Commands: []string{"TSPL", "TSPL2"}, // before the languages that such printers emulate
-		Paper: Labels, DPI: 203, Width: labelRoll, Dialect: "tspl",
+		Paper: Labels, DPI: 203, Width: labelRoll, Dialect: "tspl", Clear: "CLS",
 	},
 	{
 		Keyword: "escpos", Title: "ESC/POS", Hint: "receipt printers", Format: ESCPOS, Extension: "escpos",

@@ -1,0 +1,110 @@
+package stream
+
+import (
+	"cmp"
+	"fmt"
+	"io"
+	"net/url"
+	"os"
+	"path/filepath"
+	"regexp"
+	"strconv"
+	"strings"
+	"testing"
+
+	"printq/printer/device"
+	"printq/printer/document"
+	"printq/printer/pjl"
+	"printq/printer/reach"
+)
+
+func sendToPath(t *testing.T, path, query string, w device.Window) {
+	t.Helper()
+	options, err := url.ParseQuery(query)
+	must(t, err)
+	d, err := File(path, options, reach.Unlimited())
+	must(t, err)
+	_, err = d.Open(t.Context(), device.Opening{})
+	must(t, err)
+	_, err = d.Ready(t.Context(), w.Job)
+	must(t, err)
+	_, err = d.Send(t.Context(), w)
+	must(t, cmp.Or(err, d.Release()))
+}
+
+// sendToPort returns what a serial printer receives. It calls begun after the first byte.
+func sendToPort(t *testing.T, query string, w device.Window, begun func()) string {
+	t.Helper()
+	printer, host := terminal(t)
+	got := make(chan string, 1)
+	go func() {
+		var all strings.Builder
+		io.CopyN(&all, printer, 1)
+		begun()
+		io.Copy(&all, printer)
+		got <- all.String()
+	}()
+	sendToPath(t, host.Name(), query, w)
+	host.Close()
+	return <-got
+}
+
+func documentWindow(format, data string) device.Window {
+	job := textJob(1)
+	job.Format = format
+	return window(job, 0, 1, func(int) (device.Piece, error) { return piece(data), nil })
+}
+
+var imageCommand = regexp.MustCompile(`(?:\x1b\*b|\^GFB,|GW0,0,|BITMAP 0,0,)(\d+)(?:W|,\d+,100,|,(\d+),(?:0,)?)`)
+
+// withoutImages reads data as a printer does: an image, shown as #, takes as many bytes as it announces, and other zeros are ignored.
+func withoutImages(data string) string {
+	m := imageCommand.FindStringSubmatch(data)
+	if m == nil {
+		return strings.ReplaceAll(data, "\x00", "")
+	}
+	before, after, _ := strings.Cut(data, m[0])
+	width, _ := strconv.Atoi(m[1])
+	rows, _ := strconv.Atoi(cmp.Or(m[2], "1"))
+	return before + "#" + withoutImages(after[min(width*rows, len(after)):])
+}
+
+func TestTornJobAtPortIsEnded(t *testing.T) {
+	const next = "next\r\n"
+	for _, c := range []struct {
+		query, format, torn string
+		tornBytes           int64
+		want                string
+	}{
+		{"speaks=pcl", document.PCL, "\x1b*b32767W", 1, "#\x1bE"},
+		{"speaks=pclxl", document.PCL, "\x1b*b32767W", 1, "#" + pjl.UEL},
+		{"speaks=ps,pcl", document.PostScript, "\x1b*b32767W", 1, "#" + pjl.UEL},
+		{"speaks=ps", document.PostScript, "(old", 1, "(old\x04"},
+		{"speaks=zpl", document.ZPL, "^XA^GFB,90000,90000,100,", 90100, "^XA#~JX\r\n"},
+		{"speaks=epl", document.OctetStream, "GW0,0,102,1218,", 1, "#\r\nN\r\n"},
+		{"speaks=tspl", document.OctetStream, "BITMAP 0,0,102,1218,0,", 1, "#\r\nCLS\r\n"},
+		{"", document.Text, "\x1b*b500W", 600, "#\f"},
+		{"", document.Text, "old\f", 0, "old\f"},
+		{"", document.OctetStream, "old", 1, "old"},
+	} {
+		w := documentWindow(c.format, next)
+		w.Job.Torn, w.Job.TornBytes = true, c.tornBytes
+		if got := withoutImages(c.torn + sendToPort(t, c.query, w, func() {})); got != c.want+next {
+			t.Errorf("%q after %q: the printer reads %q, want %q", c.query, c.torn, got, c.want+next)
+		}
+		plain := filepath.Join(t.TempDir(), "plain")
+		sendToPath(t, plain, c.query, w)
+		if got, err := os.ReadFile(plain); string(got) != next {
+			t.Errorf("%q: a plain file has %.40q, %v", c.query, got, err)
+		}
+	}
+}
+
+func TestLargePCLAtPortStopsAfterItsPage(t *testing.T) {
+	row := fmt.Sprintf("\x1b*b32750W%s", strings.Repeat("\f", 32750)) // the page ends just before a chunk does
+	w, stop := documentWindow(document.PCL, strings.Repeat(strings.Repeat(row, 6)+"\f", 4)), make(chan struct{})
+	w.Stop, w.Discard = stop, stop
+	if got := withoutImages(sendToPort(t, "speaks=pcl", w, func() { close(stop) })); got != "######\f\x1bE" {
+		t.Errorf("the printer reads %.80q", got)
+	}
+}
