@@ -54,6 +54,8 @@ func (t *transition) noteTorn(d *device, a *queuepb.Attempt) {
 	case a.Outcome == reasonInDoubt:
 		d.Torn = true
 		switch j := d.job; {
+		case j.Format == "application/octet-stream" && t.version >= OwnerVersion && d.lists(formatZPL) && !d.listsFilled():
+			d.TornBytes = max(d.TornBytes, uint64(j.Bytes))
 		case j.Format == "application/octet-stream", isReceiptFormat(j.Format, t.version) && slices.ContainsFunc(j.Warnings, unfinished):
 			d.TornBytes = max(d.TornBytes, uint64(j.Bytes)+maxFill)
 		case isReceiptFormat(j.Format, t.version):
@@ -78,5 +80,13 @@ func (d *device) mostLacking() uint64 {
 	if binary || d.lists(pclXL) { // rendered PCL XL can contain a document's JPEG in one piece
 		return max(1, uint64(d.job.Bytes))
 	}
+	if slices.ContainsFunc(d.Formats, rendersOneBitmap) {
+		return max(1, labelBitmapBytes(OptionValue(d.job.Options, "media"), d.Uri))
+	}
 	return 1
+}
+
+// listsFilled reports whether the device has a language whose recovery counts on maxFill.
+func (d *device) listsFilled() bool {
+	return slices.ContainsFunc([]string{formatReceipt, formatStar, formatStarPRNT, formatQL}, d.lists)
 }

@@ -155,7 +155,7 @@ func (c *checker) introduce(known *dialect.Dialect) {
 	if c.err == nil {
 		c.record.Language, c.drawing = c.dialect.Name, drawingFor(c.dialect, c.printer.Drawing)
 		c.record.StarPRNT = c.drawing.Format == language.StarPRNT
-		text := "Turn the printer on, load {paper}, and take away anything that it has printed."
+		text := c.restartAdvice() + "Turn the printer on, load {paper}, and take away anything that it has printed."
 		if c.dialect != overIPP && c.dialect != dialect.QL {
 			text += "\nThe check begins with some questions to the printer. A printer that does not know one may print it as a line of stray text."
 		}

@@ -23,6 +23,15 @@ func (c *checker) cutTornJob() string {
 	return string(dialect.Padding(c.printer.TornBytes)) + commands.AfterConnection + commands.CutOff
 }
 
+// restartAdvice asks the person to clear a torn sheet or label from a printer at a port. Nothing proves that they did, so the next job
+// still resets the printer.
+func (c *checker) restartAdvice() string {
+	if !c.printer.Torn || c.record.Device != "file" || c.dialect == dialect.QL || dialect.Receipts[c.drawing.Format] != nil {
+		return ""
+	}
+	return "An earlier job was interrupted, and a part of it may still be in the printer. Turn the printer off first, to erase that part.\n"
+}
+
 // cutTornSheet cuts off the last sheet if it may be incomplete. It connects again, because a power cut can end a connection unnoticed.
 func (c *checker) cutTornSheet() {
 	commands := dialect.Receipts[c.drawing.Format]

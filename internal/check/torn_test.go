@@ -86,3 +86,17 @@ func TestStopBeforeTheStartChangesNothing(t *testing.T) {
 		})
 	}
 }
+
+func TestTornJobAtPortNeedsRestart(t *testing.T) {
+	for device, want := range map[string]bool{"file:/dev/usb/lp0": true, address: false} {
+		withOwner(t, emulator.ZebraZT410, device+"?speaks=zpl", func(t *testing.T, o *owner) {
+			o.printer.Torn = true
+			o.printer.LeavesTorn = func(bool) { t.Error("the check cannot know that the printer was restarted") }
+			o.says(askStray, "stop")
+			o.run(t)
+			if got := strings.Contains(o.heard.String(), "Turn the printer off"); got != want {
+				t.Errorf("%s: asked for a restart: %t", device, got)
+			}
+		})
+	}
+}

@@ -19,7 +19,7 @@ const (
 	postScriptEOF = "\x04"
 
 	maxPCLPayload = 32767
-	maxZPLGraphic = 99999 // of ^GF
+	maxZPLPayload = 64 << 20 // ~DY can download a whole font
 	a4Height      = 29700
 )
 
@@ -64,7 +64,7 @@ func (s *sending) portReset() (zeros []byte, reset string) {
 	case reads(document.Text):
 		return make([]byte, min(torn, maxPCLPayload)), "\f"
 	case reads(language.ZPL):
-		zeros, reset = make([]byte, min(torn, maxZPLGraphic)), zpl.CancelPartial
+		zeros, reset = make([]byte, min(torn, maxZPLPayload)), zpl.CancelPartial
 	}
 	for _, format := range formats {
 		if line := language.Of(format).Clear; line != "" {

@@ -2,6 +2,7 @@ package stream
 
 import (
 	"cmp"
+	"errors"
 	"fmt"
 	"io"
 	"net/url"
@@ -55,7 +56,7 @@ func documentWindow(format, data string) device.Window {
 	return window(job, 0, 1, func(int) (device.Piece, error) { return piece(data), nil })
 }
 
-var imageCommand = regexp.MustCompile(`(?:\x1b\*b|\^GFB,|GW0,0,|BITMAP 0,0,)(\d+)(?:W|,\d+,100,|,(\d+),(?:0,)?)`)
+var imageCommand = regexp.MustCompile(`(?:\x1b\*b|\^GFB,|~DYE:F,B,T,|GW0,0,|BITMAP 0,0,)(\d+)(?:W|,,|,\d+,100,|,(\d+),(?:0,)?)`)
 
 // withoutImages reads data as a printer does: an image, shown as #, takes as many bytes as it announces, and other zeros are ignored.
 func withoutImages(data string) string {
@@ -81,6 +82,7 @@ func TestTornJobAtPortIsEnded(t *testing.T) {
 		{"speaks=ps,pcl", document.PostScript, "\x1b*b32767W", 1, "#" + pjl.UEL},
 		{"speaks=ps", document.PostScript, "(old", 1, "(old\x04"},
 		{"speaks=zpl", document.ZPL, "^XA^GFB,90000,90000,100,", 90100, "^XA#~JX\r\n"},
+		{"speaks=zpl", document.ZPL, "~DYE:F,B,T,300000,,", 300100, "#~JX\r\n"},
 		{"speaks=epl", document.OctetStream, "GW0,0,102,1218,", 1, "#\r\nN\r\n"},
 		{"speaks=tspl", document.OctetStream, "BITMAP 0,0,102,1218,0,", 1, "#\r\nCLS\r\n"},
 		{"", document.Text, "\x1b*b500W", 600, "#\f"},
@@ -106,5 +108,16 @@ func TestLargePCLAtPortStopsAfterItsPage(t *testing.T) {
 	w.Stop, w.Discard = stop, stop
 	if got := withoutImages(sendToPort(t, "speaks=pcl", w, func() { close(stop) })); got != "######\f\x1bE" {
 		t.Errorf("the printer reads %.80q", got)
+	}
+}
+
+func TestSwallowedQueryAtPortStopsTheDevice(t *testing.T) {
+	for name, value := range map[string]string{"pjl": "on", "status": "zpl"} {
+		_, host := terminal(t)
+		d, err := File(host.Name(), url.Values{name: {value}, "probe": {"100ms"}}, reach.Unlimited())
+		must(t, err)
+		if _, err := d.Open(t.Context(), device.Opening{}); !errors.Is(err, device.ErrUsed) && !errors.Is(err, device.ErrUnreachable) {
+			t.Errorf("%s=%s: got %v", name, value, err)
+		}
 	}
 }
