@@ -83,6 +83,7 @@ func (p *Prefix) CloseOrphans() {
 func (p *Prefix) command(ctx context.Context, name string, args ...string) *exec.Cmd {
 	cmd := exec.CommandContext(ctx, name, args...)
 	cmd.Env = append(os.Environ(), "WINEPREFIX="+p.Dir, "TMPDIR="+p.Dir, "WINEDEBUG=-all", "LC_ALL=C.UTF-8", "DISPLAY=",
+		"DBUS_SYSTEM_BUS_ADDRESS=disabled:", // or its drivers would exit when this machine's D-Bus stops
 		// Wine must not download add-ons, change the user's menus, or use this machine's devices.
 		"WINEDLLOVERRIDES=mscoree,mshtml,winemenubuilder.exe,winebus.sys,wineusb.sys=")
 	return cmd
