@@ -64,7 +64,7 @@ func (t *transition) noteTorn(d *device, a *queuepb.Attempt) {
 			d.TornBytes = max(d.TornBytes, d.mostLacking())
 		}
 	case t.version >= OwnerVersion && d.job.isCheck() && a.Outcome != "completed":
-		d.Torn = true
+		d.Torn, d.TornBytes = true, max(d.TornBytes, d.mostLacking())
 	case a.Printed > a.From:
 		wholeLabels := t.version >= OwnerVersion && d.lists(formatQL) // a needless reset could erase them
 		d.Torn = a.Printed%d.job.Units != 0 && a.Outcome != outcomeContinued && !wholeLabels
@@ -76,14 +76,16 @@ func (t *transition) noteTorn(d *device, a *queuepb.Attempt) {
 // the driver that the attempt may have ended inside a unit.
 func (d *device) mostLacking() uint64 {
 	const pcl, pclXL = "application/vnd.hp-pcl", "application/vnd.hp-pclxl"
+	const maxBand = 512 << 10 // it must cover the label encoders' limit
+	most := uint64(1)
 	binary := d.job.Format == pcl || d.job.Format == pclXL || isLabelFormat(d.job.Format, d.job.Edition)
 	if binary || d.lists(pclXL) { // rendered PCL XL can contain a document's JPEG in one piece
-		return max(1, uint64(d.job.Bytes))
+		most = max(most, uint64(d.job.Bytes))
 	}
-	if slices.ContainsFunc(d.Formats, rendersOneBitmap) {
-		return max(1, labelBitmapBytes(OptionValue(d.job.Options, "media"), d.Uri))
+	if slices.ContainsFunc(d.Formats, rendersBinaryBands) && !rendersBinaryBands(d.job.Format) {
+		most = max(most, maxBand)
 	}
-	return 1
+	return most
 }
 
 // listsFilled reports whether the device has a language whose recovery counts on maxFill.

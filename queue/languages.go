@@ -46,5 +46,5 @@ func onlyReportsBusy(format string) bool { return format == formatTSPL || format
 // isLabelDialect reports whether a value of the URI option status is for label printers.
 func isLabelDialect(status string) bool { return status == "zpl" || status == "tspl" || status == "ql" }
 
-// rendersOneBitmap reports whether a label that is rendered in a format is a single command with binary data.
-func rendersOneBitmap(format string) bool { return format == formatEPL || format == formatTSPL }
+// rendersBinaryBands reports whether a label that is rendered in a format consists of large commands with binary data.
+func rendersBinaryBands(format string) bool { return format == formatEPL || format == formatTSPL }

@@ -1,7 +1,6 @@
 package stream
 
 import (
-	"cmp"
 	"slices"
 
 	"printq/internal/device/dialect"
@@ -20,7 +19,6 @@ const (
 
 	maxPCLPayload = 32767
 	maxZPLPayload = 64 << 20 // ~DY can download a whole font
-	a4Height      = 29700
 )
 
 // atPort reports whether the connection is to a USB, serial or parallel port.
@@ -68,14 +66,8 @@ func (s *sending) portReset() (zeros []byte, reset string) {
 	}
 	for _, format := range formats {
 		if line := language.Of(format).Clear; line != "" {
-			zeros, reset = dialect.Padding(max(torn, s.d.labelBytes())), reset+"\r\n"+line+"\r\n"
+			zeros, reset = dialect.Padding(torn), reset+"\r\n"+line+"\r\n"
 		}
 	}
 	return zeros, reset
-}
-
-// labelBytes returns the size of the bitmap of a rendered label.
-func (d *Device) labelBytes() int64 {
-	l, _ := d.drawing()
-	return int64(language.Dots(l.Width, l.DPI)/8+1) * int64(language.Dots(cmp.Or(l.Height, a4Height), l.DPI)+1)
 }
