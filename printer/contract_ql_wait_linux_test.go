@@ -48,7 +48,6 @@ func TestContractUnknownQLWaitsAfterDoubt(t *testing.T) {
 		time.Sleep(3 * time.Minute)
 		expect(x.t, x.resultOf(2), "sent")
 		x.wantSheets(21, 0)
-		x.wantNeverStopped()
 	})
 }
 

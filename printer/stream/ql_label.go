@@ -93,7 +93,6 @@ func (s *sending) limitBacklog() error {
 func (s *sending) pauseUntil(end time.Time, stop <-chan struct{}) error {
 	for time.Now().Before(end) && !wait.Closed(stop) {
 		s.progress.advance() // the printer is not stalled
-		motion.Note(s.ctx)   // also before the first unit
 		if err := cmp.Or(s.check(), wait.Sleep(s.ctx, writeSlice)); err != nil {
 			return err
 		}
