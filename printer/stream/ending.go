@@ -71,15 +71,23 @@ func (s *sending) fill() []byte {
 // cutTorn returns the commands that cut off what an earlier attempt has left on the roll. They are part of the first unit, so they
 // are sent once, whoever leads.
 func (s *sending) cutTorn(number int) []byte {
-	j, cut := s.w.Job, s.d.receipts.cut
-	if s.d.receipts.cut = false; !j.Torn || number != j.Start+1 || cut || s.receiptFormat() == "" {
-		return nil
+	zeros, cut := s.endTornReceipt(number)
+	if s.d.receipts.cut = false; len(zeros) > 0 && s.atPort() { // sendZeros has sent them
+		zeros = nil
 	}
-	var zeros []byte
+	return append(zeros, cut...)
+}
+
+// endTornReceipt returns the zeros and the cut that must precede a unit, if any.
+func (s *sending) endTornReceipt(number int) (zeros []byte, cut string) {
+	j := s.w.Job
+	if !j.Torn || number != j.Start+1 || s.d.receipts.cut || s.receiptFormat() == "" {
+		return nil, ""
+	}
 	if s.answers() || !s.monitor.confirms() { // nothing has shown that the printer is outside of an image
 		zeros = dialect.Padding(j.TornBytes)
 	}
-	return append(zeros, dialect.Receipts[s.receiptFormat()].CutOff...)
+	return zeros, dialect.Receipts[s.receiptFormat()].CutOff
 }
 
 // newTracker returns what follows the units of a job for a label printer, or nil.

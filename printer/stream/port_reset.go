@@ -1,10 +1,12 @@
 package stream
 
 import (
+	"cmp"
 	"slices"
 
 	"printq/internal/device/dialect"
 	"printq/internal/device/language"
+	"printq/internal/wait"
 	"printq/printer/document"
 	"printq/printer/pjl"
 	"printq/printer/zpl"
@@ -27,17 +29,44 @@ func (s *sending) atPort() bool {
 	return ok && !f.plain && !f.fifo || s.d.sharesPort()
 }
 
-// resetPort is like cutTorn for sheets and labels. A printer that has answered in PJL or ZPL is already outside of the old job.
-func (s *sending) resetPort(number int) []byte {
-	j := s.w.Job
-	if !j.Torn || number != j.Start+1 || !s.atPort() || s.receiptFormat() != "" || s.answers() || s.d.o.HostStatus {
+// sendZeros completes a torn image at a port, and waits until the port has sent the zeros. That can take minutes, so it does not count
+// as the start of the unit: the job can still be canceled or expire.
+func (s *sending) sendZeros(number int) error {
+	if !s.atPort() {
 		return nil
 	}
-	zeros, reset := s.portReset()
+	zeros, _ := s.endTornReceipt(number)
+	if zeros == nil {
+		zeros, _ = s.endTornPage(number)
+	}
+	defer func() { s.blocked = false }()
+	for s.blocked = len(zeros) > 0; s.blocked; s.blocked = len(zeros) > 0 || s.unsent() {
+		var n int
+		var err error
+		if len(zeros) == 0 {
+			err = wait.Sleep(s.ctx, writeSlice/2)
+		} else if n, err = s.write(zeros); n > 0 {
+			zeros = zeros[n:]
+			s.progress.advance()
+		}
+		if err = cmp.Or(err, s.check()); err != nil || s.stopping() {
+			return cmp.Or(err, errStopped)
+		}
+	}
+	return nil
+}
+
+// endTornPage is like endTornReceipt for sheets and labels. A printer that has answered in PJL or ZPL is already outside of the old job.
+func (s *sending) endTornPage(number int) (zeros []byte, reset string) {
+	j := s.w.Job
+	if !j.Torn || number != j.Start+1 || !s.atPort() || s.receiptFormat() != "" || s.answers() || s.d.o.HostStatus {
+		return nil, ""
+	}
+	zeros, reset = s.portReset()
 	if j.TornBytes == 0 { // the attempt ended between two units
 		zeros = nil
 	}
-	return append(zeros, reset...)
+	return zeros, reset
 }
 
 // portReset returns the zeros that complete any binary data, and the commands that then end the old job. That job may have been in any

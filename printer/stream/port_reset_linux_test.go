@@ -121,3 +121,13 @@ func TestSwallowedQueryAtPortStopsTheDevice(t *testing.T) {
 		}
 	}
 }
+
+func TestJobBehindZerosHasNotBegun(t *testing.T) {
+	for query, format := range map[string]string{"speaks=pclxl": document.PCL, "speaks=escpos": document.ESCPOS} {
+		w, stop := documentWindow(format, "canceled\n"), make(chan struct{})
+		w.Job.Torn, w.Job.TornBytes, w.Stop, w.Discard = true, 1<<20, stop, stop
+		if got := strings.Trim(sendToPort(t, query, w, func() { close(stop) }), "\x00"); got != "" {
+			t.Errorf("%s: the printer reads %q", query, got)
+		}
+	}
+}

@@ -30,6 +30,9 @@ const (
 // sendUnit writes a unit. It returns nil when the system has all of it.
 func (s *sending) sendUnit(number int, piece device.Piece) error {
 	s.ending, s.at, s.paced = s.newEnding(), s.newPosition(), ql.Scanner{}
+	if err := s.sendZeros(number); err != nil {
+		return err
+	}
 	send := s.sendWhole
 	if piece.Size > maxWholeUnit {
 		send = s.sendChunks
@@ -168,7 +171,8 @@ func (s *sending) header(number int, head []byte) (header []byte, used int) {
 		before, used = s.monitor.beforeUnit(head)
 	}
 	rawLines := s.d.o.RawLines || setting.Raw(s.w.Job.Options)
-	lead := slices.Concat(s.resetPort(number), s.monitor.preamble(), s.resetQL(number), s.cutTorn(number))
+	_, reset := s.endTornPage(number)
+	lead := slices.Concat([]byte(reset), s.monitor.preamble(), s.resetQL(number), s.cutTorn(number))
 	return slices.Concat(lead, s.job.begin(s.w, number, head, rawLines, s.answers()), head[:used], s.track(before), s.beginLabel()), used
 }
 
