@@ -112,8 +112,8 @@ func (d *Device) tryLanguage(ctx context.Context, c *connection, listed []string
 
 const echoPrefix = "printq "
 
-// newEchoToken returns a text that no other host's ECHO has.
-func newEchoToken() string { return echoPrefix + rand.Text() }
+// newEchoToken returns a text that no other host's ECHO has. It is hexadecimal, because G, M and Z are commands to a Brother QL.
+func newEchoToken() string { return fmt.Sprintf("%s%.13X", echoPrefix, rand.Text()) }
 
 // stillAccepts reports whether a printer that has closed its side of the connection still takes data.
 func (c *connection) stillAccepts(ctx context.Context) bool {

@@ -17,7 +17,7 @@ import (
 
 var rewrite = flag.Bool("rewrite", false, "rewrite the files in testdata")
 
-var randomIDs = regexp.MustCompile("(\x1d\\(H\x06\x0000)....|[A-Z2-7]{26}")
+var randomIDs = regexp.MustCompile("(\x1d\\(H\x06\x0000)....|[A-Z2-7]{26}|[0-9A-F]{26}")
 
 // A tappedConn adds each write to a transcript.
 type tappedConn struct {
