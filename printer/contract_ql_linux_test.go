@@ -231,6 +231,41 @@ func TestContractQLPool(t *testing.T) {
 		time.Sleep(time.Minute)
 		x.wantSheets(1, 1)
 	})
+	atQLs(t, "both get the wrong job at once", func(x *route) {
+		x.fact(&queuepb.Command{Body: &queuepb.Command_SetPrinter{SetPrinter: &queuepb.SetPrinter{
+			Name: "p", Settings: &queuepb.PrinterSettings{Devices: []string{x.uri, spareURI}, Pool: "ordered"},
+		}}})
+		x.zebra.ChangeRoll(addressLabels)
+		time.Sleep(time.Minute)
+		const rounds = 12 // the jitter between retries can make a single round succeed
+		for n := range rounds {
+			x.fact(&queuepb.Command{Body: &queuepb.Command_PausePrinter{PausePrinter: &queuepb.PausePrinter{Name: "p"}}})
+			x.submitForRoll(rounds+n+1, smallLabels)
+			x.submitForRoll(n+1, addressLabels)
+			x.fact(&queuepb.Command{Body: &queuepb.Command_ResumePrinter{ResumePrinter: &queuepb.ResumePrinter{Name: "p"}}})
+			time.Sleep(time.Minute)
+			// Taking turns needs up to three attempts. One more is lost here, because both pipes have the same address.
+			if j := (&shift{route: x}).jobRecord(uint64(2*n + 1)); len(j.Attempts) > 4 {
+				x.t.Fatalf("job %d has had %d attempts, want at most 4", j.Id, len(j.Attempts))
+			}
+		}
+		x.wantSheets(rounds, rounds)
+	})
+	atQLs(t, "nothing came out of a doubt", func(x *route) {
+		x.addStandby()
+		x.zebra.LoadRoll(0)
+		x.submitQL(1, 3, 1)
+		time.Sleep(time.Minute)
+		x.zebra.ChangeRoll(addressLabels)
+		x.zebra.PaperIn()
+		time.Sleep(time.Minute)
+		if x.firstJob().Reserved == 0 {
+			x.t.Fatalf("the job is %s, and has not reserved its device", x.shown())
+		}
+		x.fact(&queuepb.Command{Body: &queuepb.Command_Resolve{Resolve: &queuepb.Resolve{Job: 1, Answer: &queuepb.Resolve_CameOut{}}}})
+		time.Sleep(2 * time.Minute)
+		x.wantSheets(0, 3)
+	})
 }
 
 var shippingLabels = emulator.Roll{Width: 62, Length: 100}

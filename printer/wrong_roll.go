@@ -1,6 +1,7 @@
 package printer
 
 import (
+	"cmp"
 	"iter"
 	"time"
 
@@ -12,6 +13,8 @@ import (
 // A Brother QL with the wrong roll refuses one job, but could print others. It therefore rejoins its pool at once, and a job
 // that suits no device would move between them forever. To prevent that, one device keeps such a job. The other devices that
 // have refused it stay out of order until their roll changes or the job is gone.
+//
+// Devices that have refused different jobs give them back and rejoin one at a time, so that each is offered the first job in the queue.
 
 // refusalTime is how long a refusal counts. It limits the delay if a change of the roll goes unnoticed.
 const refusalTime = 10 * time.Minute
@@ -38,6 +41,7 @@ type rollRefusal struct {
 	// CompareRefusals sets these from the other devices of the pool.
 	waitsElsewhere bool // one of them has a job with this need, and has refused it too
 	maySwap        bool // one of them has refused a job with another need, so it may have the roll for this one
+	awaitsTurn     bool // such a device goes first
 }
 
 // keepsJob reports whether the driver leaves it to the log to move the job, which happens when another device can print.
@@ -58,7 +62,7 @@ func (c *Core) noteRoll(now time.Time, op *Operation, r Result) error {
 	case r.Err != nil, op.Kind == SendWindow, op.Kind == PrintUnit, now.After(refusal.until),
 		op.Kind == OpenDevice && !sameRoll(r.State, c.session.state):
 		*refusal = rollRefusal{}
-	case op.Opening.Printable && refusal.waitsElsewhere:
+	case op.Opening.Printable && (refusal.waitsElsewhere || refusal.awaitsTurn):
 		return refusal.err
 	}
 	return r.Err
@@ -76,14 +80,28 @@ func (c *Core) CompareRefusals(all iter.Seq[*Core]) {
 	if own.err == nil {
 		return
 	}
-	own.waitsElsewhere, own.maySwap = false, false
+	own.waitsElsewhere, own.maySwap, own.awaitsTurn = false, false, false
 	for other := range all {
 		switch {
 		case other == c, other.wrongRoll.err == nil, other.drive.Printer != c.drive.Printer:
 		case other.wrongRoll.need != own.need:
 			own.maySwap = true
+			own.awaitsTurn = own.awaitsTurn || other.goesBefore(c)
 		case other.drive.Work != nil && other.rollNeedOf(other.drive.Work) == own.need:
 			own.waitsElsewhere = true
 		}
 	}
+}
+
+// goesBefore reports whether another device must wait for this one before it rejoins the pool. It must while this one has a job
+// that it may give back, or is about to rejoin and has the older refusal.
+func (c *Core) goesBefore(other *Core) bool {
+	d := &c.drive
+	if d.Stopped || d.Removed {
+		return false
+	}
+	if w := d.Work; w != nil {
+		return d.Others && c.unitsOut() == w.Start && (d.Class != queue.Fenced || w.Returnable)
+	}
+	return d.OutOfOrder && cmp.Or(c.wrongRoll.until.Compare(other.wrongRoll.until), cmp.Compare(d.Device, other.drive.Device)) < 0
 }

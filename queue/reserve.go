@@ -96,16 +96,34 @@ func (t *transition) followRoute(d *device) {
 	if leaves := waits && d.printer == j.printer.home() || (waits || unbegun) && !d.canPrint(); !leaves {
 		return
 	}
-	t.begin("step-aside", j.Printer, j.Id)
-	t.num("device", d.Id)
-	t.str("state", j.state().String())
-	t.str("reason", causeRedirected)
-	t.end()
-	t.unreserve(j)
+	t.endReservation(d, causeRedirected)
 	if waits && j.Released != 0 { // it would come out away from its owner
 		t.to(j, Held, reasonHold)
 		t.writeAction("hold", j, nil)
 	}
+}
+
+// leaveWrongRoll ends the reservation of a Brother QL in a pool if it has the wrong roll for a job that starts from its first label.
+// Another device may have the roll.
+func (t *transition) leaveWrongRoll(d *device) {
+	j := d.reserved
+	if j == nil || j != d.job || j.Stopping != notStopping || j.piecesOut() > 0 || !t.wrongRoll(d, d.Reason) {
+		return
+	}
+	if (t.unsent(d) || d.class() == Fenced) && len(d.printer.devicesFor(j)) > 1 {
+		t.endReservation(d, d.Reason)
+	}
+}
+
+// endReservation frees a reserved device although nobody has asked for that, and logs the reason.
+func (t *transition) endReservation(d *device, reason string) {
+	j := d.reserved
+	t.begin("step-aside", j.Printer, j.Id)
+	t.num("device", d.Id)
+	t.str("state", j.state().String())
+	t.str("reason", reason)
+	t.end()
+	t.unreserve(j)
 }
 
 // waitsFor returns the held job that the device is reserved for; nil: none.

@@ -64,6 +64,7 @@ func (t *transition) takeBackUnsent() {
 	for i := 0; i < len(t.consider); i++ { // the list grows
 		for _, d := range t.consider[i].devices {
 			t.followRoute(d)
+			t.leaveWrongRoll(d)
 			if !t.unsent(d) || d.Attempt == t.entry.Index { // the job's next attempt would get the same number
 				continue
 			}
@@ -103,8 +104,12 @@ func (s *State) returnable(d *device) bool {
 // returnsFor reports whether a fenced device may give its job back for a reason: its printer cannot be reached, or is a Brother QL
 // with the wrong roll.
 func (s *State) returnsFor(d *device, reason string) bool {
-	wrongRoll := s.version >= OwnerVersion && reason == "media-needed" && d.lists(formatQL)
-	return s.returnable(d) && (unreached(reason) || wrongRoll)
+	return s.returnable(d) && (unreached(reason) || s.wrongRoll(d, reason))
+}
+
+// wrongRoll reports whether the reason means that the device is a Brother QL with the wrong roll.
+func (s *State) wrongRoll(d *device, reason string) bool {
+	return s.version >= OwnerVersion && reason == "media-needed" && d.lists(formatQL)
 }
 
 // causeOfReturn returns why a withdrawn attempt, which has left no paper, ends.
