@@ -8,7 +8,7 @@
 //  3. No connection from a proxy has a loopback address, whatever its header says: loopback has rights of its own.
 //     If both the proxy and its client have one, the connection is from 0.0.0.0.
 //  4. The connections of a proxy are accepted in the order of their arrival. One that is slow to send its header holds up later ones
-//     for no more than 50 ms.
+//     for no more than half a second.
 //  5. A proxy may withhold the header until its client sends something, as AWS's network load balancer does. Such
 //     connections wait as long as the server lets clients be silent, unless newer ones need their places.
 package proxy
@@ -38,7 +38,7 @@ const (
 	// place among the waiting for that long.
 	headerTimeout = 5 * time.Second
 	// headerGrace is how long later connections wait for a header, since it may name the same client as theirs.
-	headerGrace = 50 * time.Millisecond
+	headerGrace = 500 * time.Millisecond
 	// maxWaiting is how many connections may wait for their headers. A further one takes the place of the one that has been
 	// silent longest, or stays in the system's backlog.
 	maxWaiting = 256
