@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"printq/internal/device/escpos"
+	"printq/internal/device/ql"
 	"printq/internal/wait"
 	"printq/printer/document"
 	"printq/printer/pjl"
@@ -25,7 +26,8 @@ type position struct {
 	receipts escpos.Follower
 	labels   *document.LabelTracker
 	pages    *document.PageTracker
-	inChunks bool // with pages: a large document is being written to a port, and this is not its last chunk
+	raster   *ql.Scanner // follows a document that may be for a Brother QL, at a port
+	inChunks bool        // with pages: a large document is being written to a port, and this is not its last chunk
 }
 
 func (s *sending) newPosition() position {
@@ -38,6 +40,8 @@ func (s *sending) newPosition() position {
 	at := position{receipts: s.newEnding().Receipt}
 	if format := document.Canonical(s.w.Job.Format); at.receipts == nil && (format == document.PCL || format == document.Text) {
 		at.pages = new(document.PageTracker)
+	} else if at.receipts == nil && s.pacesQL() && !s.d.o.speaksQL() && s.atPort() {
+		at.raster = new(ql.Scanner)
 	}
 	return at
 }
@@ -50,6 +54,8 @@ func (at position) advance(p []byte) {
 		_, _ = at.labels.Write(p) // it never fails
 	case at.pages != nil:
 		at.pages.Advance(p)
+	case at.raster != nil:
+		at.raster.Scan(p)
 	}
 }
 
@@ -63,6 +69,9 @@ func (s *sending) overdue() bool { return time.Since(s.stopped) > stopTimeout }
 
 // endsEarly reports whether the rest of the unit goes to writeToBoundary.
 func (s *sending) endsEarly() bool {
+	if s.at.raster != nil {
+		return s.paced.Named && s.abandoned()
+	}
 	return s.abandoned() && (s.at.receipts != nil || s.at.inChunks || s.at != position{} && s.overdue())
 }
 
@@ -92,6 +101,14 @@ func (s *sending) writeToBoundary(number int, p []byte) error {
 		if end := at.pages.PageEnd(p); end > 0 && (at.inChunks || len(p)-end >= maxFraming) {
 			return s.stopPagesAfter(number, p[:end])
 		}
+	}
+	if at.raster != nil {
+		end := scanToLabel(at.raster, p)
+		if end < len(p)-maxFraming {
+			return s.stopAfter(number, p[:end])
+		}
+		at.advance(p[end:])
+		return s.writeBlocking(number, p)
 	}
 	for at.receipts != nil && len(p) > maxFraming {
 		n, found := scanToCut(at.receipts, p[:len(p)-maxFraming], s.overdue())
@@ -137,6 +154,14 @@ func (s *sending) stopPagesAfter(number int, last []byte) error {
 		reset = append(reset, pjl.UEL...)
 	}
 	return s.stopAfter(number, slices.Concat(last, reset))
+}
+
+// scanToLabel gives r the first n bytes of p: those up to the end of the next label, or all of them.
+func scanToLabel(r *ql.Scanner, p []byte) (n int) {
+	for labels := r.Labels; n < len(p) && r.Labels == labels; n++ {
+		r.Scan(p[n : n+1])
+	}
+	return n
 }
 
 // scanToCut gives r the first n bytes of p, and reports whether they end with a cut. With anyCommand, the end of any command will do.

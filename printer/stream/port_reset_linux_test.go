@@ -12,7 +12,9 @@ import (
 	"strconv"
 	"strings"
 	"testing"
+	"time"
 
+	"printq/internal/device/ql"
 	"printq/printer/device"
 	"printq/printer/document"
 	"printq/printer/pjl"
@@ -129,5 +131,18 @@ func TestJobBehindZerosHasNotBegun(t *testing.T) {
 		if got := strings.Trim(sendToPort(t, query, w, func() { close(stop) }), "\x00"); got != "" {
 			t.Errorf("%s: the printer reads %q", query, got)
 		}
+	}
+}
+
+func TestRawQLAtPortStopsAfterItsLabel(t *testing.T) {
+	t.Parallel()
+	const labels = 9
+	row := "g\x00\x5a" + strings.Repeat("\x1a", 90)
+	label := "\x1biz\x4e\x0b\x3e\x1d\x0f\x01\x00\x00\x00\x00" + strings.Repeat(row, 271) + "\x1a"
+	w, stop := documentWindow(document.OctetStream, ql.Reset+strings.Repeat(label, labels)), make(chan struct{})
+	w.Stop, w.Discard = stop, stop
+	got := sendToPort(t, "", w, func() { close(stop); time.Sleep(4 * writeSlice) }) // the write times out at the full port
+	if n := strings.Count(got, label); n == labels || got != ql.Reset+strings.Repeat(label, n) {
+		t.Errorf("the printer reads %d whole labels in %d bytes", n, len(got))
 	}
 }
