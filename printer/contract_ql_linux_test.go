@@ -379,7 +379,7 @@ func TestContractQLStartsLate(t *testing.T) {
 	}
 }
 
-// If printq cannot see a label print, no later job may erase it.
+// A later job must not erase a sent label, even if the printer does not report when it prints.
 func TestContractQLKeepsSentLabels(t *testing.T) {
 	t.Parallel()
 	for _, options := range []string{"status=ql&confirm=off", "speaks=ql&media=62x29mm"} {

@@ -21,7 +21,7 @@ func (r *unitReader) splitsQL() bool {
 	return r.ql != "" || r.total > 1 && document.Canonical(r.work.Format) == language.QL
 }
 
-// qlLabel returns a unit, numbered from 1 over all copies.
+// qlLabel returns one label of a driver's document. Labels are numbered from 1, across all copies.
 func (r *unitReader) qlLabel(number int) (_ device.Piece, err error) {
 	if r.qlPages == nil {
 		if r.qlPages, err = readQLPages(r.document, r.total); err != nil {

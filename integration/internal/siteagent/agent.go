@@ -19,7 +19,7 @@ import (
 type Computer interface {
 	// Printq returns a command that runs printq on the computer.
 	Printq(ctx context.Context, args ...string) *exec.Cmd
-	// Path returns the computer's name for a file of the test.
+	// Path converts a path of the test to the form that programs on this computer use.
 	Path(string) string
 	Run(*exec.Cmd) harness.Outcome
 	StartCommand(cmd *exec.Cmd, output string) (*harness.Process, error)

@@ -14,7 +14,7 @@ import (
 // USB is the folder of all USB printers. A printer is USB/VID-PID, or USB/VID-PID/SERIAL.
 const USB = "/usb"
 
-// AtSocket and a code take the place of /SERIAL for a printer that is named by its USB socket.
+// AtSocket is the prefix of a USB socket's code. That code replaces the serial number in a printer's name.
 const AtSocket = "/AT-"
 
 var (
