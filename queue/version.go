@@ -58,7 +58,7 @@ const (
 	// It also lets a device have images=columns or pjl=listed.
 	PaperVersion = 13
 	// OwnerVersion lets in_doubt=reprint use all its tries before it asks a person (R27). It added the warning, or the question,
-	// after a hold or move at a printer that confirms nothing (R29). It also lets a device have the options jobs=N and rewrite.
+	// after a hold or move at a printer that confirms nothing (R29). It also lets a device have the options jobs=N, rewrite and waiteof.
 	// A job's last usage line has its idempotency key, and a device keeps the result of its last check.
 	OwnerVersion = 14
 )

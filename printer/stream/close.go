@@ -2,8 +2,6 @@ package stream
 
 import (
 	"context"
-	"errors"
-	"io"
 	"time"
 
 	"printq/internal/wait"
@@ -39,7 +37,6 @@ func (d *Device) closeWithin(ctx context.Context, c *connection, complete bool) 
 	half, ok := c.conn.(interface{ CloseWrite() error })
 	c.halfClosed = ok && half.CloseWrite() == nil
 	over := c.awaitEnd(linger, nil) || c.unsent() && c.awaitEnd(lingerUnsent-linger, nil)
-	d.closes = d.closes || over && c.halfClosed && errors.Is(c.readError(), io.EOF)
 	if complete {
 		c.awaitEnd(lingerLimit, ctx.Done())
 	}

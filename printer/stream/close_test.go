@@ -158,14 +158,20 @@ func TestEndLingering(t *testing.T) {
 
 func TestCompletedJobIsNotExposedToACrash(t *testing.T) {
 	for name, c := range map[string]struct {
+		waitEOF                string
 		atOpen, afterJob, want time.Duration // until the printer closes, and until Send returns
 	}{
-		"slow printer": {0, 20 * time.Second, 20 * time.Second},
-		"out of paper": {0, time.Hour, lingerSilent},
-		"never closes": {time.Hour, time.Hour, linger},
+		"slow printer":      {"true", 0, 20 * time.Second, 20 * time.Second},
+		"busy at the start": {"true", time.Minute, 20 * time.Second, 20 * time.Second},
+		"out of paper":      {"true", 0, time.Hour, lingerSilent},
+		"never closes":      {"true", time.Hour, time.Hour, lingerSilent},
+		"told not to wait":  {"false", time.Hour, time.Hour, linger},
 	} {
 		synctest.Test(t, func(t *testing.T) {
 			d, delay := socketDevice(), c.atOpen
+			if err := d.o.set("waiteof", c.waitEOF); err != nil {
+				t.Fatal(err)
+			}
 			dial := d.dial
 			d.crashResets, d.dial = true, func(ctx context.Context) (Conn, error) {
 				conn, err := dial(ctx)
@@ -178,7 +184,7 @@ func TestCompletedJobIsNotExposedToACrash(t *testing.T) {
 			delay = c.afterJob
 			begun := time.Now()
 			closed := sendFirst(t, d, textJob(1)).(*fakeSocket).closed.Load()
-			if took := time.Since(begun); closed != (c.atOpen == 0) || (took-c.want).Abs() > linger {
+			if took := time.Since(begun); closed != (c.waitEOF == "true") || (took-c.want).Abs() > linger {
 				t.Errorf("%s: closed is %v after %v of virtual time", name, closed, took)
 			}
 			time.Sleep(2 * time.Hour)

@@ -58,6 +58,7 @@ type Options struct {
 
 	status    string // any other value of status
 	noConfirm bool   // confirm=off, for a receipt printer or a Brother QL
+	noWaitEOF bool   // waiteof=false: the printer never closes its side of a socket
 	spooled   bool   // each job is collected in a file before it is sent
 	model     string // of a Brother QL; empty: as it reports
 	red       *bool  // its roll is black and red; nil: as it reports
@@ -91,7 +92,6 @@ type Device struct {
 	draining  atomic.Bool   // one of them is to a port, which two connections cannot share
 
 	crashResets bool // the system resets the sockets of a process that dies
-	closes      bool // the printer has promptly closed a socket after this side was closed
 
 	term    uint64   // of the last Open
 	speaks  []string // names of languages; none: not known
@@ -322,8 +322,8 @@ func (d *Device) finishJob(ctx context.Context) {
 	d.conn = nil
 	d.inside.leave(true)
 	_, _ = c.writeAll(ctx, time.Second, append(d.endLabels(c), c.job.finish(c.answers())...)) // a printer that takes nothing now may still have pages to read
-	// A job must not complete while a crash could still destroy it. Waiting for a printer that never closes would delay every job.
-	d.closeWithin(ctx, c, d.crashResets && d.closes && c.jobSent)
+	// A job must not complete while a crash could still destroy it.
+	d.closeWithin(ctx, c, d.crashResets && !d.o.noWaitEOF && c.jobSent)
 }
 
 // abort resets the connection, if there is one: data that the printer has not received yet is dropped.

@@ -175,6 +175,8 @@ func (o *Options) set(name, value string) (err error) {
 		o.HostStatus = err == nil && o.status == ""
 	case "confirm":
 		o.noConfirm, err = choose(value, map[string]bool{"on": false, "off": true})
+	case "waiteof": // CUPS writes true and false
+		o.noWaitEOF, err = choose(value, map[string]bool{"true": false, "false": true, "on": false, "off": true})
 	case "count":
 		o.CountLabels, err = choose(value, map[string]bool{"off": false, "on": true})
 	case "window":

@@ -52,7 +52,7 @@ func windowsWarnings(devices []string, onWindows func(site string) bool) (warnin
 			warn("windows-doubt", crashDoubt)
 		default:
 			warn("windows-only-sent", crashDoubt+". Unless the printer answers queries, "+
-				"jobs are only sent, at about one label or page a second. "+useStatus)
+				"jobs are only sent, at about one label or page a second. If every job then takes 90 seconds, see the option waiteof in the manual. "+useStatus)
 		}
 	}
 	return warnings
