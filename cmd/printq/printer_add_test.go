@@ -234,7 +234,7 @@ func TestApplyDetectsSeveralAtOnce(t *testing.T) {
 	}
 }
 
-func TestAddExplainsPortsOnlyAtATerminal(t *testing.T) {
+func TestAddGivesNoWindowsAdviceWithoutASite(t *testing.T) {
 	s := newSite(t, nil)
 	s.lan.put("LPT1:", `{"status":400,"title":"Invalid request","type":"`+api.ProblemInvalid+`"}`)
 	for _, c := range []struct {
@@ -251,7 +251,7 @@ func TestAddExplainsPortsOnlyAtATerminal(t *testing.T) {
 			var out strings.Builder
 			a := &cli.App{Stdin: strings.NewReader(""), Stdout: &out, Stderr: &out, Terminal: terminal, Getenv: cli.NoEnvironment}
 			code := run(t.Context(), a, split("printer add a "+c.address+" --dry-run --server "+s.url))
-			if code != c.code || strings.Contains(out.String(), c.advice) != terminal {
+			if code != c.code || strings.Contains(out.String(), c.advice) {
 				t.Errorf("%+v, terminal %t: exit %d\n%s", c, terminal, code, &out)
 			}
 		}

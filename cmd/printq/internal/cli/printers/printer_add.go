@@ -8,7 +8,6 @@ import (
 	"io"
 	"net/http"
 	"net/url"
-	"regexp"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -144,8 +143,8 @@ func addPrinter(ctx context.Context, a *cli.App, name, address string, patch api
 	warnSameHost(ctx, a, c, name, []string{uri})
 	if warning := cmp.Or(check.QueryWarning(uri), webAddressWarning(uri)); warning != "" && (added.Detection == nil || asksPerson(added.Detection)) {
 		a.Warn("printer "+name, []api.Warning{{Message: warning}})
-	} else if warning := portWarning(uri); warning != "" {
-		a.Hint("%s", warning)
+	} else if isPortWithoutLanguage(uri) && isWindowsSite(ctx, c, f.site) {
+		a.Hint("printq cannot detect a printer on a port, so it does not know this printer's language. To name it, add the printer with --kind %s", kindNames())
 	}
 	if err := cli.PrintOne(a, added, added.write); err != nil {
 		return err
@@ -165,17 +164,6 @@ func webAddressWarning(uri string) string {
 		return ""
 	}
 	return "this URI is used for IPP, but looks like that of the printer's web page. To have the printer detected, give only its address, " + u.Host
-}
-
-// portURI matches the URI of a USB, parallel or serial port.
-var portURI = regexp.MustCompile(`(?i)^file:(/+(dev|usb)/|/*(COM|LPT)\d)`)
-
-// portWarning is for a port whose URI says nothing about the printer. It is empty for any other URI.
-func portWarning(device string) string {
-	if !portURI.MatchString(device) || uri.Has(device, "speaks") || uri.Has(device, "status") || uri.Has(device, "pjl") {
-		return ""
-	}
-	return "printq cannot detect a printer on a port, so it does not know this printer's language. To name it, add the printer with --kind " + kindNames()
 }
 
 // checkUnused refuses the name of a printer that exists, before any device is contacted.
@@ -205,9 +193,9 @@ func detectPrinter(ctx context.Context, a *cli.App, c *client.Client, what api.D
 	}
 	a.Hint("Asking %s ...", cli.Printable(address))
 	d, err := detect(ctx, c, what)
-	var advice string
-	if a.Terminal { // scripts may depend on the text of the errors
-		advice = windowsPortAdvice(address)
+	advice := windowsPortAdvice(address)
+	if advice != "" && !isWindowsSite(ctx, c, what.Site) {
+		advice = ""
 	}
 	switch {
 	case advice != "" && isProblem(err, api.ProblemInvalid): // such as LPT1: with its colon

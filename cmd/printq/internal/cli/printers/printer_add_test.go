@@ -1,17 +1,14 @@
 package printers
 
-import (
-	"strings"
-	"testing"
-)
+import "testing"
 
-func TestPortWarning(t *testing.T) {
+func TestIsPortWithoutLanguage(t *testing.T) {
 	for device, want := range map[string]bool{
-		"file:/dev/usb/lp0?member=1": true, "file:/COM8?site=shop&baud=9600": true,
-		"file:/dev/usb/lp0?status=ql": false, "file:/dev/ttyS0?speaks=escpos": false, "file:/srv/out": false,
+		"file:/usb/04B8-0202?site=shop": true, "file:/COM8?site=shop&baud=9600": true,
+		"file:/COM8?status=ql": false, "file:/COM8?speaks=escpos": false, "file:/C:/out": false, "file:/dev/usb/lp0": false,
 	} {
-		if got := portWarning(device); strings.Contains(got, "--kind") != want {
-			t.Errorf("%s: got %q", device, got)
+		if got := isPortWithoutLanguage(device); got != want {
+			t.Errorf("%s: got %t", device, got)
 		}
 	}
 }

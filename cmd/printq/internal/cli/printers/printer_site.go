@@ -14,6 +14,8 @@ import (
 	"printq/cmd/printq/internal/fleet"
 	"printq/http/api"
 	"printq/http/client"
+	"printq/internal/device/uri"
+	"printq/internal/device/winpath"
 	"printq/queue"
 )
 
@@ -57,6 +59,20 @@ func isHostNamedLikePort(ctx context.Context, c *client.Client, address, site st
 	}
 	s, err := sites.Get(ctx, c, site)
 	return err == nil && s.State == "connected" && s.System != "windows"
+}
+
+// isWindowsSite reports whether a site is connected from Windows. The name may be empty.
+func isWindowsSite(ctx context.Context, c *client.Client, site string) bool {
+	if site == "" {
+		return false
+	}
+	s, err := sites.Get(ctx, c, site)
+	return err == nil && s.System == "windows"
+}
+
+// isPortWithoutLanguage reports whether a URI names a Windows port, and says nothing about its printer.
+func isPortWithoutLanguage(device string) bool {
+	return winpath.IsPort(winpath.OfURI(device)) && !uri.Has(device, "speaks") && !uri.Has(device, "status") && !uri.Has(device, "pjl")
 }
 
 var windowsPortName = regexp.MustCompile(`^(COM|LPT|USB)\d+:?$`)
