@@ -74,8 +74,15 @@ func (x *tornPort) setDevices(uris ...string) {
 	}}})
 }
 
-func (x *tornPort) resume() {
-	x.fact(&queuepb.Command{Body: &queuepb.Command_ResumePrinter{ResumePrinter: &queuepb.ResumePrinter{Name: "p"}}})
+func (x *tornPort) confirmRestart() {
+	x.mu.Lock()
+	number := x.state.Device(1).AwaitsRestart
+	x.mu.Unlock()
+	x.resume(number)
+}
+
+func (x *tornPort) resume(restarted uint64) {
+	x.fact(&queuepb.Command{Body: &queuepb.Command_ResumePrinter{ResumePrinter: &queuepb.ResumePrinter{Name: "p", Restarted: restarted}}})
 }
 
 func (x *tornPort) wantReason(want string) {
@@ -90,26 +97,26 @@ func TestContractRestartNeeded(t *testing.T) {
 		"resumed before the port is back": func(x *tornPort) {
 			x.off.Store(true)
 			x.wantReason(queue.Offline)
-			x.resume()
+			x.confirmRestart()
 			x.off.Store(false)
 		},
 		"no job waits": func(x *tornPort) {
 			x.callOff(2, false)
 			x.lead()
 			x.wantReason(queue.RestartNeeded)
-			x.resume()
+			x.confirmRestart()
 		},
 		"paused": func(x *tornPort) {
 			x.fact(&queuepb.Command{Body: &queuepb.Command_PausePrinter{PausePrinter: &queuepb.PausePrinter{Name: "p"}}})
-			x.resume()
+			x.resume(0)
 			x.wantReason(queue.RestartNeeded)
-			x.resume()
+			x.confirmRestart()
 		},
 		"adopted in a pool": func(x *tornPort) {
 			x.setDevices(routeURI, spareURI)
 			x.fact(&queuepb.Command{Body: &queuepb.Command_AdoptPrinter{AdoptPrinter: &queuepb.AdoptPrinter{Name: "p"}}})
 			x.wantReason(queue.RestartNeeded)
-			x.resume()
+			x.confirmRestart()
 		},
 		"language set in a pool": func(x *tornPort) {
 			x.setDevices(routeURI, spareURI)
@@ -119,7 +126,7 @@ func TestContractRestartNeeded(t *testing.T) {
 		"other option set": func(x *tornPort) {
 			x.setDevices(routeURI + "?pjl=off")
 			x.wantReason(queue.RestartNeeded)
-			x.resume()
+			x.confirmRestart()
 		},
 	} {
 		t.Run(name, func(t *testing.T) { atTornPort(t, test) })

@@ -52,6 +52,9 @@ func actionOf(c *queuepb.Command) action {
 	case *queuepb.Command_PausePrinter:
 		return action{kind: "pause", printer: b.PausePrinter.Name}
 	case *queuepb.Command_ResumePrinter:
+		if m := b.ResumePrinter; m.Restarted != 0 {
+			return action{kind: "resume", printer: m.Name, arguments: []any{m.Restarted}}
+		}
 		return action{kind: "resume", printer: b.ResumePrinter.Name}
 	case *queuepb.Command_RedirectPrinter:
 		return action{kind: "redirect", printer: b.RedirectPrinter.Name, arguments: []any{b.RedirectPrinter.To}}

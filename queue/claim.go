@@ -224,6 +224,7 @@ func (t *transition) recordAnswer(d *device, m *queuepb.Resume) {
 		d.LastAttempt = last
 	}
 	t.eraseRemovedDevice(m.Identity)
+	t.inheritTorn(d)
 	t.reconsider(d.printer)
 	t.deviceChanged(d)
 }

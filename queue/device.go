@@ -155,7 +155,7 @@ func (t *transition) setDevices(p *printer, uris map[address]string) {
 			t.removeDevice(d)
 		case uri != d.Uri:
 			d.Uri, d.Learned, d.Traits, d.Condition = uri, "", 0, nil
-			d.AwaitsRestart = 0 // the new URI may name the language
+			d.withdrawRestart()
 			t.deviceChanged(d)
 		}
 		delete(uris, d.address)
@@ -166,7 +166,6 @@ func (t *transition) setDevices(p *printer, uris map[address]string) {
 			d := &device{Device: Device{Id: t.nextDevice, Uri: uri, Printer: p.Name}, address: at, printer: p}
 			t.nextDevice++
 			t.addDevice(d)
-			t.inheritTorn(d)
 			t.deviceChanged(d)
 		}
 	}

@@ -32,7 +32,12 @@ type address struct {
 // Services count from FleetVersion on, and endpoints from OutageVersion on.
 func (a address) overlaps(b address, version uint32) bool {
 	same := a.location == b.location || version >= FleetVersion && a.service == b.service || version >= OutageVersion && a.endpoint == b.endpoint
-	return same && (a.member == b.member || a.member == "" || b.member == "")
+	return same && a.sharesMember(b)
+}
+
+// sharesMember reports whether some member reaches both a and b.
+func (a address) sharesMember(b address) bool {
+	return a.member == b.member || a.member == "" || b.member == ""
 }
 
 // windowsPortOwner returns another device that may have answered at the same Windows port as d, or nil. URIs cannot tell, because /COM3

@@ -2,9 +2,7 @@ package queue
 
 import (
 	"slices"
-	"strings"
 
-	"printq/internal/device/winpath"
 	"printq/queue/queuepb"
 )
 
@@ -49,50 +47,10 @@ func (t *transition) noteSpoiled(d *device) {
 // maxFill is the most that a driver adds to a document that ends inside an image. It must cover ending.MaxFill.
 const maxFill = 1 << 20
 
-// RestartNeeded is the reason of a device at a port that may hold a part of a job, in a language that printq cannot reset.
-const RestartNeeded = "restart-needed"
-
 const formatUnknown = "application/octet-stream"
-
-// askedForRestart reports whether a person has yet to confirm a restart. A report that arrives after their answer does not count.
-func (d *device) askedForRestart() bool {
-	return d.AwaitsRestart != 0 || d.Reason == RestartNeeded && d.TornFormat != ""
-}
-
-// noteRestartNeeded records when a device first asks for a restart.
-func (t *transition) noteRestartNeeded(d *device) {
-	if d.AwaitsRestart == 0 && d.askedForRestart() {
-		d.AwaitsRestart = t.entry.Index
-	}
-}
 
 func (d *device) clearTorn() {
 	d.Torn, d.TornBytes, d.TornFormat, d.AwaitsRestart = false, 0, "", 0
-}
-
-// tornKey stands in for the identity of a port in removedDevices.
-func (d *device) tornKey() string {
-	endpoint := d.address.endpoint
-	if port := winpath.OfURI(d.Uri); d.address.site != "" && winpath.IsPort(port) { // it has several spellings
-		endpoint = "@" + d.address.site + " " + port
-	}
-	return "torn:" + d.address.member + ":" + endpoint
-}
-
-// keepTorn remembers the torn job of a port that is removed, because the job stays in the printer.
-func (t *transition) keepTorn(d *device) {
-	if t.version >= OwnerVersion && d.Torn && strings.HasPrefix(strings.ToLower(d.Uri), "file:") {
-		r := t.keepRemovedDevice(d.tornKey(), 0) // without an attempt, it never displaces the record of a fence
-		r.TornBytes, r.TornFormat = d.TornBytes, d.TornFormat
-	}
-}
-
-// inheritTorn gives a new device the torn job of the removed device that had its address.
-func (t *transition) inheritTorn(d *device) {
-	if r := t.removedDevices[d.tornKey()]; r != nil && t.version >= OwnerVersion {
-		d.Torn, d.TornBytes, d.TornFormat = true, r.TornBytes, r.TornFormat
-		t.eraseRemovedDevice(r.Identity)
-	}
 }
 
 // noteTorn records whether the attempt that ends now may leave a part of a receipt on the roll, or of a page or label in the printer.
@@ -103,6 +61,7 @@ func (t *transition) noteTorn(d *device, a *queuepb.Attempt) {
 		d.Torn, d.TornBytes = true, max(d.TornBytes, d.tornBytes(t.version))
 		if t.version >= OwnerVersion && !d.job.isCheck() {
 			d.TornFormat = d.tornFormat(a)
+			t.noteRestartNeeded(d)
 		}
 	case t.version >= OwnerVersion && d.job.isCheck() && a.Outcome != "completed":
 		d.Torn, d.TornBytes = true, max(d.TornBytes, d.mostLacking())

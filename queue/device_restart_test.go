@@ -6,7 +6,7 @@ import (
 	"printq/queue/queuepb"
 )
 
-func TestResumeConfirmsTheOldestRequestForARestart(t *testing.T) {
+func TestRestartIsConfirmedByItsNumber(t *testing.T) {
 	w := newWorld(t)
 	w.must(setPrinter("p", &queuepb.PrinterSettings{Devices: []string{"file:/a", "file:/b"}, InDoubt: "skip"}))
 	for _, id := range []uint64{1, 2} {
@@ -17,40 +17,50 @@ func TestResumeConfirmsTheOldestRequestForARestart(t *testing.T) {
 		w.tears(id)
 		w.reports(id, RestartNeeded)
 	}
-	w.reports(2, "offline") // the device keeps its place while it is off
-	w.reports(2, RestartNeeded)
-	for _, firstWaits := range []bool{true, false} {
-		w.must(&queuepb.Command{Body: &queuepb.Command_ResumePrinter{ResumePrinter: &queuepb.ResumePrinter{Name: "p"}}})
-		if first, second := w.Drive(1).AwaitsRestart, w.Drive(2).AwaitsRestart; first != firstWaits || second {
-			t.Fatalf("the devices await a restart: %t and %t, want %t and false", first, second, firstWaits)
-		}
-		if reason := w.Device(2).Reason; reason != "" {
-			t.Errorf("the resumed device still shows %s", reason)
-		}
+	resume := func(number uint64) *queuepb.Command {
+		return &queuepb.Command{Body: &queuepb.Command_ResumePrinter{ResumePrinter: &queuepb.ResumePrinter{Name: "p", Restarted: number}}}
 	}
+	number := w.Device(1).AwaitsRestart
+	w.reports(1, "offline") // the device keeps its number while it is off
+	w.reports(1, RestartNeeded)
+	w.must(resume(0))
+	w.must(resume(number))
+	w.refusesWith("no-restart-request", resume(number))
+	if d := w.Device(1); d.Torn || d.AwaitsRestart != 0 || d.Reason != "" {
+		t.Errorf("the restarted device: %v", d)
+	}
+	if d := w.Device(2); !d.Torn || d.AwaitsRestart == 0 {
+		t.Errorf("the other device: %v", d)
+	}
+	w.submitUnknown()
+	w.tears(1)
+	w.reports(1, RestartNeeded)
+	w.refusesWith("no-restart-request", resume(number))
+	w.must(resume(w.Device(1).AwaitsRestart))
 }
 
 func TestRemovedPortStaysTorn(t *testing.T) {
 	for _, version := range []uint32{OwnerVersion - 1, OwnerVersion} {
 		w := newWorldAt(t, version)
-		use := func(uri string) {
+		use := func(id uint64, uri, leadsTo string) {
 			w.must(setPrinter("p", &queuepb.PrinterSettings{Devices: []string{uri}, InDoubt: "skip"}))
 			w.drain()
+			w.answers(id, &queuepb.Resume{Class: uint32(Blind), Address: leadsTo})
 		}
-		use("file:/a")
-		w.answersAgain(1)
+		use(1, "file:/a", "/a")
 		w.submitUnknown()
-		w.tears(1)
+		w.sends(1, 1)
+		use(1, "file:/a", "/a")
 		size := w.Device(1).TornBytes
-		if use("file:/b"); w.Device(2).Torn {
+		if use(2, "file:/b", "/b"); w.Device(2).Torn {
 			t.Errorf("version %d: another port is torn", version)
 		}
-		use("file:/a")
+		use(3, "file:/link", "/a")
 		d := w.Device(3)
 		if d.Torn != (version == OwnerVersion) || d.Torn && (d.TornBytes != size || d.TornFormat != formatUnknown) {
 			t.Errorf("version %d: got %v", version, d)
 		}
-		if w.removedDevices[w.devices[3].tornKey()] != nil {
+		if len(w.removedDevices) > 0 {
 			t.Errorf("version %d: the record was not erased", version)
 		}
 	}
@@ -68,15 +78,25 @@ func (w *world) tears(device uint64) {
 	w.answersAgain(device)
 }
 
-func TestSpellingsOfAWindowsPortShareTheirTornJob(t *testing.T) {
-	key := func(uri string) string {
-		at, err := addressOf(uri)
+func TestHasPortOf(t *testing.T) {
+	for _, c := range []struct {
+		oldURI, oldAddress, uri, address string
+		want                             bool
+	}{
+		{"file:COM3?site=a", "file:/COM3", "file:/com3:?site=a&baud=9600", "file:/COM3", true},
+		{"file:COM3?site=a", "file:/COM3", "file:COM4?site=a", "file:/COM4", false},
+		{"file:COM3?site=a", "file:/COM3", "file:COM3?site=b", "file:/COM3", false},
+		{"file:/usb/04B8-0202?site=a", "file:/usb/04B8-0202", "file:/usb/04B8-0202/X?site=a", "file:/usb/04B8-0202/X", true},
+		{"file:/link", "/dev/ttyUSB0", "file:/link?member=1", "/dev/ttyUSB1", true},
+		{"file:/link?member=1", "/dev/lp0", "file:/dev/lp0?member=1", "/dev/lp0", true},
+		{"file:/dev/lp0?member=1", "/dev/lp0", "file:/dev/lp0?member=2", "/dev/lp0", false},
+		{"file:/a?site=a", "", "file:/b?site=a", "", false},
+	} {
+		at, err := addressOf(c.uri)
 		must(t, err)
-		return (&device{Device: Device{Uri: uri}, address: at}).tornKey()
-	}
-	for uri, same := range map[string]bool{"file:/com3:?site=a&baud=9600": true, "file:/COM4?site=a": false, "file:/COM3?site=b": false} {
-		if got := key(uri) == key("file:COM3?site=a"); got != same {
-			t.Errorf("%s: got %t", uri, got)
+		d := &device{Device: Device{Uri: c.uri, Address: c.address}, address: at}
+		if got := d.hasPortOf(&removedDevice{RemovedDevice: queuepb.RemovedDevice{Uri: c.oldURI, Address: c.oldAddress}}); got != c.want {
+			t.Errorf("%+v: got %t", c, got)
 		}
 	}
 }

@@ -2,6 +2,7 @@ package queue
 
 import (
 	"cmp"
+	"fmt"
 	"strings"
 
 	"printq/internal/device/winpath"
@@ -35,7 +36,7 @@ var troubles = map[string]struct{ words, cure string }{
 	"marker-waste-full":     {"the waste container is full", "replace the waste container"},
 	"paused":                {"paused at the printer", "press its pause button"},
 	"offline":               {"set to offline", "press its online button"},
-	RestartNeeded:           {"needs a restart", "let it finish printing, turn it off and on, and resume it"},
+	RestartNeeded:           {"needs a restart", "let it finish printing, turn it off and on, and confirm the restart"},
 	reasonStalled:           {"makes no progress", checkPanel},
 	WaitsForSite:            {words: "its site is not connected"},
 	Restored:                {words: needsAdmin},
@@ -104,8 +105,10 @@ func (d *device) nextStep() string {
 		return d.stoppedStep()
 	case d.away() && d.site != nil && d.site.Joined != 0 && d.site.Cloned == 0: // otherwise siteSentence has the remedy
 		return "check the site's computer and its line"
+	case d.Reason == RestartNeeded && len(d.printer.devices) == 1 && d.AwaitsRestart != 0:
+		return fmt.Sprintf("%s: %s%s --restarted %d", Cure(d.Reason, ""), runResume, d.printer.Name, d.AwaitsRestart)
 	case d.Reason == RestartNeeded:
-		return Cure(d.Reason, "") + ": printq printer resume " + d.printer.Name
+		return "see which device to restart: printq printer show " + d.printer.Name
 	}
 	return cmp.Or(Cure(d.newestTrouble()), "see printq printer show "+d.printer.Name)
 }

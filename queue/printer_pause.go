@@ -3,7 +3,6 @@ package queue
 import (
 	"cmp"
 	"fmt"
-	"slices"
 
 	"printq/queue/queuepb"
 )
@@ -31,26 +30,12 @@ func (t *transition) pause(name string, pause bool, c *queuepb.Cause) error {
 	return nil
 }
 
-// resumePrinter ends a pause, or else confirms that a person has restarted a device. It never does both, because a pause hides
-// that request. It confirms only the oldest request, because another device may have asked after the person looked.
+// resumePrinter ends a pause, or confirms a restart.
 func (t *transition) resumePrinter(m *queuepb.ResumePrinter) error {
-	p := t.printers[m.Name]
-	if p == nil || p.Paused || !slices.ContainsFunc(p.devices, (*device).askedForRestart) {
-		return t.pause(m.Name, false, m.Cause)
+	if m.Restarted != 0 {
+		return t.confirmRestart(m)
 	}
-	var oldest *device
-	for _, d := range p.devices {
-		if d.askedForRestart() && (oldest == nil || d.AwaitsRestart < oldest.AwaitsRestart) {
-			oldest = d
-		}
-	}
-	oldest.clearTorn()
-	t.deviceChanged(oldest)
-	t.writePrinterLine("printer-resumed", p, m.Cause)
-	if oldest.Reason == RestartNeeded { // at once, or the person might restart the printer again during the next job
-		t.setReason(oldest, "", "")
-	}
-	return nil
+	return t.pause(m.Name, false, m.Cause)
 }
 
 func (t *transition) pauseNote(c *queuepb.Cause) *queuepb.Pause {

@@ -174,6 +174,8 @@ var since = map[protoreflect.FullName]uint32{
 	"printq.queue.v1.Submit.unless_after":   OwnerVersion,
 	"printq.queue.v1.Submit.retried_within": OwnerVersion,
 
+	"printq.queue.v1.ResumePrinter.restarted": OwnerVersion,
+
 	"printq.queue.v1.Done.check": OwnerVersion,
 	"printq.queue.v1.Done.torn":  OwnerVersion,
 

@@ -122,6 +122,8 @@ type Device struct {
 	// Stopped says that the device is not the one that it was, or has printed for a log that is gone. It prints nothing
 	// until the printer is adopted.
 	Stopped bool `json:"stopped,omitempty"`
+	// AwaitsRestart is the number of the device's request to be turned off and on. A Resume confirms the restart.
+	AwaitsRestart uint64 `json:"awaits_restart,omitempty"`
 	// WaitsFor is the held job that the device is reserved for.
 	WaitsFor uint64 `json:"waits_for,omitempty"`
 	// Condition is what polling has found. It is nil if the device has not been polled.
@@ -173,6 +175,13 @@ type PrinterSettings struct {
 	// most copies that a job may have; 0: no limit. Both need cluster version 10.
 	Enforce   string `json:"enforce,omitempty"`
 	MaxCopies uint32 `json:"max_copies,omitempty"`
+	Cause
+}
+
+// A Resume is the body of POST /v1/printers/{printer}/resume.
+type Resume struct {
+	// Restarted confirms that a person has restarted the device with this AwaitsRestart. The request then does not end a pause.
+	Restarted uint64 `json:"restarted,omitempty"`
 	Cause
 }
 

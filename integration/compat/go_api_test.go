@@ -14,6 +14,8 @@ var decided = []string{
 	"./http/api.Doubt.EndsHold",
 	"./http/api.Device.LastCheck",
 	"./http/api.LastCheck",
+	"./http/api.Device.AwaitsRestart",
+	"./http/api.Resume",
 	"./http/api.HeaderApproximate",
 	"./http/api.Job.Key",
 	"./http/api.Member.Behind",

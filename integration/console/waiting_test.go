@@ -124,3 +124,28 @@ func TestConsolePauseSaysWhy(t *testing.T) {
 	b.reads(": Technician until 14:00)")
 	b.usableAtAnyWidth("pause-board")
 }
+
+// The page is told of two requests that the cluster does not have, as if somebody else had just confirmed them.
+func TestConsoleConfirmsOneRestart(t *testing.T) {
+	t.Parallel()
+	ctx, b, h := atConsole(t)
+	h.add(ctx, "laser", "Laser", "Finance", socketOf(t, emulator.NewJetDirect(emulator.LaserJet4), ""))
+	b.run(chromedp.Evaluate[chromedp.Void](`{
+		const real = fetch
+		window.fetch = async (url, init) => {
+			const response = await real(url, init)
+			if (!new URL(url, location).pathname.endsWith("/v1/printers/laser")) return response
+			const p = await response.json()
+			p.status = [3, 4].map((id) => ({ id, uri: "file:/COM" + id + "?site=shop", reason: "restart-needed", awaits_restart: 70 + id }))
+			return Response.json(p, { headers: response.headers })
+		}
+	}`))
+	b.open("#/printers/laser")
+	b.reads("COM4 at shop needs a restart")
+	b.usableAtAnyWidth("restart-needed")
+	b.press("Confirm the restart")
+	b.reads("Have you turned COM3 at shop off and on?")
+	b.choose("Yes, it was restarted")
+	b.reads("not waiting for restart 73")
+	b.savePicture("restart-stale")
+}

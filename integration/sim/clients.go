@@ -27,7 +27,6 @@ type clients struct {
 	settingsVersion int64
 	tailedSeq       uint64 // the last line that a tail has read
 	invitations     int
-	resuming        bool // the confirmation of a restart has no answer yet
 	bundles         []*bundle
 	pools           [][]int       // the devices that each of p0, p1 and p2 is meant to have
 	limits          map[int]limit // and the limits

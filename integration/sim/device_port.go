@@ -39,38 +39,35 @@ func (t *tray) checkRestarted(job uint64) {
 func (w *World) attendPorts() {
 	w.after(w.between(2*time.Second, 6*time.Second), func() {
 		for _, p := range w.committed.state.Printers() {
-			w.restartPorts(p.Name, p.Devices)
+			for _, id := range p.Devices {
+				w.restartPort(p.Name, id)
+			}
 		}
 		w.attendPorts()
 	})
 }
 
-// restartPorts restarts the devices of a printer and resumes it, if a device asks for that.
-func (w *World) restartPorts(printer string, devices []uint64) {
-	h, asked := &w.committed, false
-	for _, id := range devices {
-		d := h.state.Drive(id)
-		if d.Reason != queue.RestartNeeded {
-			continue
-		}
-		if d.Work != nil && !d.Work.Stopping && !h.state.NeedsPerson(d.Work.Job) {
-			w.violated(waitsInvariant, "job %d waits for a restart, and there is no alarm", d.Work.Job)
-		}
-		if asked = true; d.OutOfOrder {
-			w.counts.add("port: restarted while its pool prints")
-		}
-	}
-	m := w.anyMember()
-	if !asked || m == nil || w.clients.resuming {
+// restartPort restarts a device that asks for it. The person confirms that twice, the second time much later.
+func (w *World) restartPort(printer string, id uint64) {
+	state := w.committed.state
+	d, request := state.Drive(id), state.Device(id).AwaitsRestart
+	if d.Reason != queue.RestartNeeded || request == 0 {
 		return
 	}
-	for _, id := range devices {
-		if d := h.state.Drive(id); d.AwaitsRestart || d.Reason == queue.RestartNeeded {
-			w.trayOfDevice(id).tornAttempt = 0
-			w.counts.add("port: restarted")
+	if d.Work != nil && !d.Work.Stopping && !state.NeedsPerson(d.Work.Job) {
+		w.violated(waitsInvariant, "job %d waits for a restart, and there is no alarm", d.Work.Job)
+	}
+	if d.OutOfOrder {
+		w.counts.add("port: restarted while its pool prints")
+	}
+	w.trayOfDevice(id).tornAttempt = 0
+	w.counts.add("port: restarted")
+	confirm := func() {
+		if m := w.anyMember(); m != nil {
+			resume := &queuepb.ResumePrinter{Name: printer, Restarted: request}
+			m.propose(&queuepb.Command{Body: &queuepb.Command_ResumePrinter{ResumePrinter: resume}}, nil, func(node.Answer, error) {})
 		}
 	}
-	w.clients.resuming = true
-	cmd := &queuepb.Command{Body: &queuepb.Command_ResumePrinter{ResumePrinter: &queuepb.ResumePrinter{Name: printer}}}
-	m.propose(cmd, nil, func(node.Answer, error) { w.clients.resuming = false })
+	confirm()
+	w.after(w.between(0, 20*time.Second), confirm)
 }

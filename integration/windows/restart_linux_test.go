@@ -5,6 +5,7 @@ import (
 	"crypto/rand"
 	"fmt"
 	"path/filepath"
+	"regexp"
 	"strings"
 	"testing"
 	"time"
@@ -54,6 +55,17 @@ func (c checkout) run(ctx context.Context, args ...string) string {
 	return out.Stdout
 }
 
+// confirmRestart runs the command that printq printer show suggests.
+func (c checkout) confirmRestart(ctx context.Context) string {
+	c.T.Helper()
+	shown := c.run(ctx, "printer", "show", "till")
+	command := regexp.MustCompile(`printer resume till --restarted \d+`).FindString(shown)
+	if command == "" {
+		c.T.Fatalf("no command confirms the restart:\n%s", shown)
+	}
+	return c.run(ctx, strings.Fields(command)...)
+}
+
 func (c checkout) wantCompleted(ctx context.Context, s sale) {
 	c.T.Helper()
 	if job := c.await(ctx, s, harness.Ended); job.State != "completed" {
@@ -68,6 +80,9 @@ func TestUnknownLanguageNeedsARestart(t *testing.T) {
 	c := checkout{harness.StartSingle(ctx, t), newSerialLine(t)}
 	siteagent.New(c.Cluster, till, "shop", "--device-net", "127.0.0.1").Enroll(ctx)
 	till.Plug("COM40", c.line.path)
+	if out := c.addPrinter(ctx, "till", "LPT1:"); out.Code == 0 || !strings.Contains(out.Stderr, "Parallel ports") {
+		t.Errorf("add a parallel port: %+v", out)
+	}
 	c.mustAddPrinter(ctx, "till", "file:COM40")
 	c.cutOffUnknown(ctx)
 	next := c.submitUnknown(ctx, 400)
@@ -77,7 +92,7 @@ func TestUnknownLanguageNeedsARestart(t *testing.T) {
 		return stopped == 1
 	})
 	t.Log(c.run(ctx, "printer", "show", "till"))
-	c.run(ctx, "printer", "resume", "till")
+	c.confirmRestart(ctx)
 	c.wantCompleted(ctx, next)
 }
 
@@ -102,7 +117,7 @@ func TestRestartInAPool(t *testing.T) {
 	}
 	t.Log(c.run(ctx, "printer", "show", "till"))
 	before := line.received.Load()
-	c.run(ctx, "printer", "resume", "till")
+	c.confirmRestart(ctx)
 	harness.Until(ctx, t, "the port prints again", func() bool {
 		c.wantCompleted(ctx, c.submitUnknown(ctx, 400))
 		return line.received.Load() > before
@@ -126,7 +141,7 @@ func TestInterruptedJobKeepsItsTurn(t *testing.T) {
 	c.awaitReason(ctx, second, "needs a restart")
 	c.run(ctx, "job", "resolve", fmt.Sprint(first.job), "--came-out", "0")
 	c.await(ctx, first, func(j *api.Job) bool { return j.State == "stopped" })
-	if answer := c.run(ctx, "printer", "resume", "till"); strings.Contains(answer, "restart") {
+	if answer := c.confirmRestart(ctx); strings.Contains(answer, "restart") {
 		t.Errorf("the answer asks for another restart: %s", answer)
 	}
 	c.wantCompleted(ctx, second)

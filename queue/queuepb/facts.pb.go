@@ -3293,9 +3293,11 @@ func (x *PausePrinter) GetCause() *Cause {
 }
 
 type ResumePrinter struct {
-	state         protoimpl.MessageState `protogen:"open.v1"`
-	Name          string                 `protobuf:"bytes,1,opt,name=name,proto3" json:"name,omitempty"`
-	Cause         *Cause                 `protobuf:"bytes,2,opt,name=cause,proto3" json:"cause,omitempty"`
+	state protoimpl.MessageState `protogen:"open.v1"`
+	Name  string                 `protobuf:"bytes,1,opt,name=name,proto3" json:"name,omitempty"`
+	Cause *Cause                 `protobuf:"bytes,2,opt,name=cause,proto3" json:"cause,omitempty"`
+	// If set, a pause does not end. Instead, a person confirms that they have restarted the device with this awaits_restart.
+	Restarted     uint64 `protobuf:"varint,3,opt,name=restarted,proto3" json:"restarted,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -3342,6 +3344,13 @@ func (x *ResumePrinter) GetCause() *Cause {
 		return x.Cause
 	}
 	return nil
+}
+
+func (x *ResumePrinter) GetRestarted() uint64 {
+	if x != nil {
+		return x.Restarted
+	}
+	return 0
 }
 
 // AdoptPrinter accepts whatever identity and cluster the printer's devices answer with next.
@@ -4132,10 +4141,11 @@ const file_facts_proto_rawDesc = "" +
 	"\tcondition\x18\x03 \x01(\v2\x1d.printq.queue.v1.PreconditionR\tcondition\"P\n" +
 	"\fPausePrinter\x12\x12\n" +
 	"\x04name\x18\x01 \x01(\tR\x04name\x12,\n" +
-	"\x05cause\x18\x02 \x01(\v2\x16.printq.queue.v1.CauseR\x05cause\"Q\n" +
+	"\x05cause\x18\x02 \x01(\v2\x16.printq.queue.v1.CauseR\x05cause\"o\n" +
 	"\rResumePrinter\x12\x12\n" +
 	"\x04name\x18\x01 \x01(\tR\x04name\x12,\n" +
-	"\x05cause\x18\x02 \x01(\v2\x16.printq.queue.v1.CauseR\x05cause\"P\n" +
+	"\x05cause\x18\x02 \x01(\v2\x16.printq.queue.v1.CauseR\x05cause\x12\x1c\n" +
+	"\trestarted\x18\x03 \x01(\x04R\trestarted\"P\n" +
 	"\fAdoptPrinter\x12\x12\n" +
 	"\x04name\x18\x01 \x01(\tR\x04name\x12,\n" +
 	"\x05cause\x18\x02 \x01(\v2\x16.printq.queue.v1.CauseR\x05cause\"W\n" +

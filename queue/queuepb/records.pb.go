@@ -3500,6 +3500,8 @@ type RemovedDevice struct {
 	// As in Device, if the record is that of a torn file: device. Its identity is then "torn:", the member, ":" and the endpoint.
 	TornBytes     uint64 `protobuf:"varint,3,opt,name=torn_bytes,json=tornBytes,proto3" json:"torn_bytes,omitempty"`
 	TornFormat    string `protobuf:"bytes,4,opt,name=torn_format,json=tornFormat,proto3" json:"torn_format,omitempty"`
+	Uri           string `protobuf:"bytes,5,opt,name=uri,proto3" json:"uri,omitempty"`
+	Address       string `protobuf:"bytes,6,opt,name=address,proto3" json:"address,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -3558,6 +3560,20 @@ func (x *RemovedDevice) GetTornBytes() uint64 {
 func (x *RemovedDevice) GetTornFormat() string {
 	if x != nil {
 		return x.TornFormat
+	}
+	return ""
+}
+
+func (x *RemovedDevice) GetUri() string {
+	if x != nil {
+		return x.Uri
+	}
+	return ""
+}
+
+func (x *RemovedDevice) GetAddress() string {
+	if x != nil {
+		return x.Address
 	}
 	return ""
 }
@@ -4714,14 +4730,16 @@ const file_records_proto_rawDesc = "" +
 	"\blast_job\x18\x01 \x01(\x04R\alastJob\x12\x19\n" +
 	"\bnext_job\x18\x02 \x01(\x04R\anextJob\x12\x19\n" +
 	"\blast_seq\x18\x03 \x01(\x04R\alastSeq\x12\x19\n" +
-	"\bnext_seq\x18\x04 \x01(\x04R\anextSeq\"\x85\x01\n" +
+	"\bnext_seq\x18\x04 \x01(\x04R\anextSeq\"\xb1\x01\n" +
 	"\rRemovedDevice\x12\x1a\n" +
 	"\bidentity\x18\x01 \x01(\tR\bidentity\x12\x18\n" +
 	"\aattempt\x18\x02 \x01(\x04R\aattempt\x12\x1d\n" +
 	"\n" +
 	"torn_bytes\x18\x03 \x01(\x04R\ttornBytes\x12\x1f\n" +
 	"\vtorn_format\x18\x04 \x01(\tR\n" +
-	"tornFormat\"\x93\x01\n" +
+	"tornFormat\x12\x10\n" +
+	"\x03uri\x18\x05 \x01(\tR\x03uri\x12\x18\n" +
+	"\aaddress\x18\x06 \x01(\tR\aaddress\"\x93\x01\n" +
 	"\x06Upload\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\fR\x02id\x12/\n" +
 	"\x06chunks\x18\x02 \x03(\v2\x17.printq.queue.v1.ExtentR\x06chunks\x12\x14\n" +

@@ -209,7 +209,7 @@ const change = (p, verb, body) => post(`/v1/printers/${p.name}/${verb}`, body);
 export const pause = (p) => attempt("paused", () => change(p, "pause"), {
   text: `${printerName(p)} is paused. ${p.processing ? "It finishes its job first." : "Its jobs wait."}`, back: ["Resume", () => resume(p)],
 });
-export const resume = (p) => attempt("changed", () => change(p, "resume"), { text: `${printerName(p)} ${p.reason === "restart-needed" && !p.paused ? "can print again" : "is no longer paused"}${isAway(p) ? ", but does not answer" : ""}.` });
+export const resume = (p) => attempt("changed", () => change(p, "resume"), { text: `${printerName(p)} is no longer paused${isAway(p) ? ", but does not answer" : ""}.` });
 
 /** What an administrator has to know before a printer goes on that is not the one that the servers remember; undefined: it is. */
 export const strangeness = (p) => ({

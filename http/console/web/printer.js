@@ -10,7 +10,7 @@ import { Key, linkOf, NextStep, Progress, State } from "./jobs.js";
 import { AskLanguage, withoutLanguage } from "./language.js";
 import { isSilent, needOf, troubleFor } from "./needs.js";
 import { outageInWords } from "./outages.js";
-import { PauseNotice } from "./pause-notice.js";
+import { PauseNotice, RestartNotice } from "./pause-notice.js";
 import { placeIn } from "./progress.js";
 import { checkInWords, promiseOf } from "./promises.js";
 import { isRedirected } from "./redirect.js";
@@ -32,15 +32,15 @@ export function Printer({ id }) {
   const { data } = useFetched(p && `/v1/jobs?printer=${path}&state=pending,held,processing,stopped&limit=100`);
   const { data: settings } = useFetched(p && `/v1/printers/${path}`);
   if (!p) return html`<div class="head"><div><h1>There is no printer ${isolate(name)}</h1><p><a href="#/">All printers</a></p></div></div>`;
-  const operates = may("operate", name), resumable = p.paused || settings?.status?.some((d) => d.reason === "restart-needed");
+  const operates = may("operate", name);
   return html`<div class="head">
       <div><h1>${nameBesidePlace(p)}</h1><p>${[p.location, summary(p)].filter(Boolean).join(". ")}.</p></div>
       <div class="btns">${may("submit", name) && html`<button class="btn" type="button" onClick=${() => testPage(p)}>Print a test page</button>`}
         ${strangeness(p) && may("admin", p.to_adopt ?? name) && html`<button class="btn" type="button" onClick=${() => adopt(p)}>Adopt the printer</button>`}
-        ${operates && html`<button class="btn" type="button" onClick=${() => (resumable ? resume(p) : pause(p))}>${resumable ? "Resume" : "Pause"}</button>`}
+        ${operates && html`<button class="btn" type="button" onClick=${() => (p.paused ? resume(p) : pause(p))}>${p.paused ? "Resume" : "Pause"}</button>`}
         <${RedirectButton} p=${p}/></div>
     </div>
-    <${PauseNotice} p=${p}/><${Advice} p=${p} devices=${settings?.status}/><${Language} settings=${settings}/><${RouteNotice} p=${p} warnings=${settings?.warnings}/>
+    <${PauseNotice} p=${p}/><${Advice} p=${p} devices=${settings?.status}/><${RestartNotice} p=${p} devices=${settings?.status}/><${Language} settings=${settings}/><${RouteNotice} p=${p} warnings=${settings?.warnings}/>
     <div class="with-side"><div>
       <section aria-label="Queue"><${Now} p=${p}/>${data && html`<${Queue} jobs=${data.jobs} following=${p.jobs?.slice(1) ?? []}/>`}
         ${data?.cursor && html`<p class="note">These are the newest ${data.jobs.length}. Older ones print first: see <a href="#/jobs">Jobs</a>.</p>`}</section>
@@ -69,7 +69,7 @@ function Advice({ p, devices = [] }) {
   if (p.waits_for_site) return html`<ul class="rows neighbours"><li><b><mark>${outageInWords(p.waits_for_site)}</mark></b><span>${siteRemedy(p.waits_for_site.state)}</span></li></ul>`;
   const silent = isAway(p) && devices.length > 0 && devices.every((d) => !d.class);
   const blocked = p.reason === "reserved-for-job";
-  if (!silent && !blocked && (p.state !== "stopped" || p.paused || p.paused_by)) return null;
+  if (!silent && !blocked && (p.state !== "stopped" || p.paused || p.paused_by || p.reason === "restart-needed" && devices.some((d) => d.awaits_restart))) return null;
   const [what, remedy] = troubleFor({ ...p, never_answered: silent }), kind = silent && kindOf(devices[0].uri);
   return html`<ul class="rows neighbours"><li><b>${silent ? html`<mark>Does not answer</mark>` : blocked ? html`<a href=${`#/jobs/${p.waits_for}`}><mark>${what}</mark></a>` : html`<mark>${what}</mark>`}</b>
     <span>${remedy}${kind && html`<span class="note">It is set up as “${kind}”.${may("admin", p.name) && " If it is another type, change Connection below."}</span>`}</span></li></ul>`;

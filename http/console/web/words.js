@@ -129,7 +129,7 @@ const troubles = {
   "output-area-full": ["output", resumesWhen("take the printed label or pages")],
   paused: ["paused", resumesWhen("press the printer’s Pause button")],
   offline: ["offline", resumesWhen("press the printer’s Online button")],
-  "restart-needed": ["restart", "A job was cut off. Let the printer finish, turn it off and on, and choose Resume on its page."],
+  "restart-needed": ["restart", "A job was cut off. Let the printer finish, turn it off and on, and confirm the restart on its page."],
   "timed-out": away, "connecting-to-device": away, shutdown: away,
   "reserved-for-job": ["reserved", "That job is partly printed. Finish it, cancel it, or let the others go first."],
   "history-lost": ["admin", "It has printed pages that the cluster has no record of."],

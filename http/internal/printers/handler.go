@@ -44,7 +44,7 @@ func (h *Handler) Routes() []call.Route {
 		{Methods: "POST", Path: "/v1/printers:check", Handle: h.checkPrinters},
 		{Methods: "POST", Path: "/v1/printers:detect", Handle: h.detectPrinter},
 		{Methods: "POST", Path: "/v1/printers/{printer}/pause", Handle: h.printerAction(command.Pause)},
-		{Methods: "POST", Path: "/v1/printers/{printer}/resume", Handle: h.printerAction(command.Resume)},
+		{Methods: "POST", Path: "/v1/printers/{printer}/resume", Handle: h.resumePrinter},
 		{Methods: "POST", Path: "/v1/printers/{printer}/redirect", Handle: h.redirect},
 		{Methods: "POST", Path: "/v1/printers/{printer}/promote", Handle: h.printerAction(promote)},
 		{Methods: "POST", Path: "/v1/printers/{printer}/adopt", Handle: h.printerAction(command.Adopt)},

@@ -128,6 +128,15 @@ func (h *Handler) printerAction(command func(name string, cause *queuepb.Cause) 
 	}
 }
 
+func (h *Handler) resumePrinter(w *call.Response, r *nethttp.Request) error {
+	var body api.Resume
+	return h.actPrinter(w, r, &body, &body.Cause, func(name string, c *queuepb.Cause) (*queuepb.Command, error) {
+		return &queuepb.Command{Body: &queuepb.Command_ResumePrinter{
+			ResumePrinter: &queuepb.ResumePrinter{Name: name, Restarted: body.Restarted, Cause: c},
+		}}, nil
+	})
+}
+
 // maxDescription is the longest text that IPP allows for printer-info and printer-location (RFC 8011 §5.4.6, §5.4.5).
 const maxDescription = 127
 

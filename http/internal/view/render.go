@@ -215,7 +215,7 @@ func unchecked(d *queue.Device) bool { return !d.Known && d.Reason == "" && d.Co
 func deviceOf(d *queue.Device) api.Device {
 	device := api.Device{
 		ID: d.Id, URI: d.Uri, Site: queue.SiteOf(d.Uri), Token: tokenOf(d.Token), Resumed: d.Resumed, Identity: d.Identity, Epoch: d.Epoch,
-		Job: d.Job, Attempt: d.Attempt, Printed: d.Progress, Recovering: Recovering(d),
+		Job: d.Job, Attempt: d.Attempt, Printed: d.Progress, Recovering: Recovering(d), AwaitsRestart: d.AwaitsRestart,
 		Reason: d.Reason, Detail: d.Detail, Stopped: d.Stopped, About: d.About, Formats: d.Formats, Remote: d.Remote, WaitsFor: d.WaitsFor,
 	}
 	device.Model, device.Condition = modelOf(d.About), deviceConditionOf(d.Condition)

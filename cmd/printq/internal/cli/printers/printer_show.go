@@ -59,6 +59,9 @@ func printerFacts(w io.Writer, p *api.Printer) {
 	for i := range p.Status {
 		fmt.Fprintln(w)
 		deviceFacts(w, &p.Status[i])
+		if step := restartStep(p, &p.Status[i]); step != Cure(p) {
+			cli.Fact(w, "next step", step)
+		}
 		cli.Fact(w, "checked", lastCheck(p, &p.Status[i]))
 		cli.Fact(w, "advice", countAdvice(p, &p.Status[i]))
 	}

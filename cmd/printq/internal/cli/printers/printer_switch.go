@@ -18,7 +18,7 @@ import (
 
 // newPrinterSwitchCmd makes pause, resume, reject or accept, which take several printers.
 func newPrinterSwitchCmd(a *cli.App, verb, short string) *cobra.Command {
-	var cause api.Cause
+	var body api.Resume // only resume sets more than the cause
 	var key string
 	pausing := verb == "pause" || verb == "resume"
 	cmd := &cobra.Command{
@@ -36,7 +36,7 @@ func newPrinterSwitchCmd(a *cli.App, verb, short string) *cobra.Command {
 			if pausing {
 				r.Key = cmp.Or(key, rand.Text()) // each printer keeps its own keys
 			}
-			if err = c.Call(ctx, r, cause, &p); err == nil && !pausing {
+			if err = c.Call(ctx, r, body, &p); err == nil && !pausing {
 				changes = append(changes, change{&p, []string{"accepting"}})
 			}
 			return p, err
@@ -50,7 +50,10 @@ func newPrinterSwitchCmd(a *cli.App, verb, short string) *cobra.Command {
 	if pausing {
 		cli.KeyFlag(cmd, &key)
 	}
-	a.CauseFlags(cmd, &cause)
+	a.CauseFlags(cmd, &body.Cause)
+	if verb == "resume" {
+		cmd.Flags().Uint64Var(&body.Restarted, "restarted", 0, "instead of ending a pause, confirm that you have turned a device off and on; printq printer show gives the `NUMBER`")
+	}
 	if verb == "pause" {
 		cmd.Flag("why").Usage = "record `REASON` in the audit log, and show it to everyone who can see the printer"
 	}

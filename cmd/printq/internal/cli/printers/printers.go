@@ -85,14 +85,24 @@ func Cure(p *api.Printer) string {
 		return ""
 	case p.PrintsAt != "" && queue.Trouble(p.Reason) == "":
 		return ""
+	case p.Reason == queue.RestartNeeded && p.PrintsAt == "" && len(p.Status) == 1:
+		return restartStep(p, &p.Status[0])
 	case p.Reason == queue.RestartNeeded:
-		return queue.Cure(p.Reason, "") + ": printq printer resume " + cmp.Or(p.PrintsAt, p.Name)
+		return "see which device to restart: printq printer show " + cmp.Or(p.PrintsAt, p.Name)
 	}
 	detail := ""
 	if at := slices.IndexFunc(p.Status, func(d api.Device) bool { return d.Reason == p.Reason }); at >= 0 {
 		detail = p.Status[at].Detail
 	}
 	return queue.Cure(p.Reason, detail)
+}
+
+// restartStep says how to restart a device. It is empty unless the device has asked for that.
+func restartStep(p *api.Printer, d *api.Device) string {
+	if d.AwaitsRestart == 0 {
+		return ""
+	}
+	return fmt.Sprintf("%s: printq printer resume %s --restarted %d", queue.Cure(queue.RestartNeeded, ""), p.Name, d.AwaitsRestart)
 }
 
 // StoppedWhy says why a printer begins no job, or else gives its notice.

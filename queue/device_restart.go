@@ -1,0 +1,94 @@
+package queue
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+
+	"printq/internal/device/winpath"
+	"printq/queue/queuepb"
+)
+
+// A printer at a USB or serial port keeps the part of a job that was cut off. This file remembers such a job when its device is
+// removed, and handles the restart that a printer of unknown language needs.
+
+// RestartNeeded is the reason of a device at a port that may hold a part of a job, in a language that printq cannot reset.
+const RestartNeeded = "restart-needed"
+
+// noteRestartNeeded numbers a device's request for a restart. A report that arrives after the confirmation is not a new request.
+func (t *transition) noteRestartNeeded(d *device) {
+	if d.AwaitsRestart == 0 && d.Reason == RestartNeeded && d.TornFormat != "" {
+		d.AwaitsRestart = t.entry.Index
+	}
+}
+
+// confirmRestart records that a person has restarted a device. The number of the request keeps a late or repeated confirmation from
+// applying to another device, or to a later job.
+func (t *transition) confirmRestart(m *queuepb.ResumePrinter) error {
+	p := t.printers[m.Name]
+	if p == nil {
+		return refuse("no-printer", m.Name)
+	}
+	i := slices.IndexFunc(p.devices, func(d *device) bool { return d.AwaitsRestart == m.Restarted })
+	if i < 0 {
+		return refuse("no-restart-request", p.Name, m.Restarted)
+	}
+	d := p.devices[i]
+	d.clearTorn()
+	t.deviceChanged(d)
+	t.writePrinterLine("printer-resumed", p, m.Cause)
+	if d.Reason == RestartNeeded { // at once, or the person might restart the printer again during the next job
+		t.setReason(d, "", "")
+	}
+	return nil
+}
+
+// withdrawRestart drops the request of a device whose URI has changed. The device asks again unless the URI now names the language.
+func (d *device) withdrawRestart() {
+	if d.AwaitsRestart = 0; d.Reason == RestartNeeded {
+		d.Reason, d.Detail = "", ""
+	}
+}
+
+func (d *device) isFile() bool { return strings.HasPrefix(strings.ToLower(d.Uri), "file:") }
+
+// tornKey stands in for the identity of a port in removedDevices.
+func (d *device) tornKey() string { return "torn:" + d.address.member + ":" + d.address.endpoint }
+
+// keepTorn remembers the torn job of a port that is removed.
+func (t *transition) keepTorn(d *device) {
+	if t.version >= OwnerVersion && d.Torn && d.isFile() {
+		r := t.keepRemovedDevice(d.tornKey(), 0) // without an attempt, it never displaces the record of a fence
+		r.TornBytes, r.TornFormat, r.Uri, r.Address = d.TornBytes, d.TornFormat, d.Uri, d.Address
+	}
+}
+
+// inheritTorn gives a device the torn jobs of removed devices at its port. It runs when the device answers, because only the answer
+// says where a link leads.
+func (t *transition) inheritTorn(d *device) {
+	if t.version < OwnerVersion || !d.isFile() {
+		return
+	}
+	var found []string
+	for key, r := range t.removedDevices {
+		if key == d.tornKey() || r.Uri != "" && d.hasPortOf(r) {
+			found = append(found, key)
+		}
+	}
+	slices.Sort(found)
+	for _, key := range found {
+		r := t.removedDevices[key]
+		d.Torn, d.TornBytes, d.TornFormat = true, max(d.TornBytes, r.TornBytes), cmp.Or(d.TornFormat, r.TornFormat)
+		if r.TornFormat != "" && r.TornFormat != d.TornFormat {
+			d.TornFormat = formatUnknown
+		}
+		t.eraseRemovedDevice(key)
+	}
+}
+
+// hasPortOf reports whether a removed device had the same path as d on the same computer, or a path that led to the same port.
+func (d *device) hasPortOf(r *removedDevice) bool {
+	at, _ := addressOf(r.Uri) // it was valid when the device was added
+	samePort := r.Address != "" && r.Address == d.Address || winpath.Overlap(winpath.OfURI(r.Address), winpath.OfURI(d.Address))
+	return at.site == d.address.site && at.sharesMember(d.address) && (samePort || at.endpoint == d.address.endpoint)
+}
