@@ -66,6 +66,7 @@ type Conn struct {
 	err     error      // the first that the driver has returned before Close
 	sentAt  time.Time  // when the line will have carried all completed writes
 	checked time.Time  // when sentAt was last updated
+	wrote   bool       // a write has completed
 	discard bool
 }
 
@@ -193,7 +194,7 @@ func (c *Conn) write(block []byte, done chan<- struct{}) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	backlog := max(time.Until(c.sentAt), 0) + time.Duration(len(block))*c.byteTime
-	c.writing, c.checked = 0, time.Now()
+	c.writing, c.wrote, c.checked = 0, true, time.Now()
 	c.sentAt = c.checked.Add(min(backlog, adapterTime))
 }
 
@@ -221,6 +222,9 @@ func (c *Conn) Unacknowledged() (int, error) {
 	}
 	if left := c.sentAt.Sub(now); left > 0 {
 		queued += int((left + c.byteTime - 1) / c.byteTime)
+	}
+	if stopped && c.WriteOnly() && c.wrote { // closing the port would forget an XOFF, and the next job would overrun the printer
+		queued = max(queued, 1)
 	}
 	c.checked, c.err = now, cmp.Or(c.err, lost(err))
 	return c.writing + queued, c.err

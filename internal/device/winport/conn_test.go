@@ -159,6 +159,29 @@ func TestBytesOnTheirWayAreUnacknowledged(t *testing.T) {
 	})
 }
 
+func TestStoppedLineKeepsTheJobOfASilentPrinter(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		line, printer := net.Pipe()
+		go io.Copy(io.Discard, printer)
+		d := &fakeDriver{line: line}
+		c := newConn(new(Shared), d, 9600, false)
+		defer c.Close()
+		expect := func(stopped bool, want int) {
+			t.Helper()
+			d.stopped = stopped
+			time.Sleep(2 * adapterTime)
+			if n, err := c.Unacknowledged(); n != want || err != nil {
+				t.Errorf("got %d, %v; want %d", n, err, want)
+			}
+		}
+		expect(true, 0)
+		writeBriefly(t, c, make([]byte, 100))
+		expect(false, 0)
+		expect(true, 1)
+		expect(false, 0)
+	})
+}
+
 func TestReservedPortIsClosedOnlyAfterAFailure(t *testing.T) {
 	for _, unplugged := range []bool{false, true} {
 		withPort(t, func(t *testing.T, c *Conn, d *fakeDriver, _ net.Conn) {
