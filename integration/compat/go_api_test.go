@@ -40,6 +40,7 @@ var decided = []string{
 	"./integration/emulator.USBPort",
 	"./printer/stream.RemoteFile",
 	"./printer/stream.(*Device).EndLingering",
+	"./printer/stream.(*Device).Lingering",
 	"./printer/document.PageTracker",
 	"./integration/emulator.StarCut",
 	"./integration/emulator.StarMCPrint3",

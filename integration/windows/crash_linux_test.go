@@ -3,8 +3,11 @@ package windows
 import (
 	"context"
 	"fmt"
+	"io"
+	"net"
 	"net/http"
 	"strings"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -42,4 +45,60 @@ func TestCrashDoubtsSentLabels(t *testing.T) {
 	if j.InDoubt == nil || !strings.Contains(fmt.Sprint(j.Warnings), "pages-dropped") {
 		t.Errorf("the doubt is %+v, with the warnings %v", j.InDoubt, j.Warnings)
 	}
+}
+
+// The release of a held job continues after the labels that were sent, so the hold must not end while a crash could destroy them.
+func TestHoldWaitsUntilThePrinterCloses(t *testing.T) {
+	t.Parallel()
+	till := wine.New(t)
+	ctx := harness.Within(t, 2*time.Minute)
+	c := checkout{Cluster: harness.StartSingle(ctx, t)}
+	a := siteagent.New(c.Cluster, till, "shop", "--device-net", "127.0.0.1").Enroll(ctx)
+	address, open := listenWithoutClosing(t)
+	c.mustAddPrinter(ctx, "till", "socket://"+address+"?speaks=zpl")
+	for _, crash := range []bool{false, true} {
+		d := &harness.Document{Printer: "till", Key: fmt.Sprint(crash), Copies: 100, Data: harness.InMemory([]byte("^XA^FDlabel^FS^XZ"))}
+		d.Pages = []harness.Body{d.Data}
+		c.MustSubmit(ctx, c.Client, d)
+		c.await(ctx, sale{job: d.Job}, func(j *api.Job) bool { return j.Printed > 0 })
+		if err := c.Client.Call(ctx, http.MethodPost, fmt.Sprintf("/v1/jobs/%d/hold", d.Job), nil, nil); err != nil {
+			t.Fatal(err)
+		}
+		harness.Until(ctx, t, "the agent has closed its side", func() bool { return open.Load() != nil })
+		if crash {
+			a.Kill()
+			if err := a.Start(); err != nil {
+				t.Fatal(err)
+			}
+		}
+		harness.Sleep(ctx, 2*time.Second) // so that the socket closes in the background
+		open.Swap(nil).Close()
+		if j := awaitState(ctx, c.Cluster, d.Job, "held"); (j.InDoubt != nil) != crash {
+			t.Errorf("crash %t: the doubt is %+v, with the warnings %v", crash, j.InDoubt, j.Warnings)
+		}
+	}
+}
+
+// listenWithoutClosing is a printer that leaves it to the test to close the connection of a job.
+func listenWithoutClosing(t *testing.T) (address string, open *atomic.Pointer[net.TCPConn]) {
+	l, err := net.ListenTCP("tcp", &net.TCPAddr{IP: net.IPv4(127, 0, 0, 1)})
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(func() { l.Close() })
+	open = new(atomic.Pointer[net.TCPConn])
+	go func() {
+		for {
+			conn, err := l.AcceptTCP()
+			if err != nil {
+				return
+			}
+			if n, _ := io.Copy(io.Discard, conn); n == 0 {
+				conn.Close()
+			} else {
+				open.Store(conn)
+			}
+		}
+	}()
+	return l.Addr().String(), open
 }

@@ -238,6 +238,9 @@ func (s *Server) close(ctx context.Context, c Close) (*State, error) {
 	if err := f.Close(c.Token.queue(), c.Attempt); err != nil {
 		return nil, err
 	}
+	if err := s.releaseExposed(c); err != nil {
+		return nil, err
+	}
 	s.shelf.clear(c.Attempt)
 	before := r
 	if f.Mark.Closed {

@@ -2,6 +2,7 @@ package head
 
 import (
 	"printq/internal/device/uri"
+	"printq/printer/internal/motion"
 	"printq/printer/internal/risk"
 )
 
@@ -14,6 +15,28 @@ func (r *record) exposedToReset() bool {
 	silent := uri.Scheme(a.URI) == "socket" && !a.Reports && r.riskKind() != risk.Confirming
 	midway := r.Mark.Page > 0 && !r.Mark.Closed
 	return crashResets && silent && midway && r.Mark != r.Rested
+}
+
+// A lingerer closes its sockets in the background, as stream.Device does.
+type lingerer interface {
+	Lingering() bool
+	EndLingering()
+}
+
+// releaseExposed returns an error until the connection to such a printer has ended. A held or moved job continues after the pages
+// that were sent, and a crash no longer puts them in doubt once their attempt is closed. The caller holds mu.
+func (s *Server) releaseExposed(c Close) error {
+	p, ok := s.printer.(lingerer)
+	if r := &s.store.record; !ok || c.Discard && !c.Hold || r.Mark.Attempt != c.Attempt || !r.exposedToReset() {
+		return nil
+	}
+	if s.printing.TryLock() {
+		defer s.printing.Unlock()
+		if s.ready, _ = (readiness{}), s.printer.Release(); !p.Lingering() { // what it has taken is recorded
+			return nil
+		}
+	}
+	return motion.Underway{Err: s.waitsFor("the printer has not read all pages yet")}
 }
 
 // noteReleased records that the printer's connection was closed in order, which is certain only after EndLingering.

@@ -168,7 +168,7 @@ func (s *Server) Close() error {
 	s.printing.Lock()
 	defer s.printing.Unlock()
 	err := s.printer.Release()
-	if p, ok := s.printer.(interface{ EndLingering() }); ok && crashResets {
+	if p, ok := s.printer.(lingerer); ok && crashResets {
 		p.EndLingering()
 	}
 	s.mu.Lock()

@@ -31,7 +31,8 @@ func (c *connection) abort() {
 // the next job and a handover must not depend on a printer that never closes.
 func (d *Device) close(c *connection) { d.closeWithin(context.Background(), c, false) }
 
-// closeWithin is like close. With complete, it waits for the end of a socket's connection until ctx ends, and leaves nothing open.
+// closeWithin is like close. If complete is set, it leaves nothing open: it waits until the printer closes its side or times out,
+// or until ctx ends.
 func (d *Device) closeWithin(ctx context.Context, c *connection, complete bool) {
 	close(c.closing)
 	half, ok := c.conn.(interface{ CloseWrite() error })
@@ -60,6 +61,9 @@ func (d *Device) closeWithin(ctx context.Context, c *connection, complete bool) 
 		c.end()
 	}
 }
+
+// Lingering reports whether a socket is open in the background, and the printer is expected to close it.
+func (d *Device) Lingering() bool { return d.socket && !d.o.noWaitEOF && len(d.lingering) > 0 }
 
 // EndLingering closes the sockets that Release has left open in the background, and lets no further socket stay open.
 // Call it before the process exits on Windows, which would reset them.
