@@ -62,7 +62,7 @@ func (p *planner) propose(d decision, command *queuepb.Command) {
 
 // report proposes to record what the device waits for, if that has changed.
 func (p *planner) report() {
-	if p.drive.AwaitsRestart && p.idle() && !queue.Blocking(p.trouble.reason) { // only a job would find that out again
+	if p.drive.AwaitsRestart && p.idle() && !queue.Blocking(p.trouble.reason) { // keep the alarm, because an idle device cannot detect this state
 		p.trouble = trouble{reason: queue.RestartNeeded}
 	}
 	p.outdated = p.outdated && p.trouble == trouble{} && p.drive.Reason != ""

@@ -53,8 +53,8 @@ func (s *sending) abandoned() bool {
 // overdue reports whether an abandoned document has had its time to end by itself.
 func (s *sending) overdue() bool { return time.Since(s.stopped) > stopTimeout }
 
-// mayCutOff reports whether an abandoned document may end inside a command. A single page is finished instead. So is the job of an
-// older cluster, which does not record what the printer needs before the next job.
+// mayCutOff reports whether an abandoned document may end inside a command. A document of one page is always finished.
+// Before cluster version 14, every document is finished, because the log cannot record which reset the printer needs.
 func (s *sending) mayCutOff() bool {
 	j := &s.w.Job
 	return s.atPort && s.overdue() && j.Pages != 1 && j.Sides == 0 && j.KeepsTorn
@@ -187,7 +187,8 @@ func (inPages) stop(s *sending, number int, last []byte) error {
 	return s.stopAfter(number, slices.Concat(last, reset))
 }
 
-// inOther ends a document for a Brother QL after a label, and any other document wherever it is. See port_reset.go for the next job.
+// inOther is the position in a document of any other format. A document for a Brother QL stops after a label. Other documents stop at
+// any byte, and the printer is reset before the next job (see port_reset.go).
 type inOther struct{ *ql.Scanner }
 
 func (at inOther) advance(p []byte) { at.Scan(p) }

@@ -45,7 +45,7 @@ func unacknowledged(conn Conn) (n int, known bool, err error) {
 	}
 	err = control(tcp, func(fd int) error {
 		switch info, unsupported := tcpInfoOf(windows.Handle(fd)); {
-		case unsupported != nil: // before Windows 10, version 1703, only an empty send shows a reset that follows the printer's close
+		case unsupported != nil: // without SIO_TCP_INFO, only an empty send shows a reset that follows the printer's close
 			if _, err := tcp.send([]byte{}); sockerr.Reset(err) {
 				return fmt.Errorf("the connection is lost: %w", err)
 			}

@@ -45,7 +45,7 @@ func (d *Device) mayHoldOthersLabels() bool {
 
 // errOthersLabels does not have the printer's own reason, because the usual advice for that would print the unwanted labels.
 var errOthersLabels = &device.Trouble{Reason: "other", Detail: "the printer may hold labels of a stopped job together with labels from another program. " +
-	"To drop them all, turn the printer off and on before you load paper, and then reprint the other program's missing labels. " +
+	"To drop them all, turn the printer off and on before you load paper, press its Pause button if it is then paused, and reprint the other program's missing labels. " +
 	"To print them all, check the paper and press the printer's Pause button, and again if it stops"}
 
 // ignoreOthersPaper removes the evidence that another program could have produced after an interruption: a count that has risen,

@@ -29,7 +29,8 @@ const retryPause = 100 * time.Millisecond
 type Shared struct {
 	// Open opens the port without sharing. baud is 0 unless the port is serial.
 	Open func() (d Driver, baud int, err error)
-	// Undisturbed is cleared whenever the port is opened. The caller sets it to learn whether another program can have printed since.
+	// Undisturbed is cleared whenever the port is opened. If the caller sets it and later finds it still set, the port has stayed
+	// open, so no other program has printed.
 	Undisturbed atomic.Bool
 
 	mu       sync.Mutex // guards what follows

@@ -64,7 +64,7 @@ func (p usbPrinter) nameAmong(all []usbPrinter) string {
 	for _, other := range all {
 		switch otherModel, otherSerial := other.names(); {
 		case other == p, otherModel != byModel:
-		case bySerial == "", otherSerial == "", bySerial == otherSerial:
+		case otherSerial == "", bySerial == otherSerial:
 			// Cheap printers share a serial number. Windows shows it for whichever was turned on first.
 			return p.bySocket()
 		}

@@ -55,7 +55,7 @@ func (s *Service) Protect(dir string, access Access) error {
 		parts |= windows.OWNER_SECURITY_INFORMATION
 	}
 	if err := windows.SetNamedSecurityInfo(dir, windows.SE_FILE_OBJECT, parts, owner, nil, list, nil); err != nil {
-		return fmt.Errorf("close %s to other users: %w", dir, err)
+		return fmt.Errorf("restrict access to %s: %w", dir, err)
 	}
 	return s.checkFolder(dir) // others could write until now
 }

@@ -42,7 +42,7 @@ func locateSiteService() (*siteService, error) {
 	programs, errPrograms := windows.KnownFolderPath(windows.FOLDERID_ProgramFiles, 0)
 	data, errData := windows.KnownFolderPath(windows.FOLDERID_ProgramData, 0)
 	if err := cmp.Or(errPrograms, errData); err != nil {
-		return nil, fmt.Errorf("find the folders of Windows: %w", err)
+		return nil, fmt.Errorf("locate Program Files and ProgramData: %w", err)
 	}
 	files := &cli.Installation{Config: filepath.Join(data, "printq", "site.toml"), Data: filepath.Join(data, "printq", "site")}
 	return &siteService{files: files, Service: winservice.Service{
