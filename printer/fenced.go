@@ -62,6 +62,7 @@ func (c *Core) closing(attempt uint64) device.Closing {
 	w := findWork(c.drive, attempt)
 	ended := w == nil
 	return device.Closing{
-		Token: c.drive.Token, Epoch: c.drive.Epoch, Attempt: attempt, Discard: ended || c.unwanted(), Force: ended, Hold: !ended && w.Holding,
+		Token: c.drive.Token, Epoch: c.drive.Epoch, Attempt: attempt, Discard: ended || c.unwanted(), Force: ended,
+		Hold: !ended && w.Holding, Move: !ended && w.Moving,
 	}
 }

@@ -40,6 +40,8 @@ var decided = []string{
 	"./integration/emulator.USBPort",
 	"./printer/stream.RemoteFile",
 	"./printer/stream.(*Device).EndLingering",
+	"./printer/device.Closing.Move",
+	"./printer/head.Close.Move",
 	"./printer/stream.(*Device).Lingering",
 	"./printer/document.PageTracker",
 	"./integration/emulator.StarCut",

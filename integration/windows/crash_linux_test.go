@@ -47,7 +47,7 @@ func TestCrashDoubtsSentLabels(t *testing.T) {
 	}
 }
 
-// The release of a held job continues after the labels that were sent, so the hold must not end while a crash could destroy them.
+// A held or moved job continues after the labels that were sent, so its attempt must not end while a crash could destroy them.
 func TestHoldWaitsUntilThePrinterCloses(t *testing.T) {
 	t.Parallel()
 	till := wine.New(t)
@@ -56,26 +56,33 @@ func TestHoldWaitsUntilThePrinterCloses(t *testing.T) {
 	a := siteagent.New(c.Cluster, till, "shop", "--device-net", "127.0.0.1").Enroll(ctx)
 	address, open := listenWithoutClosing(t)
 	c.mustAddPrinter(ctx, "till", "socket://"+address+"?speaks=zpl")
-	for _, crash := range []bool{false, true} {
-		d := &harness.Document{Printer: "till", Key: fmt.Sprint(crash), Copies: 100, Data: harness.InMemory([]byte("^XA^FDlabel^FS^XZ"))}
+	c.mustAddPrinter(ctx, "spare", "file:COM40?speaks=zpl")
+	c.run(ctx, "printer", "pause", "spare")
+	for _, step := range []struct {
+		action string
+		body   any
+		crash  bool
+	}{{"hold", nil, false}, {"hold", nil, true}, {"move", map[string]string{"printer": "spare"}, true}} {
+		d := &harness.Document{Printer: "till", Key: fmt.Sprint(step.action, step.crash), Copies: 100, Data: harness.InMemory([]byte("^XA^FDlabel^FS^XZ"))}
 		d.Pages = []harness.Body{d.Data}
 		c.MustSubmit(ctx, c.Client, d)
 		c.await(ctx, sale{job: d.Job}, func(j *api.Job) bool { return j.Printed > 0 })
-		if err := c.Client.Call(ctx, http.MethodPost, fmt.Sprintf("/v1/jobs/%d/hold", d.Job), nil, nil); err != nil {
+		if err := c.Client.Call(ctx, http.MethodPost, fmt.Sprintf("/v1/jobs/%d/%s", d.Job, step.action), step.body, nil); err != nil {
 			t.Fatal(err)
 		}
 		harness.Until(ctx, t, "the agent has closed its side", func() bool { return open.Load() != nil })
-		if crash {
+		harness.Sleep(ctx, 3*time.Second) // so that the socket closes in the background
+		if step.crash {
 			a.Kill()
 			if err := a.Start(); err != nil {
 				t.Fatal(err)
 			}
 		}
-		harness.Sleep(ctx, 2*time.Second) // so that the socket closes in the background
 		open.Swap(nil).Close()
-		if j := awaitState(ctx, c.Cluster, d.Job, "held"); (j.InDoubt != nil) != crash {
-			t.Errorf("crash %t: the doubt is %+v, with the warnings %v", crash, j.InDoubt, j.Warnings)
+		if j := awaitState(ctx, c.Cluster, d.Job, "held"); (j.InDoubt != nil) != step.crash {
+			t.Errorf("%+v: the doubt is %+v, with the warnings %v", step, j.InDoubt, j.Warnings)
 		}
+		c.cancel(ctx, sale{job: d.Job})
 	}
 }
 

@@ -175,7 +175,7 @@ func (d *Device) noteReturn(ctx context.Context) error {
 // Close implements device.Fenced.
 func (d *Device) Close(ctx context.Context, c device.Closing) (device.Mark, error) {
 	var s State
-	err := d.call(ctx, "/v1/close", Close{tokenOf(c.Token), c.Epoch, c.Attempt, c.Discard, c.Force, c.Hold}, &s)
+	err := d.call(ctx, "/v1/close", Close{tokenOf(c.Token), c.Epoch, c.Attempt, c.Discard, c.Force, c.Hold, c.Move}, &s)
 	return s.Mark.device(), err
 }
 

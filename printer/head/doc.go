@@ -90,10 +90,11 @@ type Close struct {
 	Token   Token  `json:"token"`
 	Epoch   string `json:"epoch"`
 	Attempt uint64 `json:"attempt"`
-	// Discard, Force and Hold are as in device.Closing. A unit that is cut off is unclear. Older heads let it finish.
+	// Discard, Force, Hold and Move are as in device.Closing. A unit that is cut off is unclear. Older heads let it finish.
 	Discard bool `json:"discard,omitempty"`
 	Force   bool `json:"force,omitempty"`
 	Hold    bool `json:"hold,omitempty"`
+	Move    bool `json:"move,omitempty"`
 }
 
 // Unit is the value of the header Printq-Unit of /v1/print, as JSON. See [device.Unit].

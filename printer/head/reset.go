@@ -27,7 +27,8 @@ type lingerer interface {
 // that were sent, and a crash no longer puts them in doubt once their attempt is closed. The caller holds mu.
 func (s *Server) releaseExposed(c Close) error {
 	p, ok := s.printer.(lingerer)
-	if r := &s.store.record; !ok || c.Discard && !c.Hold || r.Mark.Attempt != c.Attempt || !r.exposedToReset() {
+	continues := !c.Discard || c.Hold || c.Move
+	if r := &s.store.record; !ok || !continues || r.Mark.Attempt != c.Attempt || !r.exposedToReset() {
 		return nil
 	}
 	if s.printing.TryLock() {
