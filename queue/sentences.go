@@ -106,7 +106,7 @@ var sentences = map[string]sentence{
 	"too-many-uploads":    {ErrBusy, "%s uploads are open: try again later"},
 	"device-taken":        {ErrState, "%s is a device of printer %s"},
 	"device-busy":         {ErrState, "device %[1]s prints job %[2]s: wait, or first run printq job hold %[2]s. Add --force only if the device is gone and the job does not stop"},
-	"no-restart-request":  {ErrState, "printer %s is not waiting for restart %s, which somebody may have confirmed already: see printq printer show %[1]s"},
+	"no-restart-request":  {ErrState, "printer %s is not waiting for restart %s: somebody may have confirmed it already"},
 	"device-reserved":     {ErrState, "device %s has the first pages of job %s: resolve or cancel that job first, or run printq job step-aside %[2]s"},
 	"printer-busy":        {ErrState, "printer %s has jobs that have not ended (%s): first run printq job cancel --all -p %[1]s, or printq job move --all -p %[1]s --to PRINTER"},
 	"job-subscription":    {ErrState, "subscription %s lasts as long as job %s: it cannot be renewed"},

@@ -143,9 +143,9 @@ func TestConsoleConfirmsOneRestart(t *testing.T) {
 	b.open("#/printers/laser")
 	b.reads("COM4 at shop needs a restart")
 	b.usableAtAnyWidth("restart-needed")
-	b.press("Confirm the restart")
-	b.reads("Have you turned COM3 at shop off and on?")
+	b.choose("Confirm the restart: COM4 at shop")
+	b.reads("Have you restarted the printer on COM4 at shop?")
 	b.choose("Yes, it was restarted")
-	b.reads("not waiting for restart 73")
+	b.reads("not waiting for restart 74")
 	b.savePicture("restart-stale")
 }

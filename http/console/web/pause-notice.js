@@ -32,7 +32,7 @@ export function PauseNotice({ p }) {
 /** @param {Printer} p @param {Device} d */
 const confirmRestart = (p, d) =>
   confirmed({
-    title: `Have you turned ${placeAndSite(d.uri)} off and on?`,
+    title: `Have you restarted the printer on ${placeAndSite(d.uri)}?`,
     text: "If not, the next job may print on the same sheet as the job that was cut off.",
     yes: "Yes, it was restarted",
     done: "changed",
@@ -46,6 +46,6 @@ export function RestartNotice({ p, devices = [] }) {
   return html`<ul class="rows neighbours">${waiting.map(
     (d) => html`<li key=${d.awaits_restart}><b><mark>${placeAndSite(d.uri)} needs a restart</mark></b>
       <span>A job was cut off. Let this printer finish, and then turn it off and on.</span>
-      ${may("operate", p.name) && html`<button class="word" type="button" onClick=${() => confirmRestart(p, d)}>Confirm the restart</button>`}</li>`,
+      ${may("operate", p.name) && html`<button class="word" type="button" aria-label=${`Confirm the restart: ${placeAndSite(d.uri)}`} onClick=${() => confirmRestart(p, d)}>Confirm the restart</button>`}</li>`,
   )}</ul>`;
 }
