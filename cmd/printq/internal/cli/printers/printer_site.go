@@ -75,7 +75,7 @@ func isPortWithoutLanguage(device string) bool {
 	return winpath.IsPort(winpath.OfURI(device)) && !uri.Has(device, "speaks") && !uri.Has(device, "status") && !uri.Has(device, "pjl")
 }
 
-var windowsPortName = regexp.MustCompile(`^(COM|LPT|USB)\d+:?$`)
+var windowsPortName = regexp.MustCompile(`^(LPT|USB)\d+:?$`)
 
 // windowsPortAdvice is for an address that has failed as a host name. It is empty unless the address looks like a Windows port.
 func windowsPortAdvice(address string) string {
