@@ -215,6 +215,7 @@ func (t *transition) recordAnswer(d *device, m *queuepb.Resume) {
 	if !d.Known || d.Learned != m.Learned || !slices.Equal(d.Formats, m.Formats) || !bytes.Equal(d.Capabilities, m.Capabilities) {
 		t.outdateCaches()
 	}
+	newAddress := !d.Known || d.Address != m.Address
 	d.Known, d.Epoch, d.Adopt, d.Stopped, d.Resumed, d.OutOfOrder = true, m.Epoch, false, false, true, false
 	d.Class, d.Skips, d.About, d.Formats, d.Capabilities = m.Class, m.Skips, m.About, m.Formats, m.Capabilities
 	d.Learned, d.Feedback, d.Address = m.Learned, m.Feedback, m.Address
@@ -224,7 +225,9 @@ func (t *transition) recordAnswer(d *device, m *queuepb.Resume) {
 		d.LastAttempt = last
 	}
 	t.eraseRemovedDevice(m.Identity)
-	t.inheritTorn(d)
+	if newAddress {
+		t.inheritTorn(d)
+	}
 	t.reconsider(d.printer)
 	t.deviceChanged(d)
 }

@@ -63,6 +63,7 @@ func (t *transition) noteTorn(d *device, a *queuepb.Attempt) {
 			d.TornFormat = d.tornFormat(a)
 			t.noteRestartNeeded(d)
 		}
+		t.shareTorn(d)
 	case t.version >= OwnerVersion && d.job.isCheck() && a.Outcome != "completed":
 		d.Torn, d.TornBytes = true, max(d.TornBytes, d.mostLacking())
 	case a.Printed > a.From:

@@ -9,8 +9,8 @@ import (
 	"printq/queue/queuepb"
 )
 
-// A printer at a USB or serial port keeps the part of a job that was cut off. This file remembers such a job when its device is
-// removed, and handles the restart that a printer of unknown language needs.
+// A printer at a USB or serial port keeps the part of a job that was cut off. This file passes such a job on to other devices
+// at that port, and handles the restart that a printer of unknown language needs.
 
 // RestartNeeded is the reason of a device at a port that may hold a part of a job, in a language that printq cannot reset.
 const RestartNeeded = "restart-needed"
@@ -63,11 +63,16 @@ func (t *transition) keepTorn(d *device) {
 	}
 }
 
-// inheritTorn gives a device the torn jobs of removed devices at its port. It runs when the device answers, because only the answer
-// says where a link leads.
+// inheritTorn gives a device the torn jobs of other devices at its port, including removed ones. It runs when the device answers at
+// a new address, because only the answer says where a link leads.
 func (t *transition) inheritTorn(d *device) {
 	if t.version < OwnerVersion || !d.isFile() {
 		return
+	}
+	for _, other := range t.twinsOf(d) {
+		if other.Torn {
+			d.addTorn(other.TornBytes, other.TornFormat)
+		}
 	}
 	var found []string
 	for key, r := range t.removedDevices {
@@ -78,10 +83,7 @@ func (t *transition) inheritTorn(d *device) {
 	slices.Sort(found)
 	for _, key := range found {
 		r := t.removedDevices[key]
-		d.Torn, d.TornBytes, d.TornFormat = true, max(d.TornBytes, r.TornBytes), cmp.Or(d.TornFormat, r.TornFormat)
-		if r.TornFormat != "" && r.TornFormat != d.TornFormat {
-			d.TornFormat = formatUnknown
-		}
+		d.addTorn(r.TornBytes, r.TornFormat)
 		t.eraseRemovedDevice(key)
 	}
 }
@@ -91,4 +93,34 @@ func (d *device) hasPortOf(r *removedDevice) bool {
 	at, _ := addressOf(r.Uri) // it was valid when the device was added
 	samePort := r.Address != "" && r.Address == d.Address || winpath.Overlap(winpath.OfURI(r.Address), winpath.OfURI(d.Address))
 	return at.site == d.address.site && at.sharesMember(d.address) && (samePort || at.endpoint == d.address.endpoint)
+}
+
+// shareTorn gives a device's torn job to the other devices of its site that reach the same port through a link.
+func (t *transition) shareTorn(d *device) {
+	if t.version < OwnerVersion || !d.isFile() {
+		return
+	}
+	for _, other := range t.twinsOf(d) {
+		other.addTorn(d.TornBytes, d.TornFormat)
+		t.deviceChanged(other)
+	}
+}
+
+// twinsOf returns the other devices of a site that have answered at the same address as d, oldest first.
+func (s *State) twinsOf(d *device) (twins []*device) {
+	for _, other := range s.atSite[d.address.site] {
+		if other != d && other.Address == d.Address && d.Address != "" {
+			twins = append(twins, other)
+		}
+	}
+	slices.SortFunc(twins, func(a, b *device) int { return cmp.Compare(a.Id, b.Id) })
+	return twins
+}
+
+// addTorn records a job that another device has left in d's printer.
+func (d *device) addTorn(bytes uint64, format string) {
+	d.Torn, d.TornBytes, d.TornFormat = true, max(d.TornBytes, bytes), cmp.Or(d.TornFormat, format)
+	if format != "" && format != d.TornFormat {
+		d.TornFormat = formatUnknown
+	}
 }

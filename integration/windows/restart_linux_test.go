@@ -4,6 +4,8 @@ import (
 	"context"
 	"crypto/rand"
 	"fmt"
+	"os"
+	"os/exec"
 	"path/filepath"
 	"regexp"
 	"strings"
@@ -20,15 +22,20 @@ import (
 // submitUnknown submits a document in a language that printq does not know.
 func (c checkout) submitUnknown(ctx context.Context, size int) sale {
 	c.T.Helper()
+	return c.submitUnknownTo(ctx, "till", size)
+}
+
+func (c checkout) submitUnknownTo(ctx context.Context, printer string, size int) sale {
+	c.T.Helper()
 	data := []byte(strings.Repeat("\x01\x00\x02\x00", size/4))
-	d := &harness.Document{Printer: "till", Name: "unknown", Key: rand.Text(), Copies: 1, Data: harness.InMemory(data)}
+	d := &harness.Document{Printer: printer, Name: "unknown", Key: rand.Text(), Copies: 1, Data: harness.InMemory(data)}
 	d.Pages = []harness.Body{d.Data}
 	c.MustSubmit(ctx, c.Client, d)
 	return sale{d.Job, data}
 }
 
 // cutOffUnknown cancels such a document while the printer reads it slowly.
-func (c checkout) cutOffUnknown(ctx context.Context) {
+func (c checkout) cutOffUnknown(ctx context.Context, beforeCancel ...func()) {
 	c.T.Helper()
 	c.line.limit.Store(1)
 	s := c.submitUnknown(ctx, 250_000)
@@ -38,6 +45,9 @@ func (c checkout) cutOffUnknown(ctx context.Context) {
 			c.line.limit.Add(4000)
 		}
 	}()
+	for _, step := range beforeCancel {
+		step()
+	}
 	c.cancel(ctx, s)
 	c.line.limit.Store(noLimit)
 	harness.Until(ctx, c.T, "the port is released", c.line.released)
@@ -168,4 +178,35 @@ func TestCancelKeepsSentJobsInThePort(t *testing.T) {
 	harness.Until(ctx, t, "the port is released", c.line.released)
 	c.line.limit.Store(noLimit)
 	harness.Until(ctx, t, "the first job has arrived", func() bool { return c.line.received.Load() >= size })
+}
+
+// At a Linux site, two printers may take turns at one port.
+func TestLinkToATornPortNeedsARestart(t *testing.T) {
+	testsize.NeedFull(t, "the cancel takes ten seconds")
+	t.Parallel()
+	ctx := harness.Within(t, time.Minute)
+	c, link := checkout{harness.StartSingle(ctx, t), newSerialLine(t)}, filepath.Join(t.TempDir(), "link")
+	if err := os.Symlink(c.line.path, link); err != nil {
+		t.Fatal(err)
+	}
+	siteagent.New(c.Cluster, linuxComputer{harness.NewLauncher(t)}, "shop", "--device-net", "127.0.0.1", "--device-path", c.line.path, "--device-path", link).Enroll(ctx)
+	c.mustAddPrinter(ctx, "till", "file:"+c.line.path)
+	c.mustAddPrinter(ctx, "link", "file:"+link)
+	c.line.limit.Store(noLimit)
+	c.wantCompleted(ctx, c.submitUnknownTo(ctx, "link", 400))
+	harness.Until(ctx, t, "the printer has that job", func() bool { return c.line.received.CompareAndSwap(400, 0) })
+	var next sale
+	c.cutOffUnknown(ctx, func() { next = c.submitUnknownTo(ctx, "link", 400) })
+	job := c.await(ctx, next, func(j *api.Job) bool { return harness.Ended(j) || strings.Contains(j.Waits, "needs a restart") })
+	if job.State == "completed" {
+		t.Error("the job followed the one that was cut off")
+	}
+}
+
+type linuxComputer struct{ harness.Launcher }
+
+func (linuxComputer) Path(path string) string { return path }
+
+func (linuxComputer) Printq(ctx context.Context, args ...string) *exec.Cmd {
+	return exec.CommandContext(ctx, harness.Program(), args...)
 }

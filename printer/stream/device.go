@@ -135,7 +135,7 @@ const (
 
 // Open implements device.Device.
 func (d *Device) Open(ctx context.Context, o device.Opening) (device.State, error) {
-	if d.keepTurn(o); o.Midway {
+	if d.keepTurn(o.Midway); o.Midway {
 		d.reservePort(true)
 	}
 	if err := d.releaseAfterReports(ctx, o.AwaitsPages()); err != nil {
@@ -163,7 +163,7 @@ func (d *Device) Open(ctx context.Context, o device.Opening) (device.State, erro
 		return device.State{}, err
 	}
 	state, err := d.identify(ctx, c, o)
-	d.keepTurn(o)
+	d.keepTurn(o.Midway)
 	if err == nil && o.Printable {
 		err = c.monitor.checkPrintable(ctx)
 	}

@@ -303,6 +303,7 @@ func (s *sending) shorten(pause time.Duration) time.Duration {
 func (s *sending) finish(err error) (device.Sent, error) {
 	s.progress.end()
 	s.d.reservePort(s.begun > 0 && s.sent.Out < s.w.Job.Total())
+	s.d.keepTurn(s.atPort && s.begun > s.sent.Out) // until the log has told the port's other names of the torn job
 	s.d.hearing.since(s.progress.advanced)
 	if s.job.canceled && s.begun > s.w.From {
 		s.monitor.carryOver()

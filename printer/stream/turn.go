@@ -48,9 +48,9 @@ func (d *Device) resolve(conn Conn) string {
 	return d.name
 }
 
-// keepTurn keeps other names waiting while a job that has begun is between two connections.
-func (d *Device) keepTurn(o device.Opening) {
-	if !o.Midway || d.resolved == "" {
+// keepTurn keeps other names waiting if midway is set: a job that has begun is between two connections, or was just cut off.
+func (d *Device) keepTurn(midway bool) {
+	if !midway || d.resolved == "" {
 		return
 	}
 	if release, _, _ := d.policy.TakeTurn(d.resolved, d.name); release != nil {
