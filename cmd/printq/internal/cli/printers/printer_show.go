@@ -36,7 +36,9 @@ func printerFacts(w io.Writer, p *api.Printer) {
 	cli.Fact(w, "printer", p.Name)
 	cli.Fact(w, "state", printerState(p))
 	cli.Fact(w, "why", StoppedWhy(p))
-	cli.Fact(w, "next step", Cure(p))
+	if p.Reason != queue.RestartNeeded || p.PrintsAt != "" { // otherwise each device has its own step
+		cli.Fact(w, "next step", Cure(p))
+	}
 	for _, n := range p.NeedsPerson {
 		if !ofQueue(n) || Cure(p) == "" && p.Reason != queue.Reserved { // otherwise it repeats the lines above
 			cli.Fact(w, "needs a person", needLine(n))
@@ -59,9 +61,7 @@ func printerFacts(w io.Writer, p *api.Printer) {
 	for i := range p.Status {
 		fmt.Fprintln(w)
 		deviceFacts(w, &p.Status[i])
-		if step := restartStep(p, &p.Status[i]); step != Cure(p) {
-			cli.Fact(w, "next step", step)
-		}
+		cli.Fact(w, "next step", restartStep(p, &p.Status[i]))
 		cli.Fact(w, "checked", lastCheck(p, &p.Status[i]))
 		cli.Fact(w, "advice", countAdvice(p, &p.Status[i]))
 	}
