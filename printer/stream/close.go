@@ -23,6 +23,7 @@ const (
 
 // abort resets the connection: data that the printer has not received yet is dropped.
 func (c *connection) abort() {
+	c.lossUnknown = hidesLastBytes(c.conn)
 	unsent.Drop(c.conn)
 	c.end()
 }
@@ -31,15 +32,15 @@ func (c *connection) abort() {
 // the next job and a handover must not depend on a printer that never closes.
 func (d *Device) close(c *connection) { d.closeWithin(context.Background(), c, false) }
 
-// closeWithin is like close. If complete is set, it leaves nothing open: it waits until the printer closes its side or times out,
-// or until ctx ends.
+// closeWithin is like close. If complete is set, it leaves nothing open: it waits as awaitDelivery does.
 func (d *Device) closeWithin(ctx context.Context, c *connection, complete bool) {
 	close(c.closing)
 	half, ok := c.conn.(interface{ CloseWrite() error })
 	c.halfClosed = ok && half.CloseWrite() == nil
 	over := c.awaitEnd(linger, nil) || c.unsent() && c.awaitEnd(lingerUnsent-linger, nil)
-	if complete {
-		c.awaitEnd(lingerLimit, ctx.Done())
+	if complete && !over && !c.awaitDelivery(ctx) {
+		c.abort()
+		return
 	}
 	if over || complete || !c.unconfirmed && !c.unanswered && !c.unsent() {
 		c.end()
@@ -60,6 +61,15 @@ func (d *Device) closeWithin(ctx context.Context, c *connection, complete bool) 
 	default:
 		c.end()
 	}
+}
+
+// awaitDelivery waits until the printer closes its side or times out, or until ctx ends. It reports whether the job has arrived.
+// If the system cannot tell, only the printer's close proves that, so there is no timeout. The agent then reports a stall.
+func (c *connection) awaitDelivery(ctx context.Context) bool {
+	if c.awaitEnd(lingerLimit, ctx.Done()); !hidesLastBytes(c.conn) {
+		return true
+	}
+	return wait.Closed(c.ended) || wait.For(ctx, c.ended) == nil
 }
 
 // Lingering reports whether a socket is open in the background, and the printer is expected to close it.

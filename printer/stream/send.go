@@ -337,6 +337,10 @@ func (s *sending) finish(err error) (device.Sent, error) {
 	default:
 		s.d.abort()
 	}
+	if s.lossUnknown && !s.asked && !s.answers() && s.begun > s.w.From && s.sent.Out > 0 {
+		s.sent.Risk, s.sent.Out = risk.Dropped, min(s.sent.Out, s.begun-1)
+		settled, err = false, cmp.Or(err, s.ctx.Err())
+	}
 	if unread {
 		err = document.error
 	}

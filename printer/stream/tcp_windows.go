@@ -49,6 +49,9 @@ func unacknowledged(conn Conn) (n int, known bool, err error) {
 			if _, err := tcp.send([]byte{}); sockerr.Reset(err) {
 				return fmt.Errorf("the connection is lost: %w", err)
 			}
+			if hasBacklog(windows.Handle(fd)) {
+				n = 1
+			}
 		case info.state == tcpStateClosed:
 			return fmt.Errorf("the connection is lost: %w", windows.WSAECONNRESET)
 		default:
@@ -64,6 +67,30 @@ func tcpInfoOf(h windows.Handle) (info tcpInfo, err error) {
 	err = windows.WSAIoctl(h, sioTCPInfo, (*byte)(unsafe.Pointer(&version)), uint32(unsafe.Sizeof(version)),
 		(*byte)(unsafe.Pointer(&info)), uint32(unsafe.Sizeof(info)), &size, nil, 0)
 	return info, err
+}
+
+// hidesLastBytes reports whether unacknowledged can overlook a little data, because the system lacks SIO_TCP_INFO.
+func hidesLastBytes(conn Conn) bool {
+	tcp, ok := conn.(*socket)
+	return ok && control(tcp, func(fd int) error {
+		_, err := tcpInfoOf(windows.Handle(fd))
+		return err
+	}) != nil
+}
+
+var wsaPoll = windows.NewLazySystemDLL("ws2_32.dll").NewProc("WSAPoll")
+
+// hasBacklog reports whether a socket holds more data than the smallest send buffer would take, which is about 2 KiB under Wine.
+func hasBacklog(h windows.Handle) bool {
+	const pollWrNorm = 0x10 // of winsock2.h
+	poll := struct {
+		socket          windows.Handle
+		events, revents int16
+	}{h, pollWrNorm, 0}
+	_ = windows.SetsockoptInt(h, windows.SOL_SOCKET, windows.SO_SNDBUF, 1) // these calls fail only if the socket is closed
+	ready, _, _ := wsaPoll.Call(uintptr(unsafe.Pointer(&poll)), 1, 0)
+	_ = windows.SetsockoptInt(h, windows.SOL_SOCKET, windows.SO_SNDBUF, sendBuffer)
+	return int32(ready) == 0
 }
 
 // buffersOf is only implemented on Linux.
