@@ -169,6 +169,7 @@ func TestSleepInsideADocument(t *testing.T) {
 	if n, err := io.Copy(io.Discard, wanted); n != size {
 		t.Errorf("the printer got %d bytes of the wanted document: %v", n, err)
 	}
+	wanted.Close()
 	awaitState(ctx, c, wantedJob, "completed")
 	awaitState(ctx, c, canceledJob, "canceled")
 }
