@@ -1,7 +1,8 @@
 package stream
 
 import (
-	"context"
+	"errors"
+	"io"
 	"time"
 
 	"printq/internal/wait"
@@ -30,19 +31,20 @@ func (c *connection) abort() {
 
 // close ends a connection so that the printer keeps what it was sent. Nobody waits for the goroutine that it may leave:
 // the next job and a handover must not depend on a printer that never closes.
-func (d *Device) close(c *connection) { d.closeWithin(context.Background(), c, false) }
+func (d *Device) close(c *connection) { d.closeAfter(c, nil) }
 
-// closeWithin is like close. If complete is set, it leaves nothing open: it waits as awaitDelivery does.
-func (d *Device) closeWithin(ctx context.Context, c *connection, complete bool) {
+// closeAfter is like close. If delivered is not nil, it leaves nothing open: it waits for that function, and resets the connection
+// if the result is false.
+func (d *Device) closeAfter(c *connection, delivered func() bool) {
 	close(c.closing)
 	half, ok := c.conn.(interface{ CloseWrite() error })
 	c.halfClosed = ok && half.CloseWrite() == nil
 	over := c.awaitEnd(linger, nil) || c.unsent() && c.awaitEnd(lingerUnsent-linger, nil)
-	if complete && !over && !c.awaitDelivery(ctx) {
+	if delivered != nil && !over && !delivered() {
 		c.abort()
 		return
 	}
-	if over || complete || !c.unconfirmed && !c.unanswered && !c.unsent() {
+	if over || delivered != nil || !c.unconfirmed && !c.unanswered && !c.unsent() {
 		c.end()
 		return
 	}
@@ -63,13 +65,34 @@ func (d *Device) closeWithin(ctx context.Context, c *connection, complete bool) 
 	}
 }
 
-// awaitDelivery waits until the printer closes its side or times out, or until ctx ends. It reports whether the job has arrived.
-// If the system cannot tell, only the printer's close proves that, so there is no timeout. The agent then reports a stall.
-func (c *connection) awaitDelivery(ctx context.Context) bool {
-	if c.awaitEnd(lingerLimit, ctx.Done()); !hidesLastBytes(c.conn) {
-		return true
+// finishJob is Device.finishJob at the end of a window. A job must not complete while a crash could still destroy it.
+func (s *sending) finishJob() {
+	if s.d.crashResets && s.jobSent && !s.d.o.noWaitEOF {
+		s.d.finishJob(s.ctx, s.awaitDelivery)
+	} else {
+		s.d.finishJob(s.ctx, nil)
 	}
-	return wait.Closed(c.ended) || wait.For(ctx, c.ended) == nil
+}
+
+// awaitDelivery waits until the printer closes its side or times out, and reports whether the job has arrived.
+func (s *sending) awaitDelivery() bool {
+	s.awaitEnd(lingerLimit, s.ctx.Done())
+	return wait.Closed(s.ended) || !hidesLastBytes(s.conn) || s.awaitClose()
+}
+
+// awaitClose waits for the only proof of delivery that some systems have. It returns false if the job is stopped first.
+func (s *sending) awaitClose() bool {
+	if s.w.Waits != nil {
+		s.w.Waits(timedOut, "the printer has not closed the connection, so it may not have read the job (if it never does, add waiteof=false to its URI)")
+		defer s.w.Waits("", "")
+	}
+	select {
+	case <-s.ended:
+		return errors.Is(s.readError(), io.EOF) // a reset after so long is probably a power cycle
+	case <-s.w.Discard:
+	case <-s.ctx.Done():
+	}
+	return false
 }
 
 // Lingering reports whether a socket is open in the background, and the printer is expected to close it.

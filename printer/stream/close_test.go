@@ -191,3 +191,26 @@ func TestCompletedJobIsNotExposedToACrash(t *testing.T) {
 		})
 	}
 }
+
+func TestAwaitClose(t *testing.T) {
+	for _, event := range []string{"close", "cancel"} {
+		synctest.Test(t, func(t *testing.T) {
+			d, discard, reason := socketDevice(), make(chan struct{}), make(chan string, 2)
+			if _, err := d.Ready(t.Context(), textJob(1)); err != nil {
+				t.Fatal(err)
+			}
+			defer d.abort()
+			s := &sending{connection: d.conn, ctx: t.Context(), d: d, w: &device.Window{Discard: discard, Waits: func(r, _ string) { reason <- r }}}
+			time.AfterFunc(time.Hour, func() {
+				if event == "cancel" {
+					close(discard)
+				} else {
+					s.conn.(*fakeSocket).printer.Close()
+				}
+			})
+			if delivered := s.awaitClose(); delivered != (event == "close") || <-reason != timedOut || <-reason != "" {
+				t.Errorf("%s: delivered is %t, or the reasons are wrong", event, delivered)
+			}
+		})
+	}
+}

@@ -260,7 +260,7 @@ func (d *Device) Ready(ctx context.Context, j device.Job) (device.Readiness, err
 		d.counting.left = rest{}
 	}
 	if again && c.answers() || !d.pjl.answers && d.pjl.echoed.Load() {
-		d.finishJob(ctx)
+		d.finishJob(ctx, nil)
 		return device.Readiness{}, fmt.Errorf("%w: %s now answers PJL, and has to be opened again", device.ErrRefused, d.name)
 	} else if again {
 		d.pjl.reprobe.postpone()
@@ -304,7 +304,7 @@ func (d *Device) disconnect() {
 	d.inside.checkReports()
 	ctx, cancel := context.WithTimeout(context.Background(), 2*time.Second)
 	defer cancel()
-	d.finishJob(ctx)
+	d.finishJob(ctx, nil)
 }
 
 // HungUp reports whether the printer has closed its side of the socket that Ready made.
@@ -316,14 +316,13 @@ func (d *Device) HungUp() bool {
 	return socket && d.conn.readError() != nil
 }
 
-// finishJob ends the PJL job and closes the connection so that the printer keeps what it has received.
-func (d *Device) finishJob(ctx context.Context) {
+// finishJob ends the PJL job and closes the connection so that the printer keeps what it has received. See closeAfter for delivered.
+func (d *Device) finishJob(ctx context.Context, delivered func() bool) {
 	c := d.conn
 	d.conn = nil
 	d.inside.leave(true)
 	_, _ = c.writeAll(ctx, time.Second, append(d.endLabels(c), c.job.finish(c.answers())...)) // a printer that takes nothing now may still have pages to read
-	// A job must not complete while a crash could still destroy it.
-	d.closeWithin(ctx, c, d.crashResets && !d.o.noWaitEOF && c.jobSent)
+	d.closeAfter(c, delivered)
 }
 
 // abort resets the connection, if there is one: data that the printer has not received yet is dropped.

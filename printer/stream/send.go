@@ -326,7 +326,7 @@ func (s *sending) finish(err error) (device.Sent, error) {
 		s.d.inside.watcher.keepAsking()
 	case err == nil && !s.w.Job.Follows && s.begun < s.w.Job.Total() && !s.stopping() && !s.job.single(s.w.Job): // the next window uses the connection
 	case err == nil, settled && (unread || stopped), lost && !s.partial, s.discarded && !s.unsent(), errors.Is(err, device.ErrFormat):
-		s.d.finishJob(s.ctx)
+		s.finishJob()
 	case s.ctx.Err() != nil && !s.partial && !s.delivery.resets && !s.losesPackets():
 		// Only whole units are on their way. Close gently, so that the printer receives them: to reset the connection
 		// would tear one. If they do not get through, only a reset frees the printer for the next leader.
@@ -339,7 +339,7 @@ func (s *sending) finish(err error) (device.Sent, error) {
 	}
 	if s.lossUnknown && !s.asked && !s.answers() && s.begun > s.w.From && s.sent.Out > 0 {
 		s.sent.Risk, s.sent.Out = risk.Dropped, min(s.sent.Out, s.begun-1)
-		settled, err = false, cmp.Or(err, s.ctx.Err())
+		settled, err = false, cmp.Or(err, s.ctx.Err(), errStopped)
 	}
 	if unread {
 		err = document.error
