@@ -42,6 +42,7 @@ func (d *Device) closeAfter(c *connection, delivered func() bool) {
 	over := c.awaitEnd(linger, nil) || c.unsent() && c.awaitEnd(lingerUnsent-linger, nil)
 	if delivered != nil && !over && !delivered() {
 		c.abort()
+		c.lossUnknown = true
 		return
 	}
 	if over || delivered != nil || !c.unconfirmed && !c.unanswered && !c.unsent() {
@@ -74,10 +75,15 @@ func (s *sending) finishJob() {
 	}
 }
 
-// awaitDelivery waits until the printer closes its side or times out, and reports whether the job has arrived.
+// awaitDelivery waits until the printer closes its side or times out, and reports whether it has kept the job. A late reset means
+// that it has dropped unread data, or was turned off.
 func (s *sending) awaitDelivery() bool {
 	s.awaitEnd(lingerLimit, s.ctx.Done())
-	return wait.Closed(s.ended) || !hidesLastBytes(s.conn) || s.awaitClose()
+	if !wait.Closed(s.ended) && hidesLastBytes(s.conn) && !s.awaitClose() {
+		return false
+	}
+	err := s.readError()
+	return err == nil || errors.Is(err, io.EOF)
 }
 
 // awaitClose waits for the only proof of delivery that some systems have. It returns false if the job is stopped first.
@@ -88,7 +94,7 @@ func (s *sending) awaitClose() bool {
 	}
 	select {
 	case <-s.ended:
-		return errors.Is(s.readError(), io.EOF) // a reset after so long is probably a power cycle
+		return true
 	case <-s.w.Discard:
 	case <-s.ctx.Done():
 	}

@@ -17,7 +17,7 @@ import (
 )
 
 // A port has no connection whose end resets the printer. After an attempt was cut off, the printer would read the next job as the
-// rest of an image, and print both on one sheet.
+// rest of an image, and print both on one sheet. A label printer may do that on the network too.
 
 const (
 	pclReset      = "\x1bE" // it also ejects a page that has begun
@@ -45,13 +45,20 @@ func (d *Device) checkReset(c *connection, j device.Job) error {
 
 // needsReset reports whether a sheet or label may be torn. A printer that has answered in PJL or ZPL is already outside of the old job.
 func (d *Device) needsReset(c *connection, j device.Job) bool {
-	return j.Torn && c.atPort && d.receiptFormat(j.Format) == "" && !c.answers() && !d.o.HostStatus
+	keepsPart := c.atPort || d.socket && d.tornLabel(j)
+	return j.Torn && keepsPart && d.receiptFormat(j.Format) == "" && !c.answers() && !d.o.HostStatus
 }
 
-// sendZeros completes a torn image at a port, and waits until the port has sent the zeros. That can take minutes, so it does not count
+// tornLabel reports whether the last job may have ended inside a label in ZPL, EPL or TSPL.
+func (d *Device) tornLabel(j device.Job) bool {
+	isLabel := func(format string) bool { return format == language.ZPL || language.Of(format).Clear != "" }
+	return j.TornBytes > 0 && (isLabel(j.TornFormat) || slices.ContainsFunc(d.formats(), isLabel))
+}
+
+// sendZeros completes a torn image, and waits until the zeros are sent. That can take minutes, so it does not count
 // as the start of the unit: the job can still be canceled or expire.
 func (s *sending) sendZeros(number int) error {
-	if !s.atPort {
+	if !s.atPort && !s.d.needsReset(s.connection, s.w.Job) {
 		return nil
 	}
 	forReceipt, _ := s.endTornReceipt(number)

@@ -29,6 +29,8 @@ const (
 // errStopped says that Stop was closed in the middle of a document, or while the printer made no progress.
 var errStopped = errors.New("stopped")
 
+var errUnread = errors.New("the connection ended before the printer had confirmed the end of the job")
+
 const errCanceled = device.Lost("the job was canceled at the printer")
 
 // A documentError is an error from reading the document.
@@ -156,9 +158,9 @@ func (s *sending) check() error {
 	readErr := s.readError() // first, so that messages from before the end are processed below
 	s.monitor.receiveAll()
 	writeErr := s.updateAcknowledged()
-	s.guardDelivery()
 	s.report()
 	s.progress.reportWaiting()
+	s.guardDelivery()
 	switch shortfall := s.monitor.shortfall(); {
 	case s.job.canceled:
 		return errCanceled
@@ -339,7 +341,7 @@ func (s *sending) finish(err error) (device.Sent, error) {
 	}
 	if s.lossUnknown && !s.asked && !s.answers() && s.begun > s.w.From && s.sent.Out > 0 {
 		s.sent.Risk, s.sent.Out = risk.Dropped, min(s.sent.Out, s.begun-1)
-		settled, err = false, cmp.Or(err, s.ctx.Err(), errStopped)
+		settled, err = false, cmp.Or(err, s.ctx.Err(), errUnread)
 	}
 	if unread {
 		err = document.error

@@ -1,9 +1,6 @@
 package stream
 
-import (
-	"net"
-	"time"
-)
+import "time"
 
 // The system keeps trying to deliver what was written, even after the process has ended. By the time that a broken route works
 // again, the next leader may have sent the same unit. So a unit that does not get through is dropped when its leader goes.
@@ -38,12 +35,20 @@ func (c *connection) losesPackets() bool {
 // dropped: a part of it prints nothing, and the next leader sends it again without asking.
 func (s *sending) guardDelivery() {
 	lossy := s.losesPackets()
-	resets := (s.partial || s.begun > s.acknowledged) && (lossy || s.d.countsLabels() && !s.unseen)
-	if tcp, ok := s.conn.(*net.TCPConn); ok && resets != s.delivery.resets {
+	resets := (s.partial || s.begun > s.acknowledged) && (lossy || s.d.countsLabels() && !s.unseen || s.stalledInDocument())
+	if tcp, ok := s.conn.(interface{ SetLinger(int) error }); ok && resets != s.delivery.resets {
 		linger := -1
 		if s.delivery.resets = resets; resets {
 			linger = 0
 		}
 		_ = tcp.SetLinger(linger) // it fails only if the connection is closed
 	}
+}
+
+// stalledInDocument reports whether a silent printer has stopped reading a job's first unit, which may have many pages. If the system
+// kept delivering that unit, no later cancel could stop it. A reset endangers no earlier page, and the job is in doubt either way.
+func (s *sending) stalledInDocument() bool {
+	j, receipts := &s.w.Job, s.ending.Receipt
+	severalPages := j.Units == 1 && j.Pages != 1 && j.Sides == 0 || receipts != nil && receipts.Cuts() > 1
+	return severalPages && s.acknowledged == 0 && !s.asked && !s.answers() && s.progress.reason == timedOut
 }

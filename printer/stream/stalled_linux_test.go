@@ -1,0 +1,82 @@
+package stream
+
+import (
+	"context"
+	"io"
+	"net"
+	"net/url"
+	"strings"
+	"testing"
+	"time"
+
+	"printq/printer/device"
+	"printq/printer/document"
+	"printq/printer/internal/risk"
+	"printq/printer/reach"
+)
+
+// readySocket returns a device that is ready for the job, and the printer's end of its connection.
+func readySocket(t *testing.T, speaks string, j device.Job) (*Device, *net.TCPConn) {
+	t.Helper()
+	l, err := net.ListenTCP("tcp", &net.TCPAddr{IP: net.IPv4(127, 0, 0, 1)})
+	must(t, err)
+	defer l.Close()
+	d, err := Socket("//"+l.Addr().String(), url.Values{"speaks": {speaks}, "pjl": {"off"}}, reach.Unlimited())
+	must(t, err)
+	d.speaks = d.o.Speaks
+	_, err = d.Ready(t.Context(), j)
+	must(t, err)
+	printer, err := l.AcceptTCP()
+	must(t, err)
+	t.Cleanup(func() { printer.Close() })
+	return d, printer
+}
+
+func TestTornLabelOnTheNetworkIsEnded(t *testing.T) {
+	t.Parallel()
+	for _, c := range []struct{ speaks, torn, want string }{
+		{"zpl", "^XA^GFB,900,900,100,", "^XA#~JX\r\n"},
+		{"tspl", "BITMAP 0,0,9,100,0,", "#\r\nCLS\r\n"},
+		{"pcl", "", ""}, // the end of the connection has ended that job
+	} {
+		w := documentWindow(document.OctetStream, "next\r\n")
+		w.Job.Torn, w.Job.TornBytes = true, 1000
+		d, printer := readySocket(t, c.speaks, w.Job)
+		go d.Send(t.Context(), w)
+		data, _ := io.ReadAll(printer)
+		if got := withoutImages(c.torn + string(data)); got != c.want+"next\r\n" {
+			t.Errorf("%s: the printer reads %q", c.speaks, got)
+		}
+	}
+}
+
+func TestResetInsteadOfACloseIsADoubt(t *testing.T) {
+	t.Parallel()
+	w := documentWindow(document.ZPL, "^XA^FDlabel^FS^XZ")
+	d, printer := readySocket(t, "zpl", w.Job)
+	d.crashResets = true
+	go func() {
+		io.Copy(io.Discard, printer)
+		time.Sleep(3 * linger)
+		printer.SetLinger(0)
+		printer.Close()
+	}()
+	if sent, _ := d.Send(t.Context(), w); sent.Out != 0 || !sent.Unclear || sent.Risk != risk.Dropped {
+		t.Errorf("got %+v", sent)
+	}
+}
+
+func TestStalledDocumentIsNotLeftToTheSystem(t *testing.T) {
+	t.Parallel()
+	data := strings.Repeat(strings.Repeat("item\n", 1000)+"\x1dV\x00", 40)
+	w := documentWindow(document.ESCPOS, data)
+	ctx, exit := context.WithTimeout(t.Context(), time.Minute)
+	defer exit()
+	w.Waits = func(string, string) { exit() }
+	d, printer := readySocket(t, "escpos", w.Job)
+	must(t, printer.SetReadBuffer(32<<10))
+	sent, _ := d.Send(ctx, w)
+	if n, _ := io.Copy(io.Discard, printer); !sent.Unclear || n >= int64(len(data)) {
+		t.Errorf("the printer got %d of %d bytes: %+v", n, len(data), sent)
+	}
+}
