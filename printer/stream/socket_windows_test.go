@@ -98,3 +98,19 @@ func TestWindowsBuffersLittle(t *testing.T) {
 		t.Errorf("%d bytes were written to a printer that reads nothing", c.written)
 	}
 }
+
+func TestWindowsMeasuresUnsentData(t *testing.T) {
+	c, printer := loopbackConnection(t)
+	for n := 1; n > 0; {
+		n, _ = c.write(make([]byte, maxWholeUnit))
+	}
+	if n, _, err := c.unacknowledged(); n < sendBuffer/2 || err != nil {
+		t.Errorf("a full socket has %d bytes: %v", n, err)
+	}
+	go io.Copy(io.Discard, printer)
+	for began := time.Now(); c.unsent(); time.Sleep(time.Millisecond) {
+		if time.Since(began) > 30*time.Second {
+			t.Fatal("the data stays unsent")
+		}
+	}
+}

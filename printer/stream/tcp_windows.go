@@ -2,6 +2,7 @@ package stream
 
 import (
 	"fmt"
+	"sort"
 	"unsafe"
 
 	"golang.org/x/sys/windows"
@@ -49,9 +50,7 @@ func unacknowledged(conn Conn) (n int, known bool, err error) {
 			if _, err := tcp.send([]byte{}); sockerr.Reset(err) {
 				return fmt.Errorf("the connection is lost: %w", err)
 			}
-			if hasBacklog(windows.Handle(fd)) {
-				n = 1
-			}
+			n = estimateUnsent(windows.Handle(fd))
 		case info.state == tcpStateClosed:
 			return fmt.Errorf("the connection is lost: %w", windows.WSAECONNRESET)
 		default:
@@ -80,17 +79,26 @@ func hidesLastBytes(conn Conn) bool {
 
 var wsaPoll = windows.NewLazySystemDLL("ws2_32.dll").NewProc("WSAPoll")
 
-// hasBacklog reports whether a socket holds more data than the smallest send buffer would take, which is about 2 KiB under Wine.
-func hasBacklog(h windows.Handle) bool {
-	const pollWrNorm = 0x10 // of winsock2.h
-	poll := struct {
-		socket          windows.Handle
-		events, revents int16
-	}{h, pollWrNorm, 0}
-	_ = windows.SetsockoptInt(h, windows.SOL_SOCKET, windows.SO_SNDBUF, 1) // these calls fail only if the socket is closed
-	ready, _, _ := wsaPoll.Call(uintptr(unsafe.Pointer(&poll)), 1, 0)
-	_ = windows.SetsockoptInt(h, windows.SOL_SOCKET, windows.SO_SNDBUF, sendBuffer)
-	return int32(ready) == 0
+// estimateUnsent returns the smallest send buffer with which a socket is writable. It overlooks about 2 KiB under Wine.
+func estimateUnsent(h windows.Handle) int {
+	const pollWrNorm, step = 0x10, 2 << 10 // the flag is from winsock2.h
+	setBuffer := func(size int) {
+		_ = windows.SetsockoptInt(h, windows.SOL_SOCKET, windows.SO_SNDBUF, size) // it fails only if the socket is closed
+	}
+	defer setBuffer(sendBuffer)
+	writable := func(steps int) bool {
+		setBuffer(1 + steps*step)
+		poll := struct {
+			socket          windows.Handle
+			events, revents int16
+		}{h, pollWrNorm, 0}
+		ready, _, _ := wsaPoll.Call(uintptr(unsafe.Pointer(&poll)), 1, 0)
+		return int32(ready) != 0
+	}
+	if writable(0) {
+		return 0
+	}
+	return step * sort.Search(4*sendBuffer/step, writable)
 }
 
 // buffersOf is only implemented on Linux.
