@@ -42,16 +42,16 @@ func (s *socket) SetWriteDeadline(t time.Time) error {
 
 func (s *socket) Write(p []byte) (written int, err error) {
 	for pause := time.Millisecond; written < len(p); {
+		if !s.deadline.IsZero() && !time.Now().Before(s.deadline) { // before every send, because the computer may have slept
+			return written, os.ErrDeadlineExceeded
+		}
 		switch n, err := s.send(p[written:]); {
 		case err == nil:
 			written, s.written, pause = written+int(n), s.written+uint64(n), time.Millisecond
 		case !errors.Is(err, windows.WSAEWOULDBLOCK):
 			return written, err
 		default:
-			time.Sleep(pause) // first, so that nothing is sent if the computer has slept meanwhile
-			if !s.deadline.IsZero() && !time.Now().Before(s.deadline) {
-				return written, os.ErrDeadlineExceeded
-			}
+			time.Sleep(pause)
 			pause = min(2*pause, writeSlice/8)
 		}
 	}

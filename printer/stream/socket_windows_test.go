@@ -114,3 +114,12 @@ func TestWindowsMeasuresUnsentData(t *testing.T) {
 		}
 	}
 }
+
+// The computer may sleep at any point of a write, and the job may be canceled meanwhile.
+func TestWindowsWriteStopsAtItsDeadline(t *testing.T) {
+	c, _ := loopbackConnection(t)
+	_ = c.conn.SetWriteDeadline(time.Now().Add(-time.Minute))
+	if n, err := c.conn.Write(make([]byte, 3*maxSend)); n != 0 || err == nil {
+		t.Errorf("wrote %d bytes: %v", n, err)
+	}
+}
