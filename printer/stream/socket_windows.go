@@ -17,6 +17,7 @@ type socket struct {
 	*net.TCPConn
 	deadline time.Time
 	written  uint64 // bytes
+	full     bool   // the last send found no room
 }
 
 // After a sleep, Windows sends what it has buffered before the agent can hear of a cancel, so the buffer is small. A single send may
@@ -45,10 +46,15 @@ func (s *socket) Write(p []byte) (written int, err error) {
 		if !s.deadline.IsZero() && !time.Now().Before(s.deadline) { // before every send, because the computer may have slept
 			return written, os.ErrDeadlineExceeded
 		}
-		switch n, err := s.send(p[written:]); {
+		next := p[written:]
+		if s.full { // most sleeps begin while the socket is full, and a send that has begun continues on waking
+			next = next[:1]
+		}
+		n, err := s.send(next)
+		switch s.full = errors.Is(err, windows.WSAEWOULDBLOCK); {
 		case err == nil:
 			written, s.written, pause = written+int(n), s.written+uint64(n), time.Millisecond
-		case !errors.Is(err, windows.WSAEWOULDBLOCK):
+		case !s.full:
 			return written, err
 		default:
 			time.Sleep(pause)
