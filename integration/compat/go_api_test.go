@@ -40,6 +40,7 @@ var decided = []string{
 	"./integration/emulator.USBPort",
 	"./printer/stream.RemoteFile",
 	"./printer/stream.(*Device).EndLingering",
+	"./printer/document.(*LabelTracker).TextOnly",
 	"./printer/device.Closing.Move",
 	"./printer/head.Close.Move",
 	"./printer/stream.(*Device).Lingering",

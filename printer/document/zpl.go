@@ -28,6 +28,7 @@ type zplScanner struct {
 	quantityAt Section // its digits
 	labels     int
 	skip       int64
+	binary     bool   // some command has had binary data
 	skipped    []byte // the first bytes of that payload
 
 	command []byte // the current command with its parameters; nil outside of one
@@ -192,7 +193,7 @@ func (z *zplScanner) payload() {
 		return
 	}
 	if n, err := strconv.ParseInt(length, 10, 32); err == nil && n > 0 {
-		z.skip, z.skipped = n, z.skipped[:0]
+		z.skip, z.skipped, z.binary = n, z.skipped[:0], true
 	}
 	z.show()
 	z.command = nil

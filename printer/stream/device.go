@@ -152,7 +152,7 @@ func (d *Device) Open(ctx context.Context, o device.Opening) (device.State, erro
 		d.counting.left = rest{}
 	}
 	if d.inside.open(o, d.term != o.Token.Term); d.term != o.Token.Term {
-		d.term, d.receipts.cut, d.labels.drain = o.Token.Term, false, drain{}
+		d.term, d.receipts.cut, d.labels.drain, d.labels.textOnly = o.Token.Term, false, drain{}, false
 	}
 	if o.WasStopped && d.labels.drain.heard.IsZero() {
 		d.labels.drain.missedStop = true

@@ -89,10 +89,18 @@ func (s *sending) endTornPage(number int) (zeros int64, reset string) {
 		return 0, ""
 	}
 	zeros, reset = s.d.portReset(s.connection, j)
-	if j.TornBytes == 0 { // the attempt ended between two units
+	betweenUnits := j.TornBytes == 0
+	if betweenUnits || s.d.labels.textOnly && j.TornFormat == language.ZPL {
 		zeros = 0
 	}
 	return zeros, reset
+}
+
+// noteTextOnly spares the next job the zeros, which take minutes after a large document. A port on Linux always gets them, because
+// another device may reach it through a link.
+func (s *sending) noteTextOnly() {
+	d := s.d
+	d.labels.textOnly = (d.socket || d.sharesPort()) && s.tracker != nil && s.tracker.TextOnly() && (d.labels.textOnly || !s.w.Job.Torn)
 }
 
 // portReset returns how many zeros complete any binary data, and the commands that then end the old job. That job may have been

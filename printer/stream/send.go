@@ -318,6 +318,7 @@ func (s *sending) finish(err error) (device.Sent, error) {
 	lost := errors.As(err, new(device.Lost))
 	settled := s.begun <= s.sent.Out && len(s.ahead) == 0 && !lost // nothing is in doubt
 	if s.begun > s.w.From || s.w.Job.Follows {
+		s.noteTextOnly()
 		s.unconfirmed = !settled || !s.monitor.confirms()
 	}
 	switch {

@@ -80,3 +80,18 @@ func TestStalledDocumentIsNotLeftToTheSystem(t *testing.T) {
 		t.Errorf("the printer got %d of %d bytes: %+v", n, len(data), sent)
 	}
 }
+
+func TestZerosFollowOnlyBinaryZPL(t *testing.T) {
+	t.Parallel()
+	for label, want := range map[string]int64{"^XA^GFA,2,2,1,FFFF^FS^XZ": 0, "^XA^GFB,2,2,1,ab^FS^XZ": 1000} {
+		w := documentWindow(document.ZPL, label)
+		d, _ := readySocket(t, "zpl", w.Job)
+		next := &sending{connection: d.conn, d: d, w: &w}
+		_, err := d.Send(t.Context(), w)
+		must(t, err)
+		w.Job.Torn, w.Job.TornBytes, w.Job.TornFormat = true, 1000, document.ZPL
+		if zeros, reset := next.endTornPage(1); zeros != want || reset == "" {
+			t.Errorf("after %s: %d zeros and %q", label, zeros, reset)
+		}
+	}
+}
