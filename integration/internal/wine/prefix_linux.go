@@ -7,6 +7,7 @@ import (
 	"path/filepath"
 	"regexp"
 	"strings"
+	"sync"
 	"syscall"
 	"testing"
 	"time"
@@ -81,6 +82,9 @@ func (p *Prefix) CloseOrphans() {
 
 // command returns a Linux command with the environment of the prefix.
 func (p *Prefix) command(ctx context.Context, name string, args ...string) *exec.Cmd {
+	if canFixAddresses() {
+		name, args = "setarch", append([]string{"-R", name}, args...)
+	}
 	cmd := exec.CommandContext(ctx, name, args...)
 	cmd.Env = append(os.Environ(), "WINEPREFIX="+p.Dir, "TMPDIR="+p.Dir, "WINEDEBUG=-all", "LC_ALL=C.UTF-8", "DISPLAY=",
 		"DBUS_SYSTEM_BUS_ADDRESS=disabled:", // or its drivers would exit when this machine's D-Bus stops
@@ -121,3 +125,7 @@ func (p *Prefix) Plug(port, terminal string) (unplug func()) {
 	must(p.t, os.Symlink(terminal, link))
 	return func() { must(p.t, os.Remove(link)) }
 }
+
+// canFixAddresses reports whether address randomization can be turned off. Debian's Wine has no preloader, so Linux occasionally puts
+// the heap at 0x7ffe0000, which Wine needs. The program then exits with code 1 and no message.
+var canFixAddresses = sync.OnceValue(func() bool { return exec.Command("setarch", "-R", "true").Run() == nil })
