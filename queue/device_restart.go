@@ -9,10 +9,10 @@ import (
 	"printq/queue/queuepb"
 )
 
-// A printer at a USB or serial port keeps the part of a job that was cut off. This file passes such a job on to other devices
-// at that port, and handles the restart that a printer of unknown language needs.
+// When a job is cut off at a USB or serial port, a part of it stays in the printer. This file records that for every device that
+// uses the port. If printq cannot reset the printer, it asks a person to restart it.
 
-// RestartNeeded is the reason of a device at a port that may hold a part of a job, in a language that printq cannot reset.
+// RestartNeeded is the reason that a device reports when only a restart can clear an interrupted job from its printer.
 const RestartNeeded = "restart-needed"
 
 // noteRestartNeeded numbers a device's request for a restart. A report that arrives after the confirmation is not a new request.

@@ -125,7 +125,7 @@ func TestConsolePauseSaysWhy(t *testing.T) {
 	b.usableAtAnyWidth("pause-board")
 }
 
-// The page is told of two requests that the cluster does not have, as if somebody else had just confirmed them.
+// The test injects two restart requests into the page. The cluster refuses the confirmation, and its error shows which number was sent.
 func TestConsoleConfirmsOneRestart(t *testing.T) {
 	t.Parallel()
 	ctx, b, h := atConsole(t)

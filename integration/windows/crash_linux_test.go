@@ -86,7 +86,7 @@ func TestHoldWaitsUntilThePrinterCloses(t *testing.T) {
 	}
 }
 
-// listenWithoutClosing is a printer that leaves it to the test to close the connection of a job.
+// listenWithoutClosing starts a mock printer that reads each job. The test must close the job's connection.
 func listenWithoutClosing(t *testing.T) (address string, open *atomic.Pointer[net.TCPConn]) {
 	l, err := net.ListenTCP("tcp", &net.TCPAddr{IP: net.IPv4(127, 0, 0, 1)})
 	if err != nil {

@@ -28,8 +28,8 @@ type zplScanner struct {
 	quantityAt Section // its digits
 	labels     int
 	skip       int64
-	binary     bool   // some command has had binary data
 	skipped    []byte // the first bytes of that payload
+	binary     bool   // some command has had binary data
 
 	command []byte // the current command with its parameters; nil outside of one
 	from    int64  // its offset

@@ -66,7 +66,8 @@ func (d *Device) closeAfter(c *connection, delivered func() bool) {
 	}
 }
 
-// finishJob is Device.finishJob at the end of a window. A job must not complete while a crash could still destroy it.
+// finishJob closes the job's connection. On Windows, it also waits for a printer without status, because a crash would reset
+// a connection that is still open.
 func (s *sending) finishJob() {
 	if s.d.crashResets && s.jobSent && !s.d.o.noWaitEOF {
 		s.d.finishJob(s.ctx, s.awaitDelivery)
@@ -75,8 +76,8 @@ func (s *sending) finishJob() {
 	}
 }
 
-// awaitDelivery waits until the printer closes its side or times out, and reports whether it has kept the job. A late reset means
-// that it has dropped unread data, or was turned off.
+// awaitDelivery waits for the printer to close the connection, and reports whether the job counts as delivered.
+// It returns false after a reset, because the printer may have dropped unread data.
 func (s *sending) awaitDelivery() bool {
 	s.awaitEnd(lingerLimit, s.ctx.Done())
 	if !wait.Closed(s.ended) && hidesLastBytes(s.conn) && !s.awaitClose() {
@@ -86,7 +87,7 @@ func (s *sending) awaitDelivery() bool {
 	return err == nil || errors.Is(err, io.EOF)
 }
 
-// awaitClose waits for the only proof of delivery that some systems have. It returns false if the job is stopped first.
+// awaitClose raises an alarm until the printer ends the connection. It returns false if the job is stopped first.
 func (s *sending) awaitClose() bool {
 	if s.w.Waits != nil {
 		s.w.Waits(timedOut, "the printer has not closed the connection, so it may not have read the job (if it never does, add waiteof=false to its URI)")
