@@ -51,6 +51,9 @@ func (c *Core) Result(now time.Time, r Result) {
 	if !c.current(op) {
 		return
 	}
+	if motion.IsDelay(c.trouble.reason) { // it is over, unless the agent's answer repeats it
+		c.trouble = trouble{}
+	}
 	if r.traits != nil {
 		c.traits = *r.traits
 	}
@@ -104,6 +107,9 @@ func (c *Core) failed(now time.Time, op *Operation, r Result) {
 		c.interrupt(now, op, r)
 	case errors.As(r.Err, new(motion.Underway)):
 		c.retry, c.trouble, c.outdated = backoff{until: now.Add(firstRetry)}, trouble{}, true
+		if reason := reasonOf(r.Err); motion.IsDelay(reason) {
+			c.trouble.reason = reason
+		}
 		c.watchdog.rewind()
 	case errors.Is(r.Err, device.ErrExpired) && !op.Unit.Expires.IsZero():
 		if c.delay(&c.retry, now); !now.Before(op.Unit.Expires) { // a head errs on the early side

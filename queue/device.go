@@ -81,6 +81,12 @@ func (c Class) announced() bool { return c == Counted || c == Blind }
 // Drawing is the reason of a device that waits for a page which takes long to draw.
 const Drawing = "drawing-page-report"
 
+// Resetting is the reason of a device that is being cleared of an interrupted job.
+const Resetting = "resetting-report"
+
+// Delivering is the reason of a device that has been sent a job, but has not closed the connection yet.
+const Delivering = "delivering-report"
+
 // Blocking reports whether a device with this reason cannot print. Reasons that end in -warning or -report are only
 // notices (RFC 8011 section 5.4.12).
 func Blocking(reason string) bool {

@@ -1,6 +1,7 @@
 package queue
 
 import (
+	"cmp"
 	"slices"
 
 	"printq/queue/queuepb"
@@ -93,7 +94,7 @@ func (d *device) tornBytes(version uint32) uint64 {
 	case j.Format == formatUnknown, isReceiptFormat(j.Format, version) && slices.ContainsFunc(j.Warnings, unfinished):
 		return uint64(j.Bytes) + maxFill
 	case isReceiptFormat(j.Format, version):
-		return uint64(j.Bytes)
+		return j.longestCommand()
 	case version >= OwnerVersion:
 		return d.mostLacking()
 	}
@@ -108,13 +109,16 @@ func (d *device) mostLacking() uint64 {
 	most := uint64(1)
 	binary := d.job.Format == pcl || d.job.Format == pclXL || isLabelFormat(d.job.Format, d.job.Edition)
 	if binary || d.lists(pclXL) { // rendered PCL XL can contain a document's JPEG in one piece
-		most = max(most, uint64(d.job.Bytes))
+		most = max(most, d.job.longestCommand())
 	}
 	if slices.ContainsFunc(d.Formats, rendersBinaryBands) && !rendersBinaryBands(d.job.Format) {
 		most = max(most, maxBand)
 	}
 	return most
 }
+
+// longestCommand returns the most bytes that a command of the document can lack.
+func (j *job) longestCommand() uint64 { return cmp.Or(uint64(j.LongestCommand), j.Bytes) }
 
 // listsFilled reports whether the device has a language whose recovery counts on maxFill.
 func (d *device) listsFilled() bool {

@@ -2,6 +2,7 @@ package queue
 
 import (
 	"cmp"
+	"fmt"
 	"slices"
 	"strings"
 
@@ -9,11 +10,19 @@ import (
 	"printq/queue/queuepb"
 )
 
-// When a job is cut off at a USB or serial port, a part of it stays in the printer. This file records that for every device that
+// When a job is cut off at a USB, serial or network port, a part of it can stay in the printer. This file records that for every device that
 // uses the port. If printq cannot reset the printer, it asks a person to restart it.
 
 // RestartNeeded is the reason that a device reports when only a restart can clear an interrupted job from its printer.
 const RestartNeeded = "restart-needed"
+
+// RestartStep says how to restart a device of a printer, given the number of its request. It is empty if that number is 0.
+func RestartStep(printer string, request uint64) string {
+	if request == 0 {
+		return ""
+	}
+	return fmt.Sprintf("%s: %s%s --restarted %d", Cure(RestartNeeded, ""), runResume, printer, request)
+}
 
 // noteRestartNeeded numbers a device's request for a restart. A report that arrives after the confirmation is not a new request.
 func (t *transition) noteRestartNeeded(d *device) {
@@ -50,14 +59,20 @@ func (d *device) withdrawRestart() {
 	}
 }
 
-func (d *device) isFile() bool { return strings.HasPrefix(strings.ToLower(d.Uri), "file:") }
+func (d *device) hasScheme(scheme string) bool {
+	own, _, _ := strings.Cut(d.Uri, ":")
+	return strings.EqualFold(own, scheme)
+}
+
+// isPort reports whether the device is a local port or a raw network port.
+func (d *device) isPort() bool { return d.hasScheme("file") || d.hasScheme("socket") }
 
 // tornKey stands in for the identity of a port in removedDevices.
 func (d *device) tornKey() string { return "torn:" + d.address.member + ":" + d.address.endpoint }
 
 // keepTorn remembers the torn job of a port that is removed.
 func (t *transition) keepTorn(d *device) {
-	if t.version >= OwnerVersion && d.Torn && d.isFile() {
+	if t.version >= OwnerVersion && d.Torn && d.isPort() {
 		r := t.keepRemovedDevice(d.tornKey(), 0) // without an attempt, it never displaces the record of a fence
 		r.TornBytes, r.TornFormat, r.Uri, r.Address = d.TornBytes, d.TornFormat, d.Uri, d.Address
 	}
@@ -66,7 +81,7 @@ func (t *transition) keepTorn(d *device) {
 // inheritTorn gives a device the torn jobs of other devices at its port, including removed ones. It runs when the device answers at
 // a new address, because only the answer says where a link leads.
 func (t *transition) inheritTorn(d *device) {
-	if t.version < OwnerVersion || !d.isFile() {
+	if t.version < OwnerVersion || !d.isPort() {
 		return
 	}
 	for _, other := range t.twinsOf(d) {
@@ -97,7 +112,7 @@ func (d *device) hasPortOf(r *removedDevice) bool {
 
 // shareTorn gives a device's torn job to the other devices of its site that reach the same port through a link.
 func (t *transition) shareTorn(d *device) {
-	if t.version < OwnerVersion || !d.isFile() {
+	if t.version < OwnerVersion || !d.isPort() {
 		return
 	}
 	for _, other := range t.twinsOf(d) {

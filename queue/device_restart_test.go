@@ -40,6 +40,11 @@ func TestRestartIsConfirmedByItsNumber(t *testing.T) {
 }
 
 func TestRemovedPortStaysTorn(t *testing.T) {
+	t.Run("file", func(t *testing.T) { removeTornPort(t, "file:/") })
+	t.Run("socket", func(t *testing.T) { removeTornPort(t, "socket://") })
+}
+
+func removeTornPort(t *testing.T, prefix string) {
 	for _, version := range []uint32{OwnerVersion - 1, OwnerVersion} {
 		w := newWorldAt(t, version)
 		use := func(id uint64, uri, leadsTo string) {
@@ -47,15 +52,15 @@ func TestRemovedPortStaysTorn(t *testing.T) {
 			w.drain()
 			w.answers(id, &queuepb.Resume{Class: uint32(Blind), Address: leadsTo})
 		}
-		use(1, "file:/a", "/a")
+		use(1, prefix+"a", "/a")
 		w.submitUnknown()
 		w.sends(1, 1)
-		use(1, "file:/a", "/a")
+		use(1, prefix+"a", "/a")
 		size := w.Device(1).TornBytes
-		if use(2, "file:/b", "/b"); w.Device(2).Torn {
+		if use(2, prefix+"b", "/b"); w.Device(2).Torn {
 			t.Errorf("version %d: another port is torn", version)
 		}
-		use(3, "file:/link", "/a")
+		use(3, prefix+"link", "/a")
 		d := w.Device(3)
 		if d.Torn != (version == OwnerVersion) || d.Torn && (d.TornBytes != size || d.TornFormat != formatUnknown) {
 			t.Errorf("version %d: got %v", version, d)

@@ -2,7 +2,6 @@ package queue
 
 import (
 	"cmp"
-	"fmt"
 	"strings"
 
 	"printq/internal/device/winpath"
@@ -106,7 +105,7 @@ func (d *device) nextStep() string {
 	case d.away() && d.site != nil && d.site.Joined != 0 && d.site.Cloned == 0: // otherwise siteSentence has the remedy
 		return "check the site's computer and its line"
 	case d.Reason == RestartNeeded && len(d.printer.devices) == 1 && d.AwaitsRestart != 0:
-		return fmt.Sprintf("%s: %s%s --restarted %d", Cure(d.Reason, ""), runResume, d.printer.Name, d.AwaitsRestart)
+		return RestartStep(d.printer.Name, d.AwaitsRestart)
 	case d.Reason == RestartNeeded:
 		return "see which device to restart: printq printer show " + d.printer.Name
 	}

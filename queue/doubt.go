@@ -32,6 +32,9 @@ func (t *transition) inDoubt(d *device, last uint32, why string, values ...any) 
 // inDoubtNear is inDoubt with the position that the paper has probably reached.
 func (t *transition) inDoubtNear(d *device, likely, last uint32, why string, values ...any) {
 	j := d.job
+	if why != "moved-unconfirmed" { // that attempt has ended in order
+		t.warnOfReset(d, j)
+	}
 	switch {
 	case t.reprintsUnattended(j) && d.mayHaveDropped():
 		d.takeBack(t.unitsSafe(d, why))
@@ -160,7 +163,7 @@ func (t *transition) recordDoubt(j *job, last uint32, why string, values ...any)
 	if t.version >= WaitVersion {
 		doubt.Id = j.attempt().Number
 	}
-	doubt.AfterPiece, doubt.Together = j.PrintedPiece, j.device.together(j)
+	doubt.AfterPiece, doubt.Together, doubt.IncludesSent = j.PrintedPiece, j.device.together(j), t.doubtsSent(j, why)
 	held := j.Stopping == stopHold || why == "held-by-force"
 	doubt.EndsHold = t.version >= OwnerVersion && held && j.HoldForRelease == 0
 	if t.version >= OwnerVersion && j.InDoubt != nil {

@@ -58,7 +58,7 @@ func ProgressOf(j *Job) Progress {
 	}
 	least, most := boundsOfDoubt(j)
 	if doubtsProgress(j) {
-		least = min(least, j.Start)
+		least = min(least, p.position(j.Start, j.StartPiece))
 	}
 	g.AtLeast, g.AtMost, g.Earlier = countedOf(j, least), countedOf(j, most), earlierOf(j)
 	if d.Tries >= maxTries {
@@ -79,11 +79,11 @@ func boundsOfDoubt(j *Job) (least, most uint32) {
 }
 
 // doubtsProgress reports whether the doubt of a held or canceled job includes the units that count as out since it last continued.
-// That never applies to quantities, whose bounds are in the log. Nor does it after a skip, since a lower answer would be refused.
+// The bounds of quantities are in the log, so only Doubt.IncludesSent can change them. It never applies after a skip, since a lower answer would be refused.
 func doubtsProgress(j *Job) bool {
 	forced := strings.HasSuffix(j.InDoubt.GetWhy(), "-by-force") && j.Output == outputSent && j.Stock == "" && !isLabelFormat(j.Format, j.Edition)
-	return (j.Reason == reasonInDoubt || JobState(j.State) == Canceled) && j.Uncertain == 0 && piecesOf(j).runs == nil &&
-		(forced || slices.ContainsFunc(j.Warnings, warnsOfLoss))
+	inferred := piecesOf(j).runs == nil && (forced || slices.ContainsFunc(j.Warnings, warnsOfLoss))
+	return (j.Reason == reasonInDoubt || JobState(j.State) == Canceled) && j.Uncertain == 0 && (j.InDoubt.GetIncludesSent() || inferred)
 }
 
 // UnitWith returns the unit that makes a piece, as [Progress] counts them. Both are numbered from 1.

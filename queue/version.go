@@ -179,8 +179,9 @@ var since = map[protoreflect.FullName]uint32{
 	"printq.queue.v1.Done.check": OwnerVersion,
 	"printq.queue.v1.Done.torn":  OwnerVersion,
 
-	"printq.queue.v1.Intake.layered":     OwnerVersion,
-	"printq.queue.v1.Intake.cuts_groups": OwnerVersion,
+	"printq.queue.v1.Intake.layered":         OwnerVersion,
+	"printq.queue.v1.Intake.cuts_groups":     OwnerVersion,
+	"printq.queue.v1.Intake.longest_command": OwnerVersion,
 
 	"printq.queue.v1.Intake.quantities": PaperVersion,
 	"printq.queue.v1.Resume.drain":      PaperVersion,

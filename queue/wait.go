@@ -38,6 +38,8 @@ const (
 	waitStopping   = "stopping"
 	waitExpired    = "expired"
 	waitRendering  = "rendering"
+	waitResetting  = "resetting"
+	waitDelivering = "delivering"
 )
 
 // A wait is the classification of a job. It is zero for one that prints without delay, or has ended.
@@ -131,6 +133,10 @@ func (d *device) delay(j *job) string {
 		return waitDown
 	case d.Reason == Drawing:
 		return waitRendering
+	case d.Reason == Resetting:
+		return waitResetting
+	case d.Reason == Delivering:
+		return waitDelivering
 	}
 	return ""
 }

@@ -66,6 +66,8 @@ var causes = map[string]struct {
 	waitStopping:    {"stopping after this page", nil},
 	waitExpired:     {"expired, unless some came out", nil},
 	waitRendering:   {"a page takes long to render", nil},
+	waitResetting:   {"resetting the printer after an interrupted job", nil},
+	waitDelivering:  {"waiting for the printer to read the job", nil},
 }
 
 // Waits returns the sentence of [State.Wait].

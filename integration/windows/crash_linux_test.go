@@ -58,12 +58,13 @@ func TestHoldWaitsUntilThePrinterCloses(t *testing.T) {
 	c.mustAddPrinter(ctx, "till", "socket://"+address+"?speaks=zpl")
 	c.mustAddPrinter(ctx, "spare", "file:COM40?speaks=zpl")
 	c.run(ctx, "printer", "pause", "spare")
+	move := map[string]string{"printer": "spare"}
 	for _, step := range []struct {
 		action string
 		body   any
-		crash  bool
-	}{{"hold", nil, false}, {"hold", nil, true}, {"move", map[string]string{"printer": "spare"}, true}} {
-		d := &harness.Document{Printer: "till", Key: fmt.Sprint(step.action, step.crash), Copies: 100, Data: harness.InMemory([]byte("^XA^FDlabel^FS^XZ"))}
+		end    string
+	}{{"hold", nil, "close"}, {"hold", nil, "reset"}, {"move", move, "reset"}, {"hold", nil, "crash"}, {"move", move, "crash"}} {
+		d := &harness.Document{Printer: "till", Key: step.action + step.end, Copies: 100, Data: harness.InMemory([]byte("^XA^FDlabel^FS^XZ"))}
 		d.Pages = []harness.Body{d.Data}
 		c.MustSubmit(ctx, c.Client, d)
 		c.await(ctx, sale{job: d.Job}, func(j *api.Job) bool { return j.Printed > 0 })
@@ -72,14 +73,17 @@ func TestHoldWaitsUntilThePrinterCloses(t *testing.T) {
 		}
 		harness.Until(ctx, t, "the agent has closed its side", func() bool { return open.Load() != nil })
 		harness.Sleep(ctx, 3*time.Second) // so that the socket closes in the background
-		if step.crash {
+		switch step.end {
+		case "reset":
+			open.Load().SetLinger(0)
+		case "crash":
 			a.Kill()
 			if err := a.Start(); err != nil {
 				t.Fatal(err)
 			}
 		}
 		open.Swap(nil).Close()
-		if j := awaitState(ctx, c.Cluster, d.Job, "held"); (j.InDoubt != nil) != step.crash {
+		if j := awaitState(ctx, c.Cluster, d.Job, "held"); (j.InDoubt != nil) != (step.end != "close") {
 			t.Errorf("%+v: the doubt is %+v, with the warnings %v", step, j.InDoubt, j.Warnings)
 		}
 		c.cancel(ctx, sale{job: d.Job})

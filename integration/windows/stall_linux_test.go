@@ -31,6 +31,7 @@ func TestSilentPrinterStopsReading(t *testing.T) {
 		return sale{job: d.Job}
 	}
 	short, long := submit("short", 1, 100), submit("long", 12, 3000)
+	c.await(ctx, short, func(j *api.Job) bool { return strings.Contains(j.Waits, "to read the job") })
 	job := c.await(ctx, long, func(j *api.Job) bool { return strings.Contains(j.Waits, "taken no data") || j.Printed > 4 })
 	if job.Printed > 4 {
 		t.Fatalf("%d labels count as sent", job.Printed)

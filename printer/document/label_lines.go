@@ -87,6 +87,7 @@ type lineCounter struct {
 	line     []byte
 	from, at int64 // where the line begins, and the bytes read
 	skip     int64
+	longest  int64 // the largest binary data
 
 	length, inches float64 // of one label, and of all; 0: not known
 
@@ -147,6 +148,7 @@ func (c *lineCounter) beginsData() bool {
 			c.observe(c.line)
 		}
 		c.skip, c.line, c.from = product(m[1:]), c.line[:0], c.at
+		c.longest = max(c.longest, c.skip)
 	}
 	return m != nil
 }

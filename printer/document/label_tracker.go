@@ -68,9 +68,6 @@ func (t *LabelTracker) Write(p []byte) (int, error) {
 	return len(p), nil
 }
 
-// TextOnly reports whether everything so far was ZPL without binary data.
-func (t *LabelTracker) TextOnly() bool { return t.format == ZPL && !t.zpl.binary }
-
 // Close returns what ends the open command or format, and takes it as sent. That is nothing after a complete unit. An open
 // format of ZPL is discarded, since it may lack fields.
 func (t *LabelTracker) Close() (end []byte) {

@@ -1,6 +1,9 @@
 package document
 
-import "io"
+import (
+	"io"
+	"math"
+)
 
 // OpenPayload returns a writer for a document, and a function that says how many bytes of binary data its last command still lacks.
 // A printer would take them from whatever comes next, even from PJL. They are known for PCL 5 and PCL XL, and 0 for other formats.
@@ -23,6 +26,29 @@ func OpenPayload(format string) (w io.Writer, missing func() int64) {
 		}
 	}
 	return io.Discard, func() int64 { return 0 }
+}
+
+// longestCommand returns Found.LongestCommand for a document that s has read.
+func longestCommand(s scanner) uint32 {
+	var longest int64
+	var known bool
+	switch s := s.(type) {
+	case *labelScanner:
+		longest, known = s.longest, true
+	case *whole:
+		switch c := s.count.(type) {
+		case *lineCounter:
+			longest, known = c.longest, !c.unknown
+		case *xlCounter:
+			longest, known = c.longest, !c.unknown
+		case *receiptCounter:
+			longest, known = max(c.Longest(), c.Missing()), c.Known()
+		}
+	}
+	if !known {
+		return 0
+	}
+	return uint32(min(max(longest, 1), math.MaxUint32))
 }
 
 type counterWriter struct{ pageCounter }

@@ -14,6 +14,7 @@ type xlCounter struct {
 	size, left int    // its bytes, and those that are missing
 	value      uint32 // the last single value
 	element    int64  // bytes of each element of the array
+	longest    int64  // the largest array or embedded data, with its length
 
 	inSession, inPage bool
 	count             int
@@ -141,6 +142,7 @@ func (c *xlCounter) digit(b byte) {
 		c.value = c.number
 	case xlLength:
 		c.skip = int64(c.number) * c.element
+		c.longest = max(c.longest, int64(c.size)+c.skip)
 	case xlAttribute: // printers differ in how they report copies, and a maker's own data need not have a tag
 		c.unknown = c.number == xlPageCopies && c.value != 1 && !c.oneCopy || c.number == xlVendorDataLength && c.value != 0
 		if c.number == xlPageCopies {

@@ -70,6 +70,9 @@ type Found struct {
 	CutsGroups bool
 	// RawQL, from edition 5 on, is set for Brother's raster language if the device is not known to be a Brother QL.
 	RawQL bool
+	// LongestCommand, from edition 5 on, is the most bytes that a command can lack if the document is cut off. It is at least 1
+	// for labels, receipts and PCL XL whose commands were all understood, and otherwise 0.
+	LongestCommand uint32
 }
 
 // Read is like [Receive], but also uses what the sender declared and what the device speaks. store gets the bytes of body
@@ -122,6 +125,9 @@ func Read[S any](body io.Reader, h Hints, store func(io.Reader) (S, error)) (S, 
 			if h.Edition >= layersEdition {
 				found.Layered, found.CutsGroups = l.layered, l.cutsGroups
 			}
+		}
+		if h.Edition >= layersEdition {
+			found.LongestCommand = longestCommand(payload.to.scan)
 		}
 		if h.Edition >= piecesEdition && !pjl.asksForCopies() {
 			found.Runs = runsOf(found.Info, payload.to.scan)

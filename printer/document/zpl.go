@@ -29,7 +29,7 @@ type zplScanner struct {
 	labels     int
 	skip       int64
 	skipped    []byte // the first bytes of that payload
-	binary     bool   // some command has had binary data
+	longest    int64  // the largest payload
 
 	command []byte // the current command with its parameters; nil outside of one
 	from    int64  // its offset
@@ -193,7 +193,7 @@ func (z *zplScanner) payload() {
 		return
 	}
 	if n, err := strconv.ParseInt(length, 10, 32); err == nil && n > 0 {
-		z.skip, z.skipped, z.binary = n, z.skipped[:0], true
+		z.skip, z.skipped, z.longest = n, z.skipped[:0], max(z.longest, n)
 	}
 	z.show()
 	z.command = nil

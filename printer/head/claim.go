@@ -230,8 +230,7 @@ func (s *Server) close(ctx context.Context, c Close) (*State, error) {
 	if s.task != nil {
 		return nil, s.waitsFor("a unit is printing")
 	}
-	r := s.store.record
-	f := r.fence()
+	f := s.store.record.fence()
 	if err := s.checkClaim(&f, c.Token, c.Epoch); err != nil {
 		return nil, err
 	}
@@ -242,7 +241,7 @@ func (s *Server) close(ctx context.Context, c Close) (*State, error) {
 		return nil, err
 	}
 	s.shelf.clear(c.Attempt)
-	before := r
+	before, r := s.store.record, s.store.record
 	if f.Mark.Closed {
 		r.setFence(f)
 		r.Begun = nil // the mark is unclear instead

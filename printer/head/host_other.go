@@ -10,9 +10,6 @@ import (
 // eraseOnClose is a flag of os.OpenFile that only Windows has.
 const eraseOnClose = 0
 
-// crashResets says whether the system resets the connections of a process that dies.
-const crashResets = false
-
 // hostBoot returns a text that changes when this host restarts, or "" if the system does not provide one.
 func hostBoot() string {
 	id, _ := os.ReadFile("/proc/sys/kernel/random/boot_id")

@@ -11,9 +11,6 @@ import (
 // the file open cannot prevent that, whereas it can make os.Remove fail.
 const eraseOnClose = windows.O_FILE_FLAG_DELETE_ON_CLOSE
 
-// crashResets says whether the system resets the connections of a process that dies.
-const crashResets = true
-
 // hostBoot treats each start of the program as a restart of the host, which can only add doubts. The boot counter and the boot time of
 // Windows can both repeat after a power cut.
 var hostBoot = sync.OnceValue(rand.Text)

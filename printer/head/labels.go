@@ -46,6 +46,7 @@ func (s *Server) noteLabels(attempt uint64, sent device.Sent) {
 func (s *Server) hasDropped(attempt uint64) bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()
+	s.noteUndelivered()
 	return s.store.record.Risk.Of(attempt) == risk.Dropped
 }
 

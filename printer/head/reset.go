@@ -2,8 +2,10 @@ package head
 
 import (
 	"printq/internal/device/uri"
+	"printq/printer/device"
 	"printq/printer/internal/motion"
 	"printq/printer/internal/risk"
+	"printq/printer/internal/unsent"
 )
 
 // When a process dies, Linux closes its connections, but Windows resets them. A printer may then drop data that it has acknowledged.
@@ -14,12 +16,13 @@ func (r *record) exposedToReset() bool {
 	a, _ := r.answer()
 	silent := uri.Scheme(a.URI) == "socket" && !a.Reports && r.riskKind() != risk.Confirming
 	midway := r.Mark.Page > 0 && !r.Mark.Closed
-	return crashResets && silent && midway && r.Mark != r.Rested
+	return unsent.CrashResets && silent && midway && r.Mark != r.Rested
 }
 
 // A lingerer closes its sockets in the background, as stream.Device does.
 type lingerer interface {
 	Lingering() bool
+	Undelivered(attempt uint64) bool
 	EndLingering()
 }
 
@@ -34,15 +37,25 @@ func (s *Server) releaseExposed(c Close) error {
 	if s.printing.TryLock() {
 		defer s.printing.Unlock()
 		if s.ready, _ = (readiness{}), s.printer.Release(); !p.Lingering() { // what it has taken is recorded
+			s.noteUndelivered()
 			return nil
 		}
 	}
 	return motion.Underway{Err: s.waitsFor("the printer has not read all pages yet")}
 }
 
+// noteUndelivered puts the pages of an unfinished job in doubt if their connection did not end in order. The caller holds mu.
+func (s *Server) noteUndelivered() {
+	r := &s.store.record
+	if p, ok := s.printer.(lingerer); ok && r.exposedToReset() && p.Undelivered(r.Mark.Attempt) {
+		s.noteLabels(r.Mark.Attempt, device.Sent{Risk: risk.Dropped})
+	}
+}
+
 // noteReleased records that the printer's connection was closed in order, which is certain only after EndLingering.
 // The caller holds mu.
 func (s *Server) noteReleased() {
+	s.noteUndelivered()
 	if r := s.store.record; r.Begun == nil && r.exposedToReset() {
 		r.Rested = r.Mark
 		_ = s.save(r) // after an error, the next start raises a doubt

@@ -16,6 +16,7 @@ import (
 
 	"printq/internal/wait"
 	"printq/printer/device"
+	"printq/printer/internal/unsent"
 	"printq/queue"
 )
 
@@ -168,7 +169,7 @@ func (s *Server) Close() error {
 	s.printing.Lock()
 	defer s.printing.Unlock()
 	err := s.printer.Release()
-	if p, ok := s.printer.(lingerer); ok && crashResets {
+	if p, ok := s.printer.(lingerer); ok && unsent.CrashResets {
 		p.EndLingering()
 	}
 	s.mu.Lock()

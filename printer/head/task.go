@@ -42,6 +42,7 @@ type task struct {
 	seen           int64         // motions and preparations
 	worksUntil     time.Time     // unless there are more
 	saidToWork     bool          // in the last answer about it
+	notice         string        // the printer's last reason, even if it does not stop the printer
 
 	paused     time.Duration // sleepWatch.paused when the job was last known to be wanted
 	suspension *suspension   // nil: none
@@ -193,6 +194,9 @@ func (s *Server) busyWith(t *task, detail string) error {
 		t.seen, t.worksUntil = n, time.Now().Add(stillTime)
 	}
 	if t.saidToWork = s.reason == "" && time.Now().Before(t.worksUntil); t.saidToWork {
+		if motion.IsDelay(t.notice) {
+			return motion.Underway{Err: &device.Trouble{Reason: t.notice, Detail: detail}}
+		}
 		return motion.Underway{Err: s.waitsFor(detail)}
 	}
 	if t.seen > 0 { // the printer was reached, and has not moved for stillTime
@@ -341,11 +345,14 @@ func (u *Unit) job() device.Job {
 
 // waits records what the printer waits for. Warnings do not count: the printer goes on.
 func (s *Server) waits(reason, detail string) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if s.task != nil {
+		s.task.notice = reason
+	}
 	if !queue.Blocking(reason) {
 		reason, detail = "", ""
 	}
-	s.mu.Lock()
-	defer s.mu.Unlock()
 	s.reason, s.detail = reason, detail
 	s.noteSpoiled(reason)
 }

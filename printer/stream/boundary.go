@@ -56,9 +56,14 @@ func (s *sending) overdue() bool { return time.Since(s.stopped) > stopTimeout }
 // mayCutOff reports whether an abandoned document may end inside a command. A document of one page is always finished.
 // Before cluster version 14, every document is finished, because the log cannot record which reset the printer needs.
 func (s *sending) mayCutOff() bool {
-	j := &s.w.Job
-	return s.atPort && s.overdue() && j.Pages != 1 && j.Sides == 0 && j.KeepsTorn
+	return s.atPort && s.overdue() && !s.oneSheet() && s.w.Job.KeepsTorn
 }
+
+// oneSheet reports whether a document of one unit is known to be a single sheet, label or receipt.
+func (s *sending) oneSheet() bool { return s.w.Job.Pages == 1 || s.w.Job.Sides > 0 }
+
+// finishesForHold reports whether the unit is a rendered sheet, which a hold does not cut off.
+func (s *sending) finishesForHold() bool { return s.holding() && s.w.Job.Sides > 0 }
 
 // endsEarly reports whether the rest of the unit goes to writeToBoundary.
 func (s *sending) endsEarly() bool {

@@ -7,6 +7,7 @@ import (
 
 	"printq/internal/wait"
 	"printq/printer/internal/unsent"
+	"printq/queue"
 )
 
 // Closing too early loses data. If a printer sends anything to a closed socket, the system resets the connection, and the
@@ -24,10 +25,13 @@ const (
 
 // abort resets the connection: data that the printer has not received yet is dropped.
 func (c *connection) abort() {
-	c.lossUnknown = hidesLastBytes(c.conn)
+	c.aborted = true
 	unsent.Drop(c.conn)
 	c.end()
 }
+
+// mayHaveDropped reports whether printq has reset a silent printer's socket. The printer may then drop data that it has acknowledged.
+func (s *sending) mayHaveDropped() bool { return s.aborted && s.d.socket && !s.asked && !s.answers() }
 
 // close ends a connection so that the printer keeps what it was sent. Nobody waits for the goroutine that it may leave:
 // the next job and a handover must not depend on a printer that never closes.
@@ -36,13 +40,16 @@ func (d *Device) close(c *connection) { d.closeAfter(c, nil) }
 // closeAfter is like close. If delivered is not nil, it leaves nothing open: it waits for that function, and resets the connection
 // if the result is false.
 func (d *Device) closeAfter(c *connection, delivered func() bool) {
+	broken := c.wasReset() // before the close, which some printers answer at once with a harmless reset
+	if broken && c.unconfirmed {
+		d.undelivered.Store(c.job.attempt)
+	}
 	close(c.closing)
 	half, ok := c.conn.(interface{ CloseWrite() error })
 	c.halfClosed = ok && half.CloseWrite() == nil
 	over := c.awaitEnd(linger, nil) || c.unsent() && c.awaitEnd(lingerUnsent-linger, nil)
-	if delivered != nil && !over && !delivered() {
+	if delivered != nil && (broken || !over && !delivered()) {
 		c.abort()
-		c.lossUnknown = true
 		return
 	}
 	if over || delivered != nil || !c.unconfirmed && !c.unanswered && !c.unsent() {
@@ -56,7 +63,9 @@ func (d *Device) closeAfter(c *connection, delivered func() bool) {
 	case d.lingering <- struct{}{}:
 		d.draining.Store(!ok)
 		go func() {
-			c.awaitEnd(lingerLimit, d.exiting)
+			if c.awaitEnd(lingerLimit, d.exiting); c.unconfirmed && !wait.Closed(d.exiting) && !c.seemsDelivered() {
+				d.undelivered.Store(c.job.attempt)
+			}
 			c.end()
 			d.draining.Store(false)
 			<-d.lingering
@@ -77,22 +86,19 @@ func (s *sending) finishJob() {
 }
 
 // awaitDelivery waits for the printer to close the connection, and reports whether the job counts as delivered.
-// It returns false after a reset, because the printer may have dropped unread data.
 func (s *sending) awaitDelivery() bool {
-	s.awaitEnd(lingerLimit, s.ctx.Done())
-	if !wait.Closed(s.ended) && hidesLastBytes(s.conn) && !s.awaitClose() {
+	s.reportReason(queue.Delivering, "")
+	defer s.reportReason("", "")
+	if s.awaitEnd(lingerLimit, s.ctx.Done()); !s.seemsDelivered() && !s.wasReset() && !s.awaitClose() {
 		return false
 	}
-	err := s.readError()
-	return err == nil || errors.Is(err, io.EOF)
+	return s.seemsDelivered()
 }
 
 // awaitClose raises an alarm until the printer ends the connection. It returns false if the job is stopped first.
 func (s *sending) awaitClose() bool {
-	if s.w.Waits != nil {
-		s.w.Waits(timedOut, "the printer has not closed the connection, so it may not have read the job (if it never does, add waiteof=false to its URI)")
-		defer s.w.Waits("", "")
-	}
+	s.reportReason(timedOut, "the printer has not closed the connection, so it may not have read the job (if it never does, add waiteof=false to its URI)")
+	defer s.reportReason("", "")
 	select {
 	case <-s.ended:
 		return true
@@ -102,8 +108,33 @@ func (s *sending) awaitClose() bool {
 	return false
 }
 
+func (s *sending) reportReason(reason, detail string) {
+	if s.w.Waits != nil {
+		s.w.Waits(reason, detail)
+	}
+}
+
+// seemsDelivered reports whether the printer has closed the connection in order, or is known to have received everything.
+func (c *connection) seemsDelivered() bool {
+	if wait.Closed(c.ended) {
+		return !c.wasReset()
+	}
+	return !hidesLastBytes(c.conn) && !c.unsent()
+}
+
+// wasReset reports whether the connection has ended with an error. The printer may then have dropped unread data.
+func (c *connection) wasReset() bool {
+	err := c.readError()
+	return err != nil && !errors.Is(err, io.EOF)
+}
+
 // Lingering reports whether a socket is open in the background, and the printer is expected to close it.
 func (d *Device) Lingering() bool { return d.socket && !d.o.noWaitEOF && len(d.lingering) > 0 }
+
+// Undelivered reports whether the socket that carried an attempt's units has ended, and the printer may not have read them.
+func (d *Device) Undelivered(attempt uint64) bool {
+	return d.socket && !d.o.noWaitEOF && d.undelivered.Load() == attempt
+}
 
 // EndLingering closes the sockets that Release has left open in the background, and lets no further socket stay open.
 // Call it before the process exits on Windows, which would reset them.

@@ -44,7 +44,7 @@ type connection struct {
 
 	unconfirmed bool // a unit was sent that the printer has not reported as printed
 	unanswered  bool // the only probe of pjl=auto has timed out
-	lossUnknown bool // it was reset, which may have dropped bytes that counted as acknowledged
+	aborted     bool // printq has reset it
 	jobSent     bool // the job's last unit was sent to a printer without status
 	halfClosed  bool // our side of a socket is closed
 

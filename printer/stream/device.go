@@ -7,7 +7,6 @@ import (
 	"fmt"
 	"io"
 	"net"
-	"runtime"
 	"sync/atomic"
 	"time"
 
@@ -16,6 +15,7 @@ import (
 	"printq/internal/wait"
 	"printq/printer/device"
 	"printq/printer/internal/setting"
+	"printq/printer/internal/unsent"
 	"printq/printer/pjl"
 	"printq/printer/reach"
 	"printq/queue"
@@ -91,7 +91,8 @@ type Device struct {
 	exiting   chan struct{} // closed by EndLingering
 	draining  atomic.Bool   // one of them is to a port, which two connections cannot share
 
-	crashResets bool // the system resets the sockets of a process that dies
+	undelivered atomic.Uint64 // see Undelivered
+	crashResets bool          // the system resets the sockets of a process that dies
 
 	term    uint64   // of the last Open
 	speaks  []string // names of languages; none: not known
@@ -121,7 +122,7 @@ func New(name string, dial Dial, o Options) *Device {
 	}
 	o.Probe = cmp.Or(o.Probe, 3*time.Second)
 	return &Device{
-		name: name, dial: dial, o: o, crashResets: runtime.GOOS == "windows",
+		name: name, dial: dial, o: o, crashResets: unsent.CrashResets,
 		lingering: make(chan struct{}, maxLingering), exiting: make(chan struct{}),
 	}
 }
@@ -152,7 +153,7 @@ func (d *Device) Open(ctx context.Context, o device.Opening) (device.State, erro
 		d.counting.left = rest{}
 	}
 	if d.inside.open(o, d.term != o.Token.Term); d.term != o.Token.Term {
-		d.term, d.receipts.cut, d.labels.drain, d.labels.textOnly = o.Token.Term, false, drain{}, false
+		d.term, d.receipts.cut, d.labels.drain = o.Token.Term, false, drain{}
 	}
 	if o.WasStopped && d.labels.drain.heard.IsZero() {
 		d.labels.drain.missedStop = true

@@ -74,7 +74,7 @@ func (s *sending) fill() []byte {
 // are sent once, whoever leads.
 func (s *sending) cutTorn(number int) []byte {
 	zeros, cut := s.endTornReceipt(number)
-	if s.d.receipts.cut = false; s.atPort { // sendZeros has sent them
+	if s.d.receipts.cut = false; s.atPort || s.d.socket { // sendZeros has sent them
 		zeros = 0
 	}
 	return append(make([]byte, zeros), cut...)

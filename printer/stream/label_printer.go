@@ -53,7 +53,6 @@ type labelState struct {
 	presented     time.Time     // since when a label waits to be taken; zero: none does
 	peeled        time.Time     // when ~HS last showed peel-off mode
 	showsOneLabel bool          // ~HS has shown a single label while it printed
-	textOnly      bool          // if the last job of this term was cut off, it has left no binary data open
 	omitsCurrent  bool          // ~HS does not count the format that is printing among the buffered ones
 }
 

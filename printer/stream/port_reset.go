@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"os"
 	"slices"
+	"time"
 
 	"printq/internal/device/dialect"
 	"printq/internal/device/language"
@@ -58,13 +59,14 @@ func (d *Device) tornLabel(j device.Job) bool {
 // sendZeros completes a torn image, and waits until the zeros are sent. That can take minutes, so it does not count
 // as the start of the unit: the job can still be canceled or expire.
 func (s *sending) sendZeros(number int) error {
-	if !s.atPort && !s.d.needsReset(s.connection, s.w.Job) {
+	if !s.atPort && !s.d.socket {
 		return nil
 	}
 	forReceipt, _ := s.endTornReceipt(number)
 	forPage, _ := s.endTornPage(number)
 	zeros := make([]byte, max(forReceipt, forPage))
-	defer func() { s.blocked = false }()
+	s.progress.resetBegan = time.Now()
+	defer func() { s.blocked, s.progress.resetBegan = false, time.Time{} }()
 	for s.blocked = len(zeros) > 0; s.blocked; s.blocked = len(zeros) > 0 || s.unsent() {
 		var n int
 		var err error
@@ -89,18 +91,10 @@ func (s *sending) endTornPage(number int) (zeros int64, reset string) {
 		return 0, ""
 	}
 	zeros, reset = s.d.portReset(s.connection, j)
-	betweenUnits := j.TornBytes == 0
-	if betweenUnits || s.d.labels.textOnly && j.TornFormat == language.ZPL {
+	if betweenUnits := j.TornBytes == 0; betweenUnits {
 		zeros = 0
 	}
 	return zeros, reset
-}
-
-// noteTextOnly spares the next job the zeros, which take minutes after a large document. A port on Linux always gets them, because
-// another device may reach it through a link.
-func (s *sending) noteTextOnly() {
-	d := s.d
-	d.labels.textOnly = (d.socket || d.sharesPort()) && s.tracker != nil && s.tracker.TextOnly() && (d.labels.textOnly || !s.w.Job.Torn)
 }
 
 // portReset returns how many zeros complete any binary data, and the commands that then end the old job. That job may have been

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"time"
 
+	"printq/printer/internal/motion"
 	"printq/printer/internal/unsent"
 	"printq/queue"
 )
@@ -28,7 +29,7 @@ func (p *progress) reportWaiting() {
 		return
 	}
 	p.reason, p.detail = reason, detail
-	p.s.d.warned = reason != "" && !queue.Blocking(reason) && detail != noPages
+	p.s.d.warned = reason != "" && !queue.Blocking(reason) && detail != noPages && !motion.IsDelay(reason)
 	p.s.w.Waits(reason, detail)
 }
 
@@ -36,6 +37,9 @@ func (p *progress) reportWaiting() {
 // it waits for nothing.
 func (p *progress) cause() (reason, detail string) {
 	reason, detail = p.s.monitor.waitingFor()
+	if reason == "" && !p.resetBegan.IsZero() && time.Since(p.resetBegan) >= noticeTime {
+		reason = queue.Resetting
+	}
 	if !queue.Blocking(reason) && p.inactive() >= stallTime {
 		return p.stalled(reason, detail)
 	}

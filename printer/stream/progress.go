@@ -9,12 +9,17 @@ import (
 // stallTime is how long nothing may happen before the caller is told.
 const stallTime = 5 * time.Second
 
+// noticeTime is how long a harmless delay may last before the caller is told its reason.
+const noticeTime = 2 * time.Second
+
 // A progress knows how far the printer is with a window, from what the printer reports and from the data that it takes.
 type progress struct {
 	s        *sending
 	changed  time.Time // when anything last happened, our questions included
 	advanced time.Time // when the document or its pages last advanced
 	inFlight int       // bytes that were not acknowledged
+
+	resetBegan time.Time // zero unless sendZeros is running
 
 	jammed bool // since the window's first byte
 	blanks blanks
@@ -62,6 +67,11 @@ func (p *progress) inactive() time.Duration {
 func (p *progress) setInFlight(n int) {
 	if n < p.inFlight && (p.s.partial || len(p.s.ends) > 0) { // bytes of a unit, not of a question
 		motion.Note(p.s.ctx)
+		if p.s.holding() { // a hold waits for a slow printer
+			p.advanced = time.Now()
+		}
+	} else if n < p.inFlight && !p.resetBegan.IsZero() {
+		motion.Prepare(p.s.ctx)
 	}
 	if n != p.inFlight {
 		p.inFlight, p.changed = n, time.Now()

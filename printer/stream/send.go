@@ -318,7 +318,6 @@ func (s *sending) finish(err error) (device.Sent, error) {
 	lost := errors.As(err, new(device.Lost))
 	settled := s.begun <= s.sent.Out && len(s.ahead) == 0 && !lost // nothing is in doubt
 	if s.begun > s.w.From || s.w.Job.Follows {
-		s.noteTextOnly()
 		s.unconfirmed = !settled || !s.monitor.confirms()
 	}
 	switch {
@@ -340,9 +339,13 @@ func (s *sending) finish(err error) (device.Sent, error) {
 	default:
 		s.d.abort()
 	}
-	if s.lossUnknown && !s.asked && !s.answers() && s.begun > s.w.From && s.sent.Out > 0 {
+	switch {
+	case !s.mayHaveDropped() || s.sent.Out <= s.w.Job.Start:
+	case s.d.crashResets && s.begun > s.w.From: // Windows does not tell exactly what has arrived
 		s.sent.Risk, s.sent.Out = risk.Dropped, min(s.sent.Out, s.begun-1)
 		settled, err = false, cmp.Or(err, s.ctx.Err(), errUnread)
+	case s.w.Job.KeepsTorn:
+		s.sent.Risk = max(s.sent.Risk, risk.After(risk.Facts{Event: risk.Broke, Printer: risk.Blind}))
 	}
 	if unread {
 		err = document.error

@@ -13,6 +13,7 @@ import (
 	"printq/printer/document"
 	"printq/printer/internal/risk"
 	"printq/printer/reach"
+	"printq/queue"
 )
 
 // readySocket returns a device that is ready for the job, and the printer's end of its connection.
@@ -81,17 +82,50 @@ func TestStalledDocumentIsNotLeftToTheSystem(t *testing.T) {
 	}
 }
 
-func TestZerosFollowOnlyBinaryZPL(t *testing.T) {
+func TestStalledSecondCopyIsDropped(t *testing.T) {
 	t.Parallel()
-	for label, want := range map[string]int64{"^XA^GFA,2,2,1,FFFF^FS^XZ": 0, "^XA^GFB,2,2,1,ab^FS^XZ": 1000} {
-		w := documentWindow(document.ZPL, label)
-		d, _ := readySocket(t, "zpl", w.Job)
-		next := &sending{connection: d.conn, d: d, w: &w}
-		_, err := d.Send(t.Context(), w)
-		must(t, err)
-		w.Job.Torn, w.Job.TornBytes, w.Job.TornFormat = true, 1000, document.ZPL
-		if zeros, reset := next.endTornPage(1); zeros != want || reset == "" {
-			t.Errorf("after %s: %d zeros and %q", label, zeros, reset)
+	data := strings.Repeat(strings.Repeat("item\n", 1000)+"\x1dV\x00", 40)
+	w := documentWindow(document.ESCPOS, data)
+	w.Job.Copies, w.Job.KeepsTorn, w.From, w.To = 2, true, 1, 2
+	ctx, exit := context.WithTimeout(t.Context(), time.Minute)
+	defer exit()
+	w.Waits = func(string, string) { exit() }
+	d, printer := readySocket(t, "escpos", w.Job)
+	must(t, printer.SetReadBuffer(32<<10))
+	sent, _ := d.Send(ctx, w)
+	if n, _ := io.Copy(io.Discard, printer); sent.Risk != risk.Disconnected || n >= int64(len(data)) {
+		t.Errorf("the printer got %d of %d bytes: %+v", n, len(data), sent)
+	}
+}
+
+func TestLongResetHasAReasonAndCanBeStopped(t *testing.T) {
+	t.Parallel()
+	w := documentWindow(document.ESCPOS, "item\n")
+	stop, reasons := make(chan struct{}), []string{}
+	w.Job.Torn, w.Job.TornBytes, w.Stop = true, 8<<20, stop
+	w.Waits = func(reason, _ string) {
+		if reasons = append(reasons, reason); len(reasons) == 1 {
+			close(stop)
 		}
+	}
+	d, _ := readySocket(t, "escpos", w.Job)
+	if sent, err := d.Send(t.Context(), w); err != nil || sent.Unclear || strings.Join(reasons, ",") != queue.Resetting+"," {
+		t.Errorf("got %+v, %v, after the reasons %q", sent, err, reasons)
+	}
+}
+
+func TestHoldFinishesALongReceipt(t *testing.T) {
+	t.Parallel()
+	w := documentWindow(document.ESCPOS, strings.Repeat("item\n", maxWholeUnit))
+	stop := make(chan struct{})
+	w.Job.Sides, w.Stop, w.Holding = 1, stop, func() bool { return true }
+	d, printer := readySocket(t, "escpos", w.Job)
+	go func() {
+		printer.Read(make([]byte, 1))
+		close(stop)
+		io.Copy(io.Discard, printer)
+	}()
+	if sent, err := d.Send(t.Context(), w); err != nil || sent.Out != 1 {
+		t.Errorf("got %+v, %v", sent, err)
 	}
 }

@@ -45,10 +45,13 @@ func (s *sending) guardDelivery() {
 	}
 }
 
-// stalledInDocument reports whether a silent printer has stopped reading a job's first unit, which may have many pages. If the system
-// kept delivering that unit, no later cancel could stop it. A reset endangers no earlier page, and the job is in doubt either way.
+// stalledInDocument reports whether a silent printer has stopped reading a unit that may have many pages. If the system kept
+// delivering that unit, no later cancel could stop it. The job is in doubt either way. A reset endangers earlier copies,
+// which that doubt includes from cluster version 14 on.
 func (s *sending) stalledInDocument() bool {
 	j, receipts := &s.w.Job, s.ending.Receipt
-	severalPages := j.Units == 1 && j.Pages != 1 && j.Sides == 0 || receipts != nil && receipts.Cuts() > 1
-	return severalPages && s.acknowledged == 0 && !s.asked && !s.answers() && s.progress.reason == timedOut
+	severalPages := j.Units == 1 && !s.oneSheet() || receipts != nil && receipts.Cuts() > 1
+	oneReceipt := receipts != nil && receipts.Known() && receipts.Receipts() <= 1
+	mayReset := s.acknowledged == 0 || j.KeepsTorn && j.Units == 1 && !oneReceipt
+	return severalPages && mayReset && !s.asked && !s.answers() && s.progress.reason == timedOut
 }

@@ -133,7 +133,7 @@ func (s *sending) sendChunks(number int, piece device.Piece) error {
 			}
 			if !s.stopping() {
 				wanted = size
-			} else if s.w.Job.Units == 1 && !s.expectsBoundary(size-wanted) {
+			} else if s.w.Job.Units == 1 && !s.finishesForHold() && !s.expectsBoundary(size-wanted) {
 				return s.monitor.stopInside(s)
 			}
 		}

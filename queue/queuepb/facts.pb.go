@@ -332,9 +332,11 @@ type Intake struct {
 	// Labels in ZPL use the image of an earlier one as their background (^MCN).
 	Layered bool `protobuf:"varint,220,opt,name=layered,proto3" json:"layered,omitempty"`
 	// A ZPL format cuts or pauses after groups of labels (^PQ).
-	CutsGroups    bool `protobuf:"varint,221,opt,name=cuts_groups,json=cutsGroups,proto3" json:"cuts_groups,omitempty"`
-	unknownFields protoimpl.UnknownFields
-	sizeCache     protoimpl.SizeCache
+	CutsGroups bool `protobuf:"varint,221,opt,name=cuts_groups,json=cutsGroups,proto3" json:"cuts_groups,omitempty"`
+	// The most bytes that a command can lack if the document is cut off; 0: not known.
+	LongestCommand uint32 `protobuf:"varint,222,opt,name=longest_command,json=longestCommand,proto3" json:"longest_command,omitempty"`
+	unknownFields  protoimpl.UnknownFields
+	sizeCache      protoimpl.SizeCache
 }
 
 func (x *Intake) Reset() {
@@ -435,6 +437,13 @@ func (x *Intake) GetCutsGroups() bool {
 		return x.CutsGroups
 	}
 	return false
+}
+
+func (x *Intake) GetLongestCommand() uint32 {
+	if x != nil {
+		return x.LongestCommand
+	}
+	return 0
 }
 
 // Quantity says how many pieces each of some consecutive units makes. A piece is what a person counts: a label or a receipt.
@@ -3886,7 +3895,7 @@ const file_facts_proto_rawDesc = "" +
 	"unseen_for\x18\x13 \x01(\x03R\tunseenFor\x12\x16\n" +
 	"\x06streak\x18\x14 \x01(\x06R\x06streak\x12!\n" +
 	"\funless_after\x18\x15 \x01(\x04R\vunlessAfter\x12%\n" +
-	"\x0eretried_within\x18\x16 \x01(\x03R\rretriedWithin\"\xfa\x02\n" +
+	"\x0eretried_within\x18\x16 \x01(\x03R\rretriedWithin\"\xa4\x03\n" +
 	"\x06Intake\x12\x18\n" +
 	"\aedition\x18\x01 \x01(\rR\aedition\x12\x16\n" +
 	"\x06format\x18\x02 \x01(\tR\x06format\x12\x16\n" +
@@ -3900,7 +3909,8 @@ const file_facts_proto_rawDesc = "" +
 	"quantities\x12\x19\n" +
 	"\alayered\x18\xdc\x01 \x01(\bR\alayered\x12 \n" +
 	"\vcuts_groups\x18\xdd\x01 \x01(\bR\n" +
-	"cutsGroups\"T\n" +
+	"cutsGroups\x12(\n" +
+	"\x0flongest_command\x18\xde\x01 \x01(\rR\x0elongestCommand\"T\n" +
 	"\bQuantity\x12\x14\n" +
 	"\x05units\x18\x01 \x01(\rR\x05units\x12\x16\n" +
 	"\x06pieces\x18\x02 \x01(\rR\x06pieces\x12\x1a\n" +

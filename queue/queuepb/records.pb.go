@@ -167,7 +167,9 @@ type Doubt struct {
 	// Unset before cluster version 14.
 	Earlier []*PieceRange `protobuf:"bytes,22,rep,name=earlier,proto3" json:"earlier,omitempty"`
 	// The job was being put on hold, and an answer will release it. Unset before cluster version 14.
-	EndsHold      bool `protobuf:"varint,23,opt,name=ends_hold,json=endsHold,proto3" json:"ends_hold,omitempty"`
+	EndsHold bool `protobuf:"varint,23,opt,name=ends_hold,json=endsHold,proto3" json:"ends_hold,omitempty"`
+	// A person also has to check the units that count as out. Unset before cluster version 14.
+	IncludesSent  bool `protobuf:"varint,222,opt,name=includes_sent,json=includesSent,proto3" json:"includes_sent,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -289,6 +291,13 @@ func (x *Doubt) GetEarlier() []*PieceRange {
 func (x *Doubt) GetEndsHold() bool {
 	if x != nil {
 		return x.EndsHold
+	}
+	return false
+}
+
+func (x *Doubt) GetIncludesSent() bool {
+	if x != nil {
+		return x.IncludesSent
 	}
 	return false
 }
@@ -668,9 +677,10 @@ type Job struct {
 	// The devices of a pool that could not print it (rule R30).
 	RefusedBy []uint64 `protobuf:"varint,180,rep,packed,name=refused_by,json=refusedBy,proto3" json:"refused_by,omitempty"`
 	// From the Intake.
-	Quantities []*Quantity `protobuf:"bytes,160,rep,name=quantities,proto3" json:"quantities,omitempty"`
-	Layered    bool        `protobuf:"varint,220,opt,name=layered,proto3" json:"layered,omitempty"`
-	CutsGroups bool        `protobuf:"varint,221,opt,name=cuts_groups,json=cutsGroups,proto3" json:"cuts_groups,omitempty"`
+	Quantities     []*Quantity `protobuf:"bytes,160,rep,name=quantities,proto3" json:"quantities,omitempty"`
+	Layered        bool        `protobuf:"varint,220,opt,name=layered,proto3" json:"layered,omitempty"`
+	CutsGroups     bool        `protobuf:"varint,221,opt,name=cuts_groups,json=cutsGroups,proto3" json:"cuts_groups,omitempty"`
+	LongestCommand uint32      `protobuf:"varint,222,opt,name=longest_command,json=longestCommand,proto3" json:"longest_command,omitempty"`
 	// The last piece that is out, and the one after which the next attempt begins, over all copies. Each counts only if it lies
 	// inside the unit after printed or start.
 	PrintedPiece uint32 `protobuf:"varint,161,opt,name=printed_piece,json=printedPiece,proto3" json:"printed_piece,omitempty"`
@@ -1251,6 +1261,13 @@ func (x *Job) GetCutsGroups() bool {
 		return x.CutsGroups
 	}
 	return false
+}
+
+func (x *Job) GetLongestCommand() uint32 {
+	if x != nil {
+		return x.LongestCommand
+	}
+	return 0
 }
 
 func (x *Job) GetPrintedPiece() uint32 {
@@ -4374,7 +4391,7 @@ const file_records_proto_rawDesc = "" +
 	"\bPosition\x12\x14\n" +
 	"\x05index\x18\x01 \x01(\x04R\x05index\x12\x12\n" +
 	"\x04term\x18\x02 \x01(\x04R\x04term\x12\x12\n" +
-	"\x04time\x18\x03 \x01(\x03R\x04time\"\xd3\x02\n" +
+	"\x04time\x18\x03 \x01(\x03R\x04time\"\xf9\x02\n" +
 	"\x05Doubt\x12\x12\n" +
 	"\x04copy\x18\x01 \x01(\rR\x04copy\x12\x12\n" +
 	"\x04from\x18\x02 \x01(\rR\x04from\x12\x0e\n" +
@@ -4390,7 +4407,8 @@ const file_records_proto_rawDesc = "" +
 	"\x05tries\x18\x14 \x01(\rR\x05tries\x12\x1a\n" +
 	"\btogether\x18\x15 \x03(\x04R\btogether\x125\n" +
 	"\aearlier\x18\x16 \x03(\v2\x1b.printq.queue.v1.PieceRangeR\aearlier\x12\x1b\n" +
-	"\tends_hold\x18\x17 \x01(\bR\bendsHold\"6\n" +
+	"\tends_hold\x18\x17 \x01(\bR\bendsHold\x12$\n" +
+	"\rincludes_sent\x18\xde\x01 \x01(\bR\fincludesSent\"6\n" +
 	"\n" +
 	"PieceRange\x12\x14\n" +
 	"\x05first\x18\x01 \x01(\rR\x05first\x12\x12\n" +
@@ -4412,7 +4430,7 @@ const file_records_proto_rawDesc = "" +
 	"from_piece\x18\n" +
 	" \x01(\rR\tfromPiece\x12#\n" +
 	"\rprinted_piece\x18\v \x01(\rR\fprintedPiece\x12\x14\n" +
-	"\x05sides\x18\f \x01(\rR\x05sides\"\x99\x15\n" +
+	"\x05sides\x18\f \x01(\rR\x05sides\"\xc3\x15\n" +
 	"\x03Job\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\x04R\x02id\x12\x18\n" +
 	"\aprinter\x18\x02 \x01(\tR\aprinter\x12\x14\n" +
@@ -4500,7 +4518,8 @@ const file_records_proto_rawDesc = "" +
 	"quantities\x12\x19\n" +
 	"\alayered\x18\xdc\x01 \x01(\bR\alayered\x12 \n" +
 	"\vcuts_groups\x18\xdd\x01 \x01(\bR\n" +
-	"cutsGroups\x12$\n" +
+	"cutsGroups\x12(\n" +
+	"\x0flongest_command\x18\xde\x01 \x01(\rR\x0elongestCommand\x12$\n" +
 	"\rprinted_piece\x18\xa1\x01 \x01(\rR\fprintedPiece\x12 \n" +
 	"\vstart_piece\x18\xa2\x01 \x01(\rR\n" +
 	"startPiece\x12\x15\n" +

@@ -105,6 +105,8 @@ export default {
     "marker-waste-almost-full": "Der Restbehälter ist fast voll",
     "opc-near-eol": "Die Trommel ist abgenutzt",
     "drawing-page": "Eine Seite braucht länger",
+    resetting: "Wird nach einem Abbruch zurückgesetzt",
+    delivering: "Der Drucker liest den Auftrag noch",
   },
 
   "job.name": "Auftrag {id}",

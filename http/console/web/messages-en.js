@@ -181,6 +181,8 @@ export default {
     "marker-waste-almost-full": "The waste container is nearly full",
     "opc-near-eol": "The drum is worn",
     "drawing-page": "A page is slow to render",
+    resetting: "Resetting after an interrupted job",
+    delivering: "The printer is still reading the job",
   },
 
   "job.name": "Job {id}",

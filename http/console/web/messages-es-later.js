@@ -105,6 +105,8 @@ export default {
     "marker-waste-almost-full": "El depósito de residuos está casi lleno",
     "opc-near-eol": "El tambor está gastado",
     "drawing-page": "Una página tarda en procesarse",
+    resetting: "Restableciendo tras una interrupción",
+    delivering: "La impresora aún lee el trabajo",
   },
 
   "job.name": "Trabajo {id}",

@@ -106,6 +106,8 @@ export default {
     "marker-waste-almost-full": "Le récupérateur est presque plein",
     "opc-near-eol": "Le tambour est usé",
     "drawing-page": "Une page est longue à préparer",
+    resetting: "Réinitialisation après une interruption",
+    delivering: "Lecture des données en cours",
   },
 
   "job.name": "Tâche {id}",

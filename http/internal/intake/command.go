@@ -51,6 +51,7 @@ func (j *Job) intake(options ticket.Options, copies uint32) *queuepb.Intake {
 		m.Moot = j.moot()
 	}
 	m.Quantities, m.Layered, m.CutsGroups = j.quantities(), j.document.Layered, j.document.CutsGroups
+	m.LongestCommand = j.document.LongestCommand
 	if j.Format != j.document.Original {
 		m.Format = j.Format
 	}

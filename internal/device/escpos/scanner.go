@@ -14,6 +14,7 @@ type Follower interface {
 	Cuts() int
 	Receipts() int
 	Missing() int64
+	Longest() int64
 	Finish() (rest []byte, spoiled bool)
 }
 
@@ -21,6 +22,7 @@ type Follower interface {
 type Scanner struct {
 	pending []byte // the beginning of a command whose length or effect is not known yet
 	skip    int64  // bytes of the current command that are still to come
+	longest int64
 	unknown bool
 	image   bool // the current command is a raster image
 	cuts    int  // that had content before them
@@ -84,7 +86,7 @@ func (s *Scanner) begin(p []byte) bool {
 	if short || int64(len(p)) < min(n, header) {
 		return false
 	}
-	s.skip, s.unknown = n, s.unknown || !known
+	s.skip, s.longest, s.unknown = n, max(s.longest, n), s.unknown || !known
 	c := string(p[:min(n, header)])
 	s.image = isRaster(c)
 	s.last.command(c, s.size-int64(len(p))+n)
@@ -149,6 +151,9 @@ func (s *Scanner) Receipts() int {
 
 // Lines returns about how many lines the document prints.
 func (s *Scanner) Lines() int { return s.lines }
+
+// Longest returns the size of the longest command so far.
+func (s *Scanner) Longest() int64 { return s.longest }
 
 // Missing returns how many zeros would complete the last command.
 func (s *Scanner) Missing() int64 {

@@ -22,6 +22,7 @@ type Scanner struct {
 
 	pending             string // the beginning of a command
 	skip                int64  // bytes of its data that are still to come
+	longest             int64  // the size of the longest command
 	unknown             bool
 	raster, buffered    bool // the printer is in raster mode, and has rows to print
 	keepEnd, keepFF     bool // the end of a raster document or of its page does not cut
@@ -77,6 +78,7 @@ func (s *Scanner) extend(c string) {
 		if s.pending, s.skip = "", f.dataSize(c); f.image {
 			s.content("", true)
 		}
+		s.longest = max(s.longest, int64(len(c))+s.skip)
 		s.obey(c)
 	}
 }
@@ -115,6 +117,7 @@ func (s *Scanner) Known() bool    { return !s.unknown }
 func (s *Scanner) InImage() bool  { return s.skip > 0 && !s.unknown }
 func (s *Scanner) Cuts() int      { return s.cuts }
 func (s *Scanner) Lines() int     { return s.lines }
+func (s *Scanner) Longest() int64 { return s.longest }
 func (s *Scanner) Missing() int64 { rest, data := s.lacks(); return int64(len(rest)) + data }
 
 func (s *Scanner) Receipts() int {

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"printq/internal/wait"
+	"printq/queue"
 )
 
 // PageTime is how long a printer that says that it prints, but counts nothing, is believed for each page.
@@ -20,6 +21,9 @@ type Underway struct{ Err error }
 func (u Underway) Error() string { return u.Err.Error() }
 
 func (u Underway) Unwrap() error { return u.Err }
+
+// IsDelay reports whether a reason only explains why the current operation takes long. Such a reason ends with the operation.
+func IsDelay(reason string) bool { return reason == queue.Resetting || reason == queue.Delivering }
 
 type key struct{}
 

@@ -1,7 +1,13 @@
 // Package unsent keeps data that was written for a printer from reaching it (rule R15).
 package unsent
 
-import "io"
+import (
+	"io"
+	"runtime"
+)
+
+// CrashResets says whether the system resets the connections of a process that dies.
+const CrashResets = runtime.GOOS == "windows"
 
 // PacketsLost describes a connection on which the printer has room for data, but acknowledges none.
 const PacketsLost = "data does not reach the printer: if it is on and plugged in, the network drops packets, as with an MTU mismatch"

@@ -61,7 +61,7 @@ func printerFacts(w io.Writer, p *api.Printer) {
 	for i := range p.Status {
 		fmt.Fprintln(w)
 		deviceFacts(w, &p.Status[i])
-		cli.Fact(w, "next step", restartStep(p, &p.Status[i]))
+		cli.Fact(w, "next step", queue.RestartStep(p.Name, p.Status[i].AwaitsRestart))
 		cli.Fact(w, "checked", lastCheck(p, &p.Status[i]))
 		cli.Fact(w, "advice", countAdvice(p, &p.Status[i]))
 	}

@@ -86,7 +86,7 @@ func Cure(p *api.Printer) string {
 	case p.PrintsAt != "" && queue.Trouble(p.Reason) == "":
 		return ""
 	case p.Reason == queue.RestartNeeded && p.PrintsAt == "" && len(p.Status) == 1:
-		return restartStep(p, &p.Status[0])
+		return queue.RestartStep(p.Name, p.Status[0].AwaitsRestart)
 	case p.Reason == queue.RestartNeeded:
 		return "see which device to restart: printq printer show " + cmp.Or(p.PrintsAt, p.Name)
 	}
@@ -95,14 +95,6 @@ func Cure(p *api.Printer) string {
 		detail = p.Status[at].Detail
 	}
 	return queue.Cure(p.Reason, detail)
-}
-
-// restartStep says how to restart a device. It is empty unless the device has asked for that.
-func restartStep(p *api.Printer, d *api.Device) string {
-	if d.AwaitsRestart == 0 {
-		return ""
-	}
-	return fmt.Sprintf("%s: printq printer resume %s --restarted %d", queue.Cure(queue.RestartNeeded, ""), p.Name, d.AwaitsRestart)
 }
 
 // StoppedWhy says why a printer begins no job, or else gives its notice.
@@ -137,8 +129,10 @@ func StoppedWhy(p *api.Printer) string {
 	if p.Unchecked && p.Reason == "" {
 		return "not checked yet"
 	}
-	return cmp.Or(trouble, p.Reason)
+	return cmp.Or(trouble, delays[p.Reason], p.Reason)
 }
+
+var delays = map[string]string{queue.Resetting: "resetting after an interrupted job", queue.Delivering: "still reading the job"}
 
 func isToAdopt(d api.Device) bool { return d.Stopped }
 

@@ -1,0 +1,54 @@
+package queue
+
+import (
+	"testing"
+
+	"printq/queue/queuepb"
+)
+
+// sendsThirdCopy returns a job of five copies at a silent network printer, which has received two of them.
+func (w *world) sendsThirdCopy(format string, intake *queuepb.Intake) uint64 {
+	w.must(setPrinter("p", &queuepb.PrinterSettings{Devices: []string{"socket://printer"}}))
+	w.answersAgain(1)
+	c := submit("p", 1, 5)
+	m := c.GetSubmit()
+	intake.Edition = Edition(w.version)
+	m.Format, m.Pages, m.Intake = format, 0, intake
+	id := w.send(c)
+	w.sends(1, 3)
+	return id
+}
+
+func TestDoubtIncludesWhatAResetMayDrop(t *testing.T) {
+	force := func(w *world, id uint64) {
+		w.must(&queuepb.Command{Body: &queuepb.Command_Hold{Hold: &queuepb.Hold{Job: id, Force: true}}})
+	}
+	failover := func(w *world, _ uint64) { w.answersAgain(1) }
+	for name, c := range map[string]struct {
+		version, receipts, atLeast uint32
+		end                        func(*world, uint64)
+	}{
+		"force":                      {OwnerVersion, 1, 0, force},
+		"force in an old cluster":    {OwnerVersion - 1, 1, 2, force},
+		"failover":                   {OwnerVersion, 4, 0, failover},
+		"failover in one receipt":    {OwnerVersion, 1, 2, failover},
+		"failover in an old cluster": {OwnerVersion - 1, 4, 8, failover},
+	} {
+		w := newWorldAt(t, c.version)
+		id := w.sendsThirdCopy(formatReceipt, &queuepb.Intake{Quantities: []*queuepb.Quantity{{Units: 1, Pieces: c.receipts}}})
+		c.end(w, id)
+		if g := ProgressOf(&w.jobs[id].Job); g.AtLeast != c.atLeast || g.AtMost != 3*c.receipts {
+			t.Errorf("%s: %s are in doubt", name, g.InDoubt())
+		}
+	}
+}
+
+func TestLongestCommandBoundsTheReset(t *testing.T) {
+	for _, format := range []string{formatReceipt, formatZPL} {
+		w := newWorld(t)
+		w.sendsThirdCopy(format, &queuepb.Intake{LongestCommand: 77})
+		if w.answersAgain(1); w.Device(1).TornBytes != 77 {
+			t.Errorf("%s: got %d bytes", format, w.Device(1).TornBytes)
+		}
+	}
+}
