@@ -215,6 +215,8 @@ export default {
     "possible-duplicate": "gleicht Auftrag {id}",
     recovering: "Drucker wird gefragt, was gedruckt ist",
     rendering: "eine Seite braucht länger",
+    resetting: "Drucker wird nach einem Abbruch zurückgesetzt",
+    delivering: "Drucker liest den Auftrag noch",
     turn: "auf frühere Aufträge",
     unprintable: "konnte nicht gedruckt werden",
     other: "{summary}",

@@ -92,6 +92,8 @@ export default {
     "possible-duplicate": "same as job {id}",
     recovering: "checking what was printed",
     rendering: "a page is slow to render",
+    resetting: "resetting after an interrupted job",
+    delivering: "the printer is still reading the job",
     turn: "for the jobs before it",
     unprintable: "could not be printed",
     other: "{summary}",

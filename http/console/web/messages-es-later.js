@@ -215,6 +215,8 @@ export default {
     "possible-duplicate": "igual que el trabajo {id}",
     recovering: "se pregunta a la impresora qué ha salido",
     rendering: "una página tarda en procesarse",
+    resetting: "restableciendo tras una interrupción",
+    delivering: "la impresora aún lee el trabajo",
     turn: "de los trabajos anteriores",
     unprintable: "no se ha podido imprimir",
     other: "{summary}",

@@ -216,6 +216,8 @@ export default {
     "possible-duplicate": "identique à la tâche {id}",
     recovering: "l’imprimante doit indiquer ce qui est sorti",
     rendering: "une page est longue à préparer",
+    resetting: "réinitialisation après une interruption",
+    delivering: "l’imprimante lit encore la tâche",
     turn: "des tâches précédentes",
     unprintable: "impression impossible",
     other: "{summary}",
