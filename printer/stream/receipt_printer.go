@@ -58,6 +58,7 @@ type receiptPrinter struct {
 	scanner escpos.Scanner // follows the unit that is being written, with printq's own commands around it
 	inside  bool           // the question is inside the last unit, before commands that print nothing
 	star    star.Scanner   // takes the place of scanner at a Star printer
+	writing bool           // between beforeUnit and afterUnit
 	faulted bool           // the printer has stopped since the last unit began
 
 	// restarted means that the printer has restarted since the last unit began. A serial or USB port stays open then, and
@@ -137,6 +138,14 @@ func (p *receiptPrinter) lost() error {
 	return nil
 }
 
+// shortfall ends a unit as soon as the printer restarts. It would print the rest of an image as text.
+func (p *receiptPrinter) shortfall() error {
+	if p.writing && p.restarted {
+		return p.lost()
+	}
+	return nil
+}
+
 func (p *receiptPrinter) confirms() bool { return !p.d.o.noConfirm }
 
 func (p *receiptPrinter) open(ctx context.Context, o device.Opening, state *device.State) error {
@@ -163,7 +172,7 @@ func (p *receiptPrinter) checkPrintable(ctx context.Context) error {
 // beforeUnit turns automatic status on. It is the only way to learn why the printer stops in the middle of a unit. It
 // goes after the first used bytes of the unit, which would turn it off again.
 func (p *receiptPrinter) beforeUnit(head []byte) (commands []byte, used int) {
-	p.star, p.faulted = star.Scanner{}, false
+	p.star, p.faulted, p.writing = star.Scanner{}, false, true
 	if p.unitStart, p.restarted = p.c.written, false; !p.confirms() {
 		if p.paced = p.inOrders > 0; p.paced {
 			p.d.receipts.ignoredID = time.Time{}
@@ -212,7 +221,7 @@ func (p *receiptPrinter) closing(number int) string {
 
 // afterUnit asks for the confirmation, and for the state before the next unit of the window.
 func (p *receiptPrinter) afterUnit(s *sending, number int) error {
-	if p.confirms() || p.paced {
+	if p.writing = false; p.confirms() || p.paced {
 		p.limit = min(confirmTime+time.Duration((p.c.written-p.unitStart)>>10)*time.Second, maxConfirmTime)
 		if r := s.ending.Receipt; r != nil {
 			p.limit = max(p.limit, time.Duration(r.Lines())*lineTime+time.Duration(r.Receipts())*cutTime)

@@ -547,3 +547,20 @@ func TestUnconfirmedReceiptWaitsForThePaper(t *testing.T) {
 		}
 	})
 }
+
+func TestPowerOnNoticeEndsTheDocument(t *testing.T) {
+	for _, query := range []string{"status=escpos", "status=escpos&confirm=off"} {
+		p := new(fakeReceiptPrinter)
+		withReceiptPrinter(t, p, query, func(t *testing.T, d *Device) {
+			w, _ := receipts(t, d, 1, strings.Repeat(imageReceipt, 10))
+			p.set(func() { p.small, p.runsOut = true, true })
+			time.AfterFunc(time.Second, func() { p.set(func() { p.answers <- "\x3b\x31\x00" }) })
+			p.refillAfter(2 * time.Second)
+			c := d.conn
+			if sent, _ := d.Send(t.Context(), w); !sent.Unclear || c.written > 2*imageSize {
+				t.Errorf("%s: %d bytes were written: %+v", query, c.written, sent)
+			}
+			time.Sleep(2 * time.Second) // for the refill
+		})
+	}
+}
