@@ -16,7 +16,7 @@ func warnsOfLateStop(w *queuepb.Warning) bool {
 // noteLateStop gives that warning to the device's job, which is about to complete, if it was asked to stop.
 func (t *transition) noteLateStop(d *device) {
 	if j := d.job; t.version >= OwnerVersion && j.Stopping != notStopping {
-		t.addWarning(d, j, warningsTooLate[j.Stopping], "the "+j.stopping()+" came too late: the printer already had the whole job")
+		t.addWarning(d, j, warningsTooLate[j.Stopping], "the "+j.stopping()+" came too late: the whole job has gone to the printer")
 	}
 }
 

@@ -10,6 +10,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"printq/internal/device/language"
 	"printq/internal/device/promise"
 	"printq/internal/device/snmp"
 	"printq/internal/wait"
@@ -216,7 +217,7 @@ func (d *Device) identify(ctx context.Context, c *connection, o device.Opening) 
 	}
 	state.Window = d.window()
 	d.describe(&state)
-	state.Drawing.Bands = state.Drawing.Roll() && c.atPort
+	state.Drawing.Bands = state.Drawing.Roll() && c.atPort || d.socket && language.Of(state.Drawing.Format).Clear != ""
 	if d.o.speaksQL() && !d.o.asksQL() {
 		state.About += "; without status=ql, a wrong or empty roll goes unnoticed"
 	}

@@ -129,3 +129,13 @@ func TestHoldFinishesALongReceipt(t *testing.T) {
 		t.Errorf("got %+v, %v", sent, err)
 	}
 }
+
+// The zeros of a reset complete only an image of limited size.
+func TestNetworkLabelsAreRenderedInBands(t *testing.T) {
+	t.Parallel()
+	d, _ := readySocket(t, "tspl", documentWindow(document.TSPL, "").Job)
+	defer d.abort()
+	if state, err := d.identify(t.Context(), d.conn, device.Opening{}); err != nil || !state.Drawing.Bands {
+		t.Errorf("got %+v, %v", state.Drawing, err)
+	}
+}
