@@ -204,7 +204,7 @@ func TestRunningBatchMoves(t *testing.T) {
 }
 
 func TestTSPLBatchVanishes(t *testing.T) {
-	p := &stateWatcher{stateQuery: &stateQuery{basics: basics{c: &connection{tracker: &document.LabelTracker{LineLabels: 40}}}}}
+	p := &stateWatcher{stateQuery: &stateQuery{basics: basics{d: new(Device), c: &connection{tracker: &document.LabelTracker{LineLabels: 40}}}}}
 	for _, c := range []struct {
 		before, now dialect.State
 		silent      time.Duration

@@ -6,6 +6,7 @@ import (
 
 	"printq/internal/device/dialect"
 	"printq/printer/device"
+	"printq/printer/internal/risk"
 	"printq/printer/zpl"
 )
 
@@ -83,6 +84,18 @@ func (x *sighting) notePace(s zpl.Status) {
 	}
 }
 
+// noteSilentPort notices when a label printer at a port neither answers nor takes data. Without a count, that is the only sign of
+// a power failure during a transfer. The label may then be missing, or print without its image.
+func (s *sending) noteSilentPort() {
+	p, uncounted := &s.progress, s.tracker != nil && s.asked && !s.d.countsLabels()
+	if !s.atPort || !uncounted || s.begun <= s.sent.Out || p.reason != timedOut || time.Since(s.pulse.Woke()) < stallTime {
+		return
+	}
+	if p.inactive() >= stallTime || s.acknowledged == s.begun && time.Since(p.advanced) >= stallTime { // not just a slow line
+		s.d.labels.seemedOff, s.risk = true, risk.Unwatched
+	}
+}
+
 // sight takes an answer to a question about the window.
 func (l *labelPrinter) sight(s zpl.Status) {
 	x, now := &l.sighted, time.Now()
@@ -93,7 +106,8 @@ func (l *labelPrinter) sight(s zpl.Status) {
 	l.run.unwatched = l.d.noteAnswer() && l.d.countsLabels() || l.run.unwatched
 	x.blinked = x.blinked || now.Sub(cmp.Or(x.heard, l.lastAsked)) > shortestLabel
 	if l.noteSilentStop(s); !s.ErrorsOnly {
-		l.lost = l.lost || l.vanished(s)
+		l.lost = l.lost || l.vanished(s) || l.d.labels.seemedOff && !hasLabels(s)
+		l.d.labels.seemedOff = false
 		x.wiped = x.wiped || x.away && !hasLabels(s)
 		l.watchPanel(s)
 		x.stops = l.interruptions
@@ -205,7 +219,7 @@ func (p *stateWatcher) vanished(now dialect.State) bool {
 	ran := (took - p.stood).Seconds() + showTime.Seconds() // it may finish a label while it says that it has stopped
 	early := before.Busy && took >= showTime && (labels > topPace*int64(1+took/maxInterval) || labels > 1 && inches > topSpeed*ran)
 	unfinished := labels > 1 || labels == 1 && (before.Fault.Reason != "" || !p.idle.busy) // a pause lets the current label finish
-	return away && (before.Busy || before.Stopped()) || before.Stopped() && unfinished || early
+	return away && (before.Busy || before.Stopped() || p.d.labels.seemedOff) || before.Stopped() && unfinished || early
 }
 
 // away reports whether the printer has been silent for long enough to restart.

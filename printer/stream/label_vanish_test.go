@@ -7,7 +7,9 @@ import (
 	"time"
 
 	"printq/internal/device/dialect"
+	"printq/printer/device"
 	"printq/printer/document"
+	"printq/printer/internal/risk"
 	"printq/printer/zpl"
 )
 
@@ -197,6 +199,29 @@ func TestLabelGoesLaterThanAPauseTakes(t *testing.T) {
 			says = append(says, slices.Repeat([]zpl.Status{{Paused: true, Labels: 2}}, answers)...)
 			if l.hears(document.Quantity{Labels: 3}, 100*time.Millisecond, append(says, zpl.Status{Paused: true, Labels: 1})...); l.lost != want {
 				t.Errorf("after %d tenths of a second, lost is %v", answers, l.lost)
+			}
+		})
+	}
+}
+
+func TestPowerFailureDuringATransferToAPort(t *testing.T) {
+	for _, showsLabel := range []bool{false, true} {
+		p := new(fakeLabelPrinter)
+		withLabelPrinter(t, p, 1, func(t *testing.T, d *Device, job device.Job) {
+			d.conn.atPort = true
+			back := time.Now().Add(20 * time.Second)
+			p.set(func() {
+				p.onAsk = func(p *fakeLabelPrinter) {
+					wasSilent := p.silent
+					if p.status, p.silent = (zpl.Status{}), p.labels > 0 && time.Now().Before(back); wasSilent && showsLabel {
+						p.status.Labels = 1
+					}
+				}
+			})
+			w := window(job, 0, 1, label)
+			w.Waits = func(string, string) {}
+			if sent, err := d.Send(t.Context(), w); sent.Unclear == showsLabel || sent.Risk != risk.Unwatched {
+				t.Errorf("the printer shows the label: %t; got %+v, %v", showsLabel, sent, err)
 			}
 		})
 	}

@@ -161,6 +161,7 @@ func (s *sending) check() error {
 	s.report()
 	s.progress.reportWaiting()
 	s.guardDelivery()
+	s.noteSilentPort()
 	switch shortfall := s.monitor.shortfall(); {
 	case s.job.canceled:
 		return errCanceled

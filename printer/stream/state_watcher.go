@@ -93,7 +93,7 @@ func (p *stateWatcher) receive(s dialect.State) {
 		p.stood += gap
 	}
 	p.answer(s)
-	p.heard = time.Now()
+	p.heard, p.d.labels.seemedOff = time.Now(), false
 	overtook := p.fetch != nil && p.c.unsent() // SNMP does not wait behind the label
 	p.idle.note(!s.Busy && !s.Stopped() && !overtook, s.Busy)
 }

@@ -33,6 +33,9 @@ func warnForced(a *cli.App, jobs ...api.Job) {
 	for _, j := range jobs {
 		if j.InDoubt != nil {
 			fmt.Fprintf(a.Stderr, "printq: the printer may still have pages of job %d in its memory: switch it off and on before you refill it\n", j.ID)
+			if a.Terminal && j.Output != "confirmed" { // scripts may rely on the number of lines
+				fmt.Fprintln(a.Stderr, "printq: that also erases any later job that the printer has received, so check that those jobs come out")
+			}
 		}
 	}
 }
