@@ -85,13 +85,15 @@ func (x *sighting) notePace(s zpl.Status) {
 }
 
 // noteSilentPort notices when a label printer at a port neither answers nor takes data. Without a count, that is the only sign of
-// a power failure during a transfer. The label may then be missing, or print without its image.
+// a power failure. The label may then be missing, or print without its image.
 func (s *sending) noteSilentPort() {
 	p, uncounted := &s.progress, s.tracker != nil && s.asked && !s.d.countsLabels()
-	if !s.atPort || !uncounted || s.begun <= s.sent.Out || p.reason != timedOut || time.Since(s.pulse.Woke()) < stallTime {
-		return
-	}
-	if p.inactive() >= stallTime || s.acknowledged == s.begun && time.Since(p.advanced) >= stallTime { // not just a slow line
+	switch {
+	case !s.atPort, !uncounted, s.begun <= s.sent.Out:
+	case time.Since(s.pulse.Woke()) < time.Second: // this computer has slept, and may have missed the silence
+		s.d.labels.seemedOff, s.risk = p.advanced.Before(s.pulse.Woke()), risk.Unwatched
+	case p.reason != timedOut:
+	case p.inactive() >= stallTime, s.acknowledged == s.begun && time.Since(p.advanced) >= stallTime: // not just a slow line
 		s.d.labels.seemedOff, s.risk = true, risk.Unwatched
 	}
 }
@@ -107,8 +109,8 @@ func (l *labelPrinter) sight(s zpl.Status) {
 	x.blinked = x.blinked || now.Sub(cmp.Or(x.heard, l.lastAsked)) > shortestLabel
 	if l.noteSilentStop(s); !s.ErrorsOnly {
 		l.lost = l.lost || l.vanished(s) || l.d.labels.seemedOff && !hasLabels(s)
+		x.wiped = x.wiped || (x.away || l.d.labels.seemedOff) && !hasLabels(s)
 		l.d.labels.seemedOff = false
-		x.wiped = x.wiped || x.away && !hasLabels(s)
 		l.watchPanel(s)
 		x.stops = l.interruptions
 		l.d.labels.showsOneLabel = l.d.labels.showsOneLabel || l.bounds.Labels == 1 && s.Labels == 1 && x.Labels == 0
@@ -219,7 +221,7 @@ func (p *stateWatcher) vanished(now dialect.State) bool {
 	ran := (took - p.stood).Seconds() + showTime.Seconds() // it may finish a label while it says that it has stopped
 	early := before.Busy && took >= showTime && (labels > topPace*int64(1+took/maxInterval) || labels > 1 && inches > topSpeed*ran)
 	unfinished := labels > 1 || labels == 1 && (before.Fault.Reason != "" || !p.idle.busy) // a pause lets the current label finish
-	return away && (before.Busy || before.Stopped() || p.d.labels.seemedOff) || before.Stopped() && unfinished || early
+	return p.d.labels.seemedOff || away && (before.Busy || before.Stopped()) || before.Stopped() && unfinished || early
 }
 
 // away reports whether the printer has been silent for long enough to restart.

@@ -1,12 +1,14 @@
 package stream
 
 import (
+	"context"
 	"slices"
 	"testing"
 	"testing/synctest"
 	"time"
 
 	"printq/internal/device/dialect"
+	"printq/internal/wait"
 	"printq/printer/device"
 	"printq/printer/document"
 	"printq/printer/internal/risk"
@@ -222,6 +224,24 @@ func TestPowerFailureDuringATransferToAPort(t *testing.T) {
 			w.Waits = func(string, string) {}
 			if sent, err := d.Send(t.Context(), w); sent.Unclear == showsLabel || sent.Risk != risk.Unwatched {
 				t.Errorf("the printer shows the label: %t; got %+v, %v", showsLabel, sent, err)
+			}
+		})
+	}
+}
+
+func TestLabelsVanishFromAPortDuringASleep(t *testing.T) {
+	for _, atPort := range []bool{false, true} {
+		synctest.Test(t, func(t *testing.T) {
+			asleep, sleep := context.WithCancel(t.Context())
+			sleep()
+			c := &connection{atPort: atPort, asked: true, tracker: &document.LabelTracker{LineLabels: 12}}
+			s := &sending{connection: c, d: new(Device), begun: 1, pulse: wait.StartPulse(asleep, stallTime)}
+			p := &stateWatcher{stateQuery: newStateQuery(s.d, c), began: time.Now()}
+			p.receive(dialect.State{Busy: true})
+			time.Sleep(time.Minute)
+			s.noteSilentPort()
+			if p.receive(dialect.State{}); p.lost != atPort { // a restart breaks a network connection
+				t.Errorf("at a port: %t; lost: %t", atPort, p.lost)
 			}
 		})
 	}

@@ -87,7 +87,7 @@ func (p *stateWatcher) receive(s dialect.State) {
 			p.started = time.Now()
 		}
 	} else if !p.lost && p.vanished(s) {
-		p.lost, p.wiped = true, p.away()
+		p.lost, p.wiped = true, p.away() || p.d.labels.seemedOff
 	}
 	if gap := time.Since(p.heard); s.Stopped() && !s.Waiting && p.status == s && gap < maxInterval {
 		p.stood += gap
