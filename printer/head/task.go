@@ -263,6 +263,8 @@ func (s *Server) recordWindow(t *task, out int, err error) error {
 	return fmt.Errorf("%w: %w", device.ErrRefused, err) // the driver must open the head again to learn the mark
 }
 
+var errPagesLost = fmt.Errorf("%w: the printer may have lost earlier pages of the job", device.ErrRefused)
+
 // A readiness is what the printer answered before the first unit on its current connection.
 type readiness struct {
 	attempt uint64
@@ -293,12 +295,15 @@ func (s *Server) prepare(ctx context.Context, u Unit, job device.Job, to int) (*
 		return nil, fmt.Errorf("%w: the printer no longer confirms its pages", device.ErrRefused)
 	}
 	if u.Limited && s.hasDropped(u.Attempt) { // likewise
-		return nil, fmt.Errorf("%w: the printer may have lost earlier pages of the job", device.ErrRefused)
+		return nil, errPagesLost
 	}
 	if s.ready.attempt != u.Attempt || s.ready.Single || s.hungUp() {
 		ready, err := s.printer.Ready(ctx, job)
 		if s.saveTraits(); err != nil {
 			return nil, asTrouble(err)
+		}
+		if u.Limited && s.hasDropped(u.Attempt) { // Ready may have found the last connection reset
+			return nil, errPagesLost
 		}
 		s.ready = readiness{attempt: u.Attempt, base: to - 1, Readiness: ready}
 	}

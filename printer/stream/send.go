@@ -345,6 +345,8 @@ func (s *sending) finish(err error) (device.Sent, error) {
 	case s.d.crashResets && s.begun > s.w.From: // Windows does not tell exactly what has arrived
 		s.sent.Risk, s.sent.Out = risk.Dropped, min(s.sent.Out, s.begun-1)
 		settled, err = false, cmp.Or(err, s.ctx.Err(), errUnread)
+	case s.d.crashResets:
+		s.sent.Risk = risk.Dropped
 	case s.w.Job.KeepsTorn:
 		s.sent.Risk = max(s.sent.Risk, risk.After(risk.Facts{Event: risk.Broke, Printer: risk.Blind}))
 	}

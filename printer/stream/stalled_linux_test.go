@@ -139,3 +139,17 @@ func TestNetworkLabelsAreRenderedInBands(t *testing.T) {
 		t.Errorf("got %+v, %v", state.Drawing, err)
 	}
 }
+
+func TestResetBetweenUnitsIsADoubt(t *testing.T) {
+	t.Parallel()
+	w := documentWindow(document.ESCPOS, "item\n")
+	w.Job.Copies, w.From, w.To = 3, 1, 2
+	d, printer := readySocket(t, "escpos", w.Job)
+	d.crashResets = true
+	printer.SetLinger(0)
+	printer.Close()
+	<-d.conn.ended
+	if sent, err := d.Send(t.Context(), w); err == nil || sent.Out != 1 || sent.Risk != risk.Dropped {
+		t.Errorf("got %+v, %v", sent, err)
+	}
+}
