@@ -35,7 +35,7 @@ func wantNoViolations(t testing.TB, printers ...*emulator.JetDirect) {
 // networkQL returns a printer on loopback, and a log that renders for it in real time.
 func networkQL(t *testing.T, way string) (*emulator.JetDirect, *fakeLog) {
 	model := emulator.BrotherQL820NWB
-	model.PageTime, model.ClosesAtFIN = 200*time.Millisecond, true
+	model.PageTime, model.ClosesAtFIN = 2*time.Second, true // a label that falls between two polls is in doubt
 	p := emulator.NewJetDirect(model)
 	t.Cleanup(func() { p.Close() })
 	must := func(address string, err error) string {
