@@ -52,7 +52,7 @@ type labelState struct {
 	labelTime     time.Duration // of its latest labels; 0: not known
 	presented     time.Time     // since when a label waits to be taken; zero: none does
 	peeled        time.Time     // when ~HS last showed peel-off mode
-	seemedOff     bool          // since its last answer; see noteSilentPort
+	seemedOff     bool          // since its last answer; see label_port.go
 	showsOneLabel bool          // ~HS has shown a single label while it printed
 	omitsCurrent  bool          // ~HS does not count the format that is printing among the buffered ones
 }

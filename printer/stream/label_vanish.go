@@ -6,7 +6,6 @@ import (
 
 	"printq/internal/device/dialect"
 	"printq/printer/device"
-	"printq/printer/internal/risk"
 	"printq/printer/zpl"
 )
 
@@ -81,20 +80,6 @@ func (x *sighting) notePace(s zpl.Status) {
 		x.batch = batchPace{step, x.ran}
 	default:
 		x.batch.pace = max(x.batch.pace, step)
-	}
-}
-
-// noteSilentPort notices when a label printer at a port neither answers nor takes data. Without a count, that is the only sign of
-// a power failure. The label may then be missing, or print without its image.
-func (s *sending) noteSilentPort() {
-	p, uncounted := &s.progress, s.tracker != nil && s.asked && !s.d.countsLabels()
-	switch {
-	case !s.atPort, !uncounted, s.begun <= s.sent.Out:
-	case time.Since(s.pulse.Woke()) < time.Second: // this computer has slept, and may have missed the silence
-		s.d.labels.seemedOff, s.risk = p.advanced.Before(s.pulse.Woke()), risk.Unwatched
-	case p.reason != timedOut:
-	case p.inactive() >= stallTime, s.acknowledged == s.begun && time.Since(p.advanced) >= stallTime: // not just a slow line
-		s.d.labels.seemedOff, s.risk = true, risk.Unwatched
 	}
 }
 

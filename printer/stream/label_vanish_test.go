@@ -230,18 +230,30 @@ func TestPowerFailureDuringATransferToAPort(t *testing.T) {
 }
 
 func TestLabelsVanishFromAPortDuringASleep(t *testing.T) {
-	for _, atPort := range []bool{false, true} {
+	for name, c := range map[string]struct {
+		arrived                 int
+		atPort, stillBusy, lost bool
+	}{
+		"empty after waking":             {1, true, false, true},
+		"still printing":                 {1, true, true, false},
+		"during the transfer":            {0, true, true, true},
+		"a restart would break a socket": {0, false, false, false},
+	} {
 		synctest.Test(t, func(t *testing.T) {
 			asleep, sleep := context.WithCancel(t.Context())
 			sleep()
-			c := &connection{atPort: atPort, asked: true, tracker: &document.LabelTracker{LineLabels: 12}}
-			s := &sending{connection: c, d: new(Device), begun: 1, pulse: wait.StartPulse(asleep, stallTime)}
-			p := &stateWatcher{stateQuery: newStateQuery(s.d, c), began: time.Now()}
+			conn := &connection{atPort: c.atPort, asked: true, tracker: &document.LabelTracker{LineLabels: 12}}
+			s := &sending{connection: conn, d: new(Device), begun: 1, acknowledged: c.arrived, pulse: wait.StartPulse(asleep, stallTime)}
+			p := &stateWatcher{stateQuery: newStateQuery(s.d, conn), began: time.Now()}
 			p.receive(dialect.State{Busy: true})
 			time.Sleep(time.Minute)
-			s.noteSilentPort()
-			if p.receive(dialect.State{}); p.lost != atPort { // a restart breaks a network connection
-				t.Errorf("at a port: %t; lost: %t", atPort, p.lost)
+			for _, busy := range []bool{c.stillBusy, false} {
+				s.noteSleep()
+				p.receive(dialect.State{Busy: busy})
+				time.Sleep(2 * time.Second)
+			}
+			if p.lost != c.lost {
+				t.Errorf("%s: lost is %t", name, p.lost)
 			}
 		})
 	}

@@ -16,6 +16,7 @@ const thawTime = 4 * time.Second
 
 // awaitThaw is called before the first byte of a unit. It returns errStopped if the unit was called off during a freeze.
 func (s *sending) awaitThaw() error {
+	s.noteSleep() // now, or an earlier sleep would seem to have interrupted this unit
 	if time.Since(s.pulse.Woke()) >= thawTime && !gate.Closed(s.ctx) {
 		return nil
 	}

@@ -72,6 +72,7 @@ type sending struct {
 	risk     risk.Level    // a monitor sets it for Sent.Risk
 	shortage risk.Shortage // a monitor sets it for Sent.Shortage
 	progress progress
+	sleep    portSleep
 	pulse    *wait.Pulse // nil if no unit is to be sent
 }
 
@@ -156,6 +157,7 @@ func (s *sending) run() error {
 // check processes everything that has happened and reports progress. It returns an error if the window cannot go on.
 func (s *sending) check() error {
 	readErr := s.readError() // first, so that messages from before the end are processed below
+	s.noteSleep()
 	s.monitor.receiveAll()
 	writeErr := s.updateAcknowledged()
 	s.report()
