@@ -81,7 +81,7 @@ func (c Class) announced() bool { return c == Counted || c == Blind }
 // Drawing is the reason of a device that waits for a page which takes long to draw.
 const Drawing = "drawing-page-report"
 
-// Resetting is the reason of a device that is being cleared of an interrupted job.
+// Resetting is the reason that a device reports while printq clears an interrupted job from its printer.
 const Resetting = "resetting-report"
 
 // Delivering is the reason of a device that has been sent a job, but has not closed the connection yet.

@@ -64,7 +64,7 @@ func (d *device) hasScheme(scheme string) bool {
 	return strings.EqualFold(own, scheme)
 }
 
-// isPort reports whether the device is a local port or a raw network port.
+// isPort reports whether the device has a file: or socket: URI.
 func (d *device) isPort() bool { return d.hasScheme("file") || d.hasScheme("socket") }
 
 // tornKey stands in for the identity of a port in removedDevices.

@@ -70,8 +70,8 @@ type Found struct {
 	CutsGroups bool
 	// RawQL, from edition 5 on, is set for Brother's raster language if the device is not known to be a Brother QL.
 	RawQL bool
-	// LongestCommand, from edition 5 on, is the most bytes that a command can lack if the document is cut off. It is at least 1
-	// for labels, receipts and PCL XL whose commands were all understood, and otherwise 0.
+	// LongestCommand, from edition 5 on, is the most bytes that a command can lack if the document is cut off. It is known only
+	// for labels, receipts and PCL XL in which printq understands every command. Zero means unknown.
 	LongestCommand uint32
 }
 

@@ -13,7 +13,7 @@ import (
 type portSleep struct {
 	woke       time.Time
 	withLabels bool // the printer had labels
-	inTransfer bool // in this or an earlier sleep, it had only a part of one, which may then print without its image
+	inTransfer bool // this or an earlier sleep interrupted a transfer, so a label may print without its image
 }
 
 // hasLabelsAtPort reports whether labels are in a printer at a port that reports its state, but not a count.
@@ -21,7 +21,7 @@ func (s *sending) hasLabelsAtPort() bool {
 	return s.atPort && s.tracker != nil && s.asked && !s.d.countsLabels() && s.begun > s.sent.Out
 }
 
-// noteSleep notices a sleep. It must run before the printer's answers are processed.
+// noteSleep treats a sleep as a possible power failure. It must run before the printer's answers are processed.
 func (s *sending) noteSleep() {
 	x := &s.sleep
 	if woke := s.pulse.Woke(); woke.After(x.woke) {

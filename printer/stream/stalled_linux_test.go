@@ -130,7 +130,7 @@ func TestHoldFinishesALongReceipt(t *testing.T) {
 	}
 }
 
-// The zeros of a reset complete only an image of limited size.
+// No rendered image may be larger than the padding that follows an interrupted label.
 func TestNetworkLabelsAreRenderedInBands(t *testing.T) {
 	t.Parallel()
 	d, _ := readySocket(t, "tspl", documentWindow(document.TSPL, "").Job)

@@ -45,9 +45,9 @@ func (s *sending) guardDelivery() {
 	}
 }
 
-// stalledInDocument reports whether a silent printer has stopped reading a unit that may have many pages. If the system kept
-// delivering that unit, no later cancel could stop it. The job is in doubt either way. A reset endangers earlier copies,
-// which that doubt includes from cluster version 14 on.
+// stalledInDocument reports whether a silent printer has stopped reading a unit that may have many pages. If this process
+// exits, the connection must then be reset, or the rest could print after a cancel. The printer may also drop earlier copies,
+// so a later copy is reset only from cluster version 14 on, whose doubts include them.
 func (s *sending) stalledInDocument() bool {
 	j, receipts := &s.w.Job, s.ending.Receipt
 	severalPages := j.Units == 1 && !s.oneSheet() || receipts != nil && receipts.Cuts() > 1

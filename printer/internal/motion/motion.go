@@ -22,7 +22,7 @@ func (u Underway) Error() string { return u.Err.Error() }
 
 func (u Underway) Unwrap() error { return u.Err }
 
-// IsDelay reports whether a reason only explains why the current operation takes long. Such a reason ends with the operation.
+// IsDelay reports whether a device's reason describes a harmless delay. The driver clears it when the operation ends.
 func IsDelay(reason string) bool { return reason == queue.Resetting || reason == queue.Delivering }
 
 type key struct{}
