@@ -45,6 +45,9 @@ func (w *worker) runCheck(ctx context.Context, d *Driver, op *Operation, r *Resu
 	if d.options.Check == nil {
 		return check.ErrUnsupported
 	}
+	if err := op.awaitTestLabel(ctx); err != nil {
+		return err
+	}
 	w.disconnect()
 	leads := func() error { return d.checkLeads(ctx, op) }
 	run := func(p check.Printer) error {

@@ -127,9 +127,9 @@ func TestLeftOutWithoutClaim(t *testing.T) {
 		"claim ended":            {Work: &queue.Work{Attempt: 1, Watched: true}},
 		"new claim, old cluster": {Work: &queue.Work{Attempt: 1}, Token: queue.Token{Term: 1, Index: 9}},
 	} {
-		c, o := NewCore(1, 1), &omission{page: 1, release: make(chan struct{})}
+		c, o := NewCore(1, 1), &finding{page: 1, release: make(chan struct{})}
 		c.Lead(1, d)
-		c.op = &Operation{Kind: SendWindow, Work: d.Work, Token: queue.Token{Term: 1, Index: 2}, leadership: c.leadership, omission: o}
+		c.op = &Operation{Kind: SendWindow, Work: d.Work, Token: queue.Token{Term: 1, Index: 2}, leadership: c.leadership, finding: o}
 		if todo := c.Step(time.Now()); todo.release == nil || !errors.Is(o.err, errUnwarned) {
 			t.Errorf("%s: released: %t, with the error %v", name, todo.release != nil, o.err)
 		}

@@ -246,9 +246,9 @@ func (l *loop) start(w *worker, op *Operation) {
 			l.step(w)
 		})
 	}
-	op.omits = func(o *omission) {
+	op.finds = func(f *finding) {
 		l.post(func(l *loop) {
-			w.core.noteOmission(op.ID, o)
+			w.core.noteFinding(op.ID, f)
 			l.step(w)
 		})
 	}

@@ -24,6 +24,7 @@ var riskWarnings = [...]ticket.Warning{
 		"may not have repeated those sheets: check that no page is missing"},
 	risk.Dropped: {Code: queue.WarningDropped, Message: "the printer stopped, or printq lost touch with it, before it had reported " +
 		"all pages that it had received: check that no page is missing"},
+	risk.Reset: {Code: queue.WarningDropped, Message: "the printer does not report what it has printed, so the pages that were sent earlier are also in doubt"},
 }
 
 func (c *Core) uncountedLaser() bool { return c.session.state.RiskKind().UncountedLaser() }
@@ -221,6 +222,9 @@ func (c *Core) withRisk(w *queue.Work, warnings []ticket.Warning) []ticket.Warni
 	}
 	if level == risk.Dropped { // it says more about the same event
 		warnings = slices.DeleteFunc(warnings, func(x ticket.Warning) bool { return x.Code == queue.WarningConnectionLost })
+	}
+	if c.risk.For(w.Attempt).Level == risk.Reset {
+		return append(warnings, riskWarnings[risk.Disconnected], riskWarnings[risk.Reset])
 	}
 	return append(warnings, riskWarnings[level])
 }

@@ -104,7 +104,7 @@ type Operation struct {
 	progress   func(device.Sent)
 	waits      func(reason, detail string)
 	draws      func(slowly bool) // the driver, not the device
-	omits      func(*omission)   // likewise
+	finds      func(*finding)    // likewise
 	stop       chan struct{}
 	discard    chan struct{}
 	extend     chan int      // nil unless MaySlide
@@ -112,8 +112,8 @@ type Operation struct {
 	aheadEnded func(attempt uint64, o device.Outcome)
 	abort      context.CancelCauseFunc
 
-	omission *omission     // for whose warning it waits; nil: none
-	cleared  chan struct{} // to close once the log knows that labels have vanished; nil: it does not wait for that
+	finding *finding      // what the log must record before it continues; nil: none
+	cleared chan struct{} // to close once the log knows that labels have vanished; nil: it does not wait for that
 
 	inherits   bool   // OpenDevice: the printer may have units of an earlier claim
 	discards   bool   // discard is closed, or Todo.discard was returned
@@ -176,7 +176,7 @@ func (op *Operation) job() (device.Job, error) {
 	j := device.Job{
 		Cluster: op.Cluster, ID: w.Job, Attempt: w.Attempt, Name: w.Name, User: w.User, Format: op.format(), Options: withoutOrder(w.Options),
 		Units: w.Units, Copies: w.Copies, Pages: w.Pages, Start: w.Start, Bytes: w.Bytes, Edition: w.Edition,
-		Torn: w.Torn, TornBytes: w.TornBytes, TornFormat: w.TornFormat, KeepsTorn: keepsTorn(w), Limited: w.Watched,
+		Torn: w.Torn, TornBytes: w.TornBytes, TornFormat: w.TornFormat, KeepsTorn: w.KeepsTorn, Limited: w.Watched,
 		Follows: op.Follows, Expanded: op.OneCopy, PagesPerSet: op.PagesPerSet, Continues: w.Further || op.From > w.Start || w.Start > 0 && w.Start%w.Units == 0,
 	}
 	if op.From <= w.Start {
@@ -216,5 +216,3 @@ func (op *Operation) job() (device.Job, error) {
 	}
 	return j, err
 }
-
-func keepsTorn(w *queue.Work) bool { return w.Edition >= queue.Edition(queue.OwnerVersion) }

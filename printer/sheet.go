@@ -139,7 +139,7 @@ func (r *documentReader) makeUnit(ctx context.Context, d *Driver, op *Operation,
 	if err != nil {
 		return piece, err
 	}
-	return piece, r.awaitLeftOut(ctx, op)
+	return piece, r.awaitFinding(ctx, op, piece.Size)
 }
 
 func valueOf(d *device.Drawing) device.Drawing {

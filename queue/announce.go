@@ -48,6 +48,7 @@ func (t *transition) intent(m *queuepb.Intent) error {
 	d.Intended, d.Announced = units, d.Token
 	d.Counts, d.Counter, d.Base, d.BasePages, d.Batch = counts, m.Counter, m.Base, m.Pages, batch
 	t.noteSpoiled(d)
+	t.noteStalledUnit(d)
 	t.deviceChanged(d)
 	t.beginAttemptLine("intent", d)
 	t.num("attempt", d.Attempt)

@@ -39,7 +39,7 @@ func (d *device) class() Class { return Class(d.Class) }
 func (d *device) resetFlight(units uint32) {
 	d.Intended, d.Sent, d.Announced = units, units, nil
 	d.Counts, d.Counter, d.Base, d.BasePages, d.Pages, d.Remote = false, 0, 0, 0, 0, ""
-	d.RemoteLast, d.Batch, d.Room, d.SpoiledUnit, d.Rested, d.Reported = 0, nil, 0, 0, 0, 0
+	d.RemoteLast, d.Batch, d.Room, d.SpoiledUnit, d.StalledUnit, d.Rested, d.Reported = 0, nil, 0, 0, 0, 0, 0
 }
 
 // idle reports whether the device can take a job.
@@ -268,6 +268,7 @@ func (t *transition) setReason(d *device, reason, detail string) {
 	t.noteRestartNeeded(d)
 	t.noteJam(d)
 	t.noteSpoiled(d)
+	t.noteStalledUnit(d)
 	t.deviceChanged(d)
 	t.reconsider(d.printer) // a standby device may be needed now
 	t.updateJobState(d)

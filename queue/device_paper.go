@@ -101,18 +101,29 @@ func (d *device) tornBytes(version uint32) uint64 {
 	return 0
 }
 
+// noteLabelBytes records the size of a rendered label, in case the attempt ends inside its image.
+func (t *transition) noteLabelBytes(d *device, size uint64) {
+	if a := d.job.attempt(); size > a.LabelBytes {
+		a.LabelBytes = size
+		t.deviceChanged(d)
+		t.touch(d.job)
+	}
+}
+
 // mostLacking returns how many bytes a command of a sheet or label may lack if the document is cut off. It is at least 1, which tells
 // the driver that the attempt may have ended inside a unit.
 func (d *device) mostLacking() uint64 {
 	const pcl, pclXL = "application/vnd.hp-pcl", "application/vnd.hp-pclxl"
-	const maxBand = 512 << 10 // it must cover the label encoders' limit
-	most := uint64(1)
+	const largeLabel = 512 << 10 // 4 by 11 inches at 300 dpi
+	most := max(1, d.job.attempt().GetLabelBytes())
 	binary := d.job.Format == pcl || d.job.Format == pclXL || isLabelFormat(d.job.Format, d.job.Edition)
 	if binary || d.lists(pclXL) { // rendered PCL XL can contain a document's JPEG in one piece
 		most = max(most, d.job.longestCommand())
 	}
-	if slices.ContainsFunc(d.Formats, rendersBinaryBands) && !rendersBinaryBands(d.job.Format) {
-		most = max(most, maxBand)
+	// A check may try another language than the device's first, and an older job may have begun before the upgrade.
+	unrecorded := d.job.isCheck() || d.job.Edition < Edition(OwnerVersion)
+	if unrecorded && slices.ContainsFunc(d.Formats, rendersBinaryBands) && !rendersBinaryBands(d.job.Format) {
+		most = max(most, largeLabel)
 	}
 	return most
 }

@@ -8,14 +8,25 @@ import (
 // At a printer that confirms nothing, a unit counts as out when it has arrived. The printer may still drop that unit if its
 // connection is reset. This file decides when a doubt has to include such units.
 
-// warnOfReset warns a job whose sender may have died in a later copy of a long document. If the printer had stopped reading that
-// copy, the system has reset the connection, and the sender could not report it.
+// noteStalledUnit records whether a network printer without status has stopped reading. An agent keeps its own record.
+func (t *transition) noteStalledUnit(d *device) {
+	silentSocket := d.class() == Blind && FeedbackOf(&d.Device) == NoFeedback && d.hasScheme("socket")
+	switch {
+	case t.version < OwnerVersion, !silentSocket, tokenOf(d.Announced) != d.token(): // a later claim has another connection
+	case d.Reason == "timed-out":
+		d.StalledUnit = d.Intended
+	case d.Reason == "":
+		d.StalledUnit = 0
+	}
+}
+
+// warnOfReset warns a job whose printer has stopped reading a later copy of a long document. If the leader has failed since,
+// its system has reset the connection, and the leader could not report that.
 func (t *transition) warnOfReset(d *device, j *job) {
-	silentSocket := FeedbackOf(&d.Device) == NoFeedback && (d.hasScheme("socket") || d.hasScheme("head"))
 	oneReceipt := isReceiptFormat(j.Format, t.version) && j.pieces().runs != nil && j.pieces().in(1) == 1
 	severalPages := j.Units == 1 && j.Pages != 1 && !j.Planned && !oneReceipt
-	if silentSocket && severalPages && t.leavesUnconfirmed(d, j) && !slices.ContainsFunc(j.Warnings, warnsOfLoss) {
-		t.addWarning(d, j, WarningConnectionLost, "the connection ended in the middle of a copy, and the printer may have dropped "+
+	if d.StalledUnit > j.Printed && severalPages && t.leavesUnconfirmed(d, j) && !hasWarning(&j.Job, WarningDropped) {
+		t.addWarning(d, j, WarningDropped, "the connection ended in the middle of a copy, and the printer may have dropped "+
 			"what it had received: check that the earlier copies are complete")
 	}
 }

@@ -24,15 +24,28 @@ func TestDoubtIncludesWhatAResetMayDrop(t *testing.T) {
 		w.must(&queuepb.Command{Body: &queuepb.Command_Hold{Hold: &queuepb.Hold{Job: id, Force: true}}})
 	}
 	failover := func(w *world, _ uint64) { w.answersAgain(1) }
+	reports := func(reasons ...string) func(*world, uint64) {
+		return func(w *world, id uint64) {
+			for _, reason := range reasons {
+				w.must(w.tag(&queuepb.Command{Body: &queuepb.Command_Report{Report: &queuepb.Report{
+					Device: 1, Token: w.Drive(1).Token.message(), Reason: reason,
+				}}}))
+			}
+			failover(w, id)
+		}
+	}
+	stall := reports("timed-out")
 	for name, c := range map[string]struct {
 		version, receipts, atLeast uint32
 		end                        func(*world, uint64)
 	}{
-		"force":                      {OwnerVersion, 1, 0, force},
-		"force in an old cluster":    {OwnerVersion - 1, 1, 2, force},
-		"failover":                   {OwnerVersion, 4, 0, failover},
-		"failover in one receipt":    {OwnerVersion, 1, 2, failover},
-		"failover in an old cluster": {OwnerVersion - 1, 4, 8, failover},
+		"force":                   {OwnerVersion, 1, 0, force},
+		"force in an old cluster": {OwnerVersion - 1, 1, 2, force},
+		"failover":                {OwnerVersion, 4, 8, failover},
+		"stall":                   {OwnerVersion, 4, 0, stall},
+		"stall that has ended":    {OwnerVersion, 4, 8, reports("timed-out", "")},
+		"stall in one receipt":    {OwnerVersion, 1, 2, stall},
+		"stall in an old cluster": {OwnerVersion - 1, 4, 8, stall},
 	} {
 		w := newWorldAt(t, c.version)
 		id := w.sendsThirdCopy(formatReceipt, &queuepb.Intake{Quantities: []*queuepb.Quantity{{Units: 1, Pieces: c.receipts}}})

@@ -124,6 +124,10 @@ type Work struct {
 	Torn bool
 	// TornBytes, with Torn, is the most that an image in that receipt may lack, unless printq has rendered it.
 	TornBytes int64
+	// KeepsTorn reports that the cluster records TornFormat and LabelBytes.
+	KeepsTorn bool
+	// LabelBytes is the recorded size of the largest EPL or TSPL label that was rendered in this attempt.
+	LabelBytes int64
 	// TornFormat, with Torn, is the media type of the document that may have been cut off. It is empty if none is recorded.
 	TornFormat string
 	// Check reports that the job has no document, and holds the device for a check (R22).
@@ -236,6 +240,7 @@ func (s *State) Drive(id uint64) Drive {
 		drive.Others = (len(d.printer.devicesFor(j)) > 1 || !d.mayGet(j) || j.printer.host() != d.printer) && d.reserved == nil
 		w.Watched, w.Torn = s.version >= PaperVersion && !w.Check, d.Torn
 		w.TornBytes, w.TornFormat, w.Rested = int64(d.TornBytes), d.TornFormat, int(d.Rested)
+		w.KeepsTorn, w.LabelBytes = s.version >= OwnerVersion, int64(j.attempt().LabelBytes)
 		w.Reprints = s.reprintsUnattended(j)
 		w.Expires = s.beginBy(d)
 		w.CutsGroups, w.ClearsBackground = j.mayCutGroups(), d.Background && len(d.Ahead) == 0

@@ -35,19 +35,23 @@ func checkWarnings(list []*queuepb.Warning) error {
 }
 
 // warn replaces the warnings of the job that a device is about to print. A warning of lost pages may come before the Resume that
-// ends the attempt.
+// ends the attempt. With LabelBytes, it records only that size, also for a check.
 func (t *transition) warn(m *queuepb.Warn) error {
 	if t.version >= OwnerVersion {
 		defer t.devices[m.Device].focus(m.Attempt)()
 	}
 	d, err := t.deviceWithToken(m.Device, m.Token)
-	if early := err == nil && t.version >= PaperVersion && d.job != nil && d.Attempt == m.Attempt && !d.job.isCheck(); !early {
+	if early := err == nil && t.version >= PaperVersion && d.job != nil && d.Attempt == m.Attempt && (!d.job.isCheck() || m.LabelBytes > 0); !early {
 		d, err = t.deviceAtAttempt(m.Device, m.Token, m.Attempt)
 	}
 	if err != nil {
 		return err
 	}
 	j := d.job
+	if m.LabelBytes > 0 {
+		t.noteLabelBytes(d, m.LabelBytes)
+		return nil
+	}
 	if err := checkWarnings(m.Warnings); err != nil || slices.Equal(WarningsOf(m.Warnings), WarningsOf(j.Warnings)) {
 		return err
 	}

@@ -181,6 +181,7 @@ var since = map[protoreflect.FullName]uint32{
 
 	"printq.queue.v1.Intake.layered":         OwnerVersion,
 	"printq.queue.v1.Intake.cuts_groups":     OwnerVersion,
+	"printq.queue.v1.Warn.label_bytes":       OwnerVersion,
 	"printq.queue.v1.Intake.longest_command": OwnerVersion,
 
 	"printq.queue.v1.Intake.quantities": PaperVersion,

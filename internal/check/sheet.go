@@ -148,3 +148,9 @@ func pdfSheet(d device.Drawing, number int) string {
 	}
 	return body + table + fmt.Sprintf("trailer\n<</Size %d/Root 1 0 R>>\nstartxref\n%d\n%%%%EOF\n", len(objects)+1, len(body))
 }
+
+// SheetSize returns the size in bytes of the longest test sheet, or 0 if it cannot be rendered.
+func SheetSize(d device.Drawing) int64 {
+	sheet, _ := renderedSheet(d, 1, true) // the check reports the error
+	return int64(len(sheet))
+}

@@ -68,6 +68,9 @@ func (t *LabelTracker) Write(p []byte) (int, error) {
 	return len(p), nil
 }
 
+// HasLabel reports whether a complete label has been written.
+func (t *LabelTracker) HasLabel() bool { return t.zpl.count > 0 || t.lines.anyPrint }
+
 // Close returns what ends the open command or format, and takes it as sent. That is nothing after a complete unit. An open
 // format of ZPL is discarded, since it may lack fields.
 func (t *LabelTracker) Close() (end []byte) {

@@ -38,7 +38,7 @@ func (s *Server) noteLabels(attempt uint64, sent device.Sent) {
 	}
 	s.labels = labelReport{
 		attempt, sent.Out, sent.Part, sent.Discarded, sent.PartAtMost, sent.NoPaper || r.NoPaper == attempt, sent.Sides,
-		r.Risk.Of(attempt), r.Risk.For(attempt).Shortage,
+		r.Risk.For(attempt).Level, r.Risk.For(attempt).Shortage,
 	}
 }
 
@@ -97,6 +97,7 @@ func (s *Server) witnessing(ctx context.Context) context.Context {
 			defer s.mu.Unlock()
 			s.noteCleared()
 		},
+		ExitResets: s.noteExitResets,
 	})
 }
 

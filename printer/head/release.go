@@ -51,6 +51,7 @@ func (s *Server) release() {
 		s.ready, _ = readiness{}, s.printer.Release() // what it has taken is recorded
 		s.mu.Lock()
 		defer s.mu.Unlock()
+		s.noteUndelivered()
 		s.noteStranded(s.store.record, true)
 	} else if s.ctx.Err() == nil {
 		s.noteUse()

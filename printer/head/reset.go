@@ -15,12 +15,26 @@ import (
 func (r *record) exposedToReset() bool {
 	a, _ := r.answer()
 	silent := uri.Scheme(a.URI) == "socket" && !a.Reports && r.riskKind() != risk.Confirming
-	midway := r.Mark.Page > 0 && !r.Mark.Closed
-	return unsent.CrashResets && silent && midway && r.Mark != r.Rested
+	return unsent.CrashResets && silent && r.midway() && r.Mark != r.Rested
+}
+
+// midway reports whether the printer has received units of an unfinished job.
+func (r *record) midway() bool { return r.Mark.Page > 0 && !r.Mark.Closed }
+
+// noteExitResets saves whether the printer's connection will be reset if this process dies during the current unit, even on Linux.
+func (s *Server) noteExitResets(resets bool) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if r := s.store.record; r.Begun != nil && r.Begun.ExitResets != resets {
+		b := *r.Begun
+		b.ExitResets, r.Begun = resets, &b
+		_ = s.save(r) // after an error the server stops
+	}
 }
 
 // A lingerer closes its sockets in the background, as stream.Device does.
 type lingerer interface {
+	HungUp() bool
 	Lingering() bool
 	Undelivered(attempt uint64) bool
 	EndLingering()
@@ -31,7 +45,14 @@ type lingerer interface {
 func (s *Server) releaseExposed(c Close) error {
 	p, ok := s.printer.(lingerer)
 	continues := !c.Discard || c.Hold || c.Move
-	if r := &s.store.record; !ok || !continues || r.Mark.Attempt != c.Attempt || !r.exposedToReset() {
+	if r := &s.store.record; !ok || !continues || r.Mark.Attempt != c.Attempt {
+		return nil
+	} else if !r.exposedToReset() {
+		if s.printing.TryLock() {
+			p.HungUp()
+			s.printing.Unlock()
+		}
+		s.noteUndelivered()
 		return nil
 	}
 	if s.printing.TryLock() {
@@ -47,8 +68,8 @@ func (s *Server) releaseExposed(c Close) error {
 // noteUndelivered puts the pages of an unfinished job in doubt if their connection did not end in order. The caller holds mu.
 func (s *Server) noteUndelivered() {
 	r := &s.store.record
-	if p, ok := s.printer.(lingerer); ok && r.exposedToReset() && p.Undelivered(r.Mark.Attempt) {
-		s.noteLabels(r.Mark.Attempt, device.Sent{Risk: risk.Dropped})
+	if p, ok := s.printer.(lingerer); ok && r.midway() && p.Undelivered(r.Mark.Attempt) {
+		s.noteLabels(r.Mark.Attempt, device.Sent{Risk: risk.After(risk.Facts{Event: risk.WasReset})})
 	}
 }
 

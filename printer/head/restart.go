@@ -37,7 +37,8 @@ func (s *Server) awaitPages(ctx context.Context) {
 // It also puts the pages in doubt that a reset may have destroyed.
 func (s *store) noteReturn() error {
 	r := s.record
-	if r.exposedToReset() && r.Risk.Raise(r.Mark.Attempt, risk.Dropped) {
+	reset := r.exposedToReset() || r.midway() && r.Begun != nil && r.Begun.ExitResets
+	if reset && r.Risk.Raise(r.Mark.Attempt, risk.Dropped) {
 		return s.save(r)
 	}
 	if !r.watchesLaser() || r.Begun == nil && r.Mark == r.Rested {

@@ -76,8 +76,7 @@ func StoreName(uri string) (string, error) {
 func (s *Site) state(answer *State) device.State {
 	learned := clip.Line(answer.Learned, maxWord)
 	state := s.Describe(answer.Formats, learned)
-	state.Drawing.Bands = answer.Drawing.Bands // only the agent can tell a port from a file, and bands do not change the image
-	store, _ := StoreName(s.URI)               // the log has taken the URI
+	store, _ := StoreName(s.URI) // the log has taken the URI
 	state.Identity, state.Learned = "site:"+s.Name+"/"+store, learned
 	state.Address = clip.Line(answer.Address, queue.MaxText)
 	state.About = clip.Line("at site "+s.Name+": "+answer.About, queue.MaxText)

@@ -164,13 +164,3 @@ func TestStoreNamesStay(t *testing.T) {
 		}
 	}
 }
-
-func TestAgentAsksForBands(t *testing.T) {
-	d := AtSite(Site{
-		Name: "shop", URI: "file:/COM3", Agent: liar{200, []byte(`{"drawing":{"Bands":true}}`)},
-		Describe: func([]string, string) device.State { return device.State{} },
-	})
-	if s, err := d.Open(t.Context(), opening(1)); err != nil || !s.Drawing.Bands {
-		t.Errorf("got %+v, %v", s.Drawing, err)
-	}
-}

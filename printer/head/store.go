@@ -88,6 +88,8 @@ type begun struct {
 	Spoiled bool `json:"spoiled,omitempty"`
 	// CalledOff means that the printer may have been told to drop these labels.
 	CalledOff bool `json:"called_off,omitempty"`
+	// ExitResets means that the system resets the printer's connection if the head dies.
+	ExitResets bool `json:"exit_resets,omitempty"`
 	// Labels and BootID are as in device.Readiness.
 	Labels bool   `json:"labels,omitempty"`
 	BootID string `json:"boot_id,omitempty"`

@@ -1,8 +1,6 @@
 package stream
 
 import (
-	"errors"
-	"io"
 	"time"
 
 	"printq/internal/wait"
@@ -30,9 +28,6 @@ func (c *connection) abort() {
 	c.end()
 }
 
-// mayHaveDropped reports whether printq has reset a silent printer's socket. The printer may then drop data that it has acknowledged.
-func (s *sending) mayHaveDropped() bool { return s.aborted && s.d.socket && !s.asked && !s.answers() }
-
 // close ends a connection so that the printer keeps what it was sent. Nobody waits for the goroutine that it may leave:
 // the next job and a handover must not depend on a printer that never closes.
 func (d *Device) close(c *connection) { d.closeAfter(c, nil) }
@@ -41,9 +36,7 @@ func (d *Device) close(c *connection) { d.closeAfter(c, nil) }
 // if the result is false.
 func (d *Device) closeAfter(c *connection, delivered func() bool) {
 	broken := c.wasReset() // before the close, which some printers answer at once with a harmless reset
-	if broken && c.unconfirmed {
-		d.undelivered.Store(c.job.attempt)
-	}
+	d.noteIdleReset(c)
 	close(c.closing)
 	half, ok := c.conn.(interface{ CloseWrite() error })
 	c.halfClosed = ok && half.CloseWrite() == nil
@@ -63,7 +56,7 @@ func (d *Device) closeAfter(c *connection, delivered func() bool) {
 	case d.lingering <- struct{}{}:
 		d.draining.Store(!ok)
 		go func() {
-			if c.awaitEnd(lingerLimit, d.exiting); c.unconfirmed && !wait.Closed(d.exiting) && !c.seemsDelivered() {
+			if c.awaitEnd(lingerLimit, d.exiting); c.holdsUnits() && d.socket && !c.asked && !d.o.noWaitEOF && !wait.Closed(d.exiting) && !c.seemsDelivered() {
 				d.undelivered.Store(c.job.attempt)
 			}
 			c.end()
@@ -122,19 +115,8 @@ func (c *connection) seemsDelivered() bool {
 	return !hidesLastBytes(c.conn) && !c.unsent()
 }
 
-// wasReset reports whether the connection has ended with an error. The printer may then have dropped unread data.
-func (c *connection) wasReset() bool {
-	err := c.readError()
-	return err != nil && !errors.Is(err, io.EOF)
-}
-
 // Lingering reports whether a socket is open in the background, and the printer is expected to close it.
 func (d *Device) Lingering() bool { return d.socket && !d.o.noWaitEOF && len(d.lingering) > 0 }
-
-// Undelivered reports whether the socket that carried an attempt's units has ended, and the printer may not have read them.
-func (d *Device) Undelivered(attempt uint64) bool {
-	return d.socket && !d.o.noWaitEOF && d.undelivered.Load() == attempt
-}
 
 // EndLingering closes the sockets that Release has left open in the background, and lets no further socket stay open.
 // Call it before the process exits on Windows, which would reset them.

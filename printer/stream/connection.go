@@ -53,6 +53,7 @@ type connection struct {
 	maxWindow   int  // the largest TCP window that the printer has offered
 	bufferGrown bool // the system was asked for a larger send buffer
 	delivery    delivery
+	exposure    exposure
 	job         pjlJob
 	tracker     *document.LabelTracker // nil unless the job is for a label printer
 
@@ -112,6 +113,8 @@ func (c *connection) write(p []byte) (int, error) {
 	case errors.Is(err, syscall.EAGAIN): // a device that cannot be polled
 		time.Sleep(writeSlice / 2)
 		return n, nil
+	case errors.As(err, new(*net.OpError)) && !errors.Is(err, syscall.EPIPE): // EPIPE follows an orderly close
+		c.exposure.writeReset = true
 	}
 	return n, err
 }

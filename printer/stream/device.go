@@ -10,11 +10,11 @@ import (
 	"sync/atomic"
 	"time"
 
-	"printq/internal/device/language"
 	"printq/internal/device/promise"
 	"printq/internal/device/snmp"
 	"printq/internal/wait"
 	"printq/printer/device"
+	"printq/printer/internal/risk"
 	"printq/printer/internal/setting"
 	"printq/printer/internal/unsent"
 	"printq/printer/pjl"
@@ -183,6 +183,9 @@ func (d *Device) Open(ctx context.Context, o device.Opening) (device.State, erro
 		return d.Open(ctx, o)
 	}
 	state.Address, state.Risk = d.resolved, c.monitor.earlierRisk()
+	if d.Undelivered(o.Delivered) {
+		state.Risk.Raise(o.Delivered, risk.After(risk.Facts{Event: risk.WasReset}))
+	}
 	d.ignoreOthersPaper(o, &state)
 	state.Unwatched = o.InFlight && state.Counts && (state.Unwatched || d.hearing.gapEnd.After(o.Since) || d.traits.MayCountOthers())
 	if o.InFlight && d.pjl.counts && state.Counts && (!d.watch.OnSince(o.Since) || d.hearing.broke.After(o.Since)) {
@@ -217,7 +220,6 @@ func (d *Device) identify(ctx context.Context, c *connection, o device.Opening) 
 	}
 	state.Window = d.window()
 	d.describe(&state)
-	state.Drawing.Bands = state.Drawing.Roll() && c.atPort || d.socket && language.Of(state.Drawing.Format).Clear != ""
 	if d.o.speaksQL() && !d.o.asksQL() {
 		state.About += "; without status=ql, a wrong or empty roll goes unnoticed"
 	}
@@ -279,6 +281,7 @@ func (d *Device) Ready(ctx context.Context, j device.Job) (device.Readiness, err
 		switch stop, stopped := errors.AsType[*device.Trouble](err); {
 		case err == nil:
 			d.inside.followed, d.inside.stranded = j.Attempt, 0
+			c.exposure = d.newExposure(c, j)
 			c.tracker, d.labels.presented = d.newTracker(j.Format), time.Time{} // last: a restart changes the traits
 			return ready, nil
 		case stopped && d.isRealTime(j):
@@ -309,11 +312,12 @@ func (d *Device) disconnect() {
 	d.finishJob(ctx, nil)
 }
 
-// HungUp reports whether the printer has closed its side of the socket that Ready made.
+// HungUp reports whether the printer has closed its side of the socket that Ready made. It also updates Undelivered.
 func (d *Device) HungUp() bool {
 	if d.conn == nil {
 		return false
 	}
+	d.noteIdleReset(d.conn)
 	_, socket := d.conn.conn.(net.Conn)
 	return socket && d.conn.readError() != nil
 }

@@ -1,6 +1,7 @@
 package stream
 
 import (
+	"bytes"
 	"context"
 	"slices"
 	"testing"
@@ -254,6 +255,53 @@ func TestLabelsVanishFromAPortDuringASleep(t *testing.T) {
 			}
 			if p.lost != c.lost {
 				t.Errorf("%s: lost is %t", name, p.lost)
+			}
+		})
+	}
+}
+
+// A stallingPort takes no data for 20 seconds when it reaches a #.
+type stallingPort struct {
+	Conn
+	until time.Time
+}
+
+func (p *stallingPort) Write(b []byte) (int, error) {
+	if i := bytes.IndexByte(b, '#'); i > 0 {
+		b, p.until = b[:i], time.Now().Add(20*time.Second)
+	} else if time.Now().Before(p.until) {
+		time.Sleep(writeSlice)
+		return 0, nil
+	}
+	return p.Conn.Write(b)
+}
+
+func TestPortStallsInsideALabel(t *testing.T) {
+	for data, doubt := range map[string]bool{
+		"^XA^FDa#b^FS^XZ\n":              true,
+		"^XA^FDa#b^FS^XZ^XA^FDc^FS^XZ\n": true,
+		"^XA^FDa^FS^XZ^XA^FDb#c^FS^XZ\n": false, // it may have run out of labels
+	} {
+		p := new(fakeLabelPrinter)
+		withLabelPrinter(t, p, 1, func(t *testing.T, d *Device, job device.Job) {
+			d.dial = func(ctx context.Context) (Conn, error) {
+				conn, err := p.dial(ctx)
+				return &stallingPort{Conn: conn}, err
+			}
+			_, err := d.Ready(t.Context(), job)
+			must(t, err)
+			d.conn.atPort = true
+			p.set(func() {
+				p.onAsk = func(p *fakeLabelPrinter) {
+					if p.status.Labels = 0; p.labels > 0 && p.asked < 20 {
+						p.status.Labels = 1
+					}
+				}
+			})
+			w := window(job, 0, 1, func(int) (device.Piece, error) { return piece(data), nil })
+			w.Waits = func(string, string) {}
+			if sent, err := d.Send(t.Context(), w); sent.Unclear != doubt {
+				t.Errorf("%q: got %+v, %v", data, sent, err)
 			}
 		})
 	}

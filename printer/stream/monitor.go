@@ -96,6 +96,8 @@ type monitor interface {
 	// out returns how many units of the attempt are out, and confirms whether that is the printer's own word.
 	out(*sending) int
 	confirms() bool
+	// outOnArrival reports whether a unit counts as out without any answer from the printer. It is called after ready.
+	outOnArrival() bool
 	// counter returns Sent.Counter.
 	counter() uint64
 	// waitingFor returns why the printer does not print, or a warning, as in progress.cause.
@@ -140,6 +142,8 @@ func (basics) join(*sending)                              {}
 func (basics) firstAhead(*sending) (device.Outcome, bool) { return device.Outcome{}, false }
 
 func (basics) withQuery(_ int, part []byte, _ bool) []byte { return part }
+
+func (b basics) outOnArrival() bool { return !b.c.asked && !b.c.answers() }
 
 func (basics) askModel(context.Context) (string, bool, error) { return "", true, nil }
 

@@ -148,6 +148,8 @@ func (p *receiptPrinter) shortfall() error {
 
 func (p *receiptPrinter) confirms() bool { return !p.d.o.noConfirm }
 
+func (p *receiptPrinter) outOnArrival() bool { return !p.confirms() && p.inOrders == 0 }
+
 func (p *receiptPrinter) open(ctx context.Context, o device.Opening, state *device.State) error {
 	state.About = "a receipt printer that tells its state: a receipt is sent when it is ready, but not confirmed (confirm=off)"
 	if state.Confirms = p.confirms(); state.Confirms {

@@ -68,12 +68,12 @@ type sending struct {
 	passed       bool        // the job has made way for the next one
 	stopped      time.Time   // when Stop was seen closed; zero: it was not
 
-	named    int           // a monitor sets it for Sent.Reported
-	risk     risk.Level    // a monitor sets it for Sent.Risk
-	shortage risk.Shortage // a monitor sets it for Sent.Shortage
-	progress progress
-	sleep    portSleep
-	pulse    *wait.Pulse // nil if no unit is to be sent
+	named     int           // a monitor sets it for Sent.Reported
+	risk      risk.Level    // a monitor sets it for Sent.Risk
+	shortage  risk.Shortage // a monitor sets it for Sent.Shortage
+	progress  progress
+	portWatch portWatch
+	pulse     *wait.Pulse // nil if no unit is to be sent
 }
 
 // Send implements device.Stream.
@@ -84,6 +84,9 @@ func (d *Device) Send(ctx context.Context, w device.Window) (device.Sent, error)
 	}
 	if err := d.checkConnection(&w); err != nil {
 		s.sent.Risk, d.inside.risk = d.inside.risk.Of(w.Job.Attempt), risk.Note{}
+		if d.Undelivered(w.Job.Attempt) {
+			s.sent.Risk = risk.After(risk.Facts{Event: risk.WasReset})
+		}
 		return s.sent, err
 	}
 	beating, stop := context.WithCancel(ctx)
@@ -104,6 +107,7 @@ func (d *Device) checkConnection(w *device.Window) error {
 	if c := d.conn; c != nil {
 		ours := w.Job.Follows == (len(c.ahead) > 0) && (w.Job.Follows || c.job.attempt == w.Job.Attempt)
 		if d.inside.checkConnection(); !ours || c.asked && c.readError() != nil || d.inside.risk.Of(w.Job.Attempt) != risk.None {
+			d.noteIdleReset(c)
 			d.abort()
 		}
 	}
@@ -218,6 +222,7 @@ func (s *sending) updateAcknowledged() error {
 	}
 	for len(s.ends) > 0 && s.ends[0] <= s.written-int64(unacknowledged) {
 		s.ends, s.acknowledged = s.ends[1:], s.acknowledged+1
+		s.exposure.readsAfterEOF = s.exposure.beganAfterEOF
 		s.progress.advance()
 	}
 	s.progress.setInFlight(unacknowledged)
@@ -332,9 +337,9 @@ func (s *sending) finish(err error) (device.Sent, error) {
 	case err == nil && !s.w.Job.Follows && s.begun < s.w.Job.Total() && !s.stopping() && !s.job.single(s.w.Job): // the next window uses the connection
 	case err == nil, settled && (unread || stopped), lost && !s.partial, s.discarded && !s.unsent(), errors.Is(err, device.ErrFormat):
 		s.finishJob()
-	case s.ctx.Err() != nil && !s.partial && !s.delivery.resets && !s.losesPackets():
-		// Only whole units are on their way. Close gently, so that the printer receives them: to reset the connection
-		// would tear one. If they do not get through, only a reset frees the printer for the next leader.
+	case s.ctx.Err() != nil && (!s.partial || s.exposesSent() && s.d.socket && !s.d.crashResets) && !s.delivery.resets && !s.losesPackets():
+		// Close gently, so that the printer receives the whole units: to reset the connection would tear one, and nobody could
+		// report that. If they do not get through, only a reset frees the printer for the next leader.
 		s.delivery.orphaned = s.begun > s.acknowledged
 		s.d.inside.leave(true)
 		s.d.close(s.connection)
@@ -342,15 +347,10 @@ func (s *sending) finish(err error) (device.Sent, error) {
 	default:
 		s.d.abort()
 	}
-	switch {
-	case !s.mayHaveDropped() || s.sent.Out <= s.w.Job.Start:
-	case s.d.crashResets && s.begun > s.w.From: // Windows does not tell exactly what has arrived
-		s.sent.Risk, s.sent.Out = risk.Dropped, min(s.sent.Out, s.begun-1)
-		settled, err = false, cmp.Or(err, s.ctx.Err(), errUnread)
-	case s.d.crashResets:
-		s.sent.Risk = risk.Dropped
-	case s.w.Job.KeepsTorn:
-		s.sent.Risk = max(s.sent.Risk, risk.After(risk.Facts{Event: risk.Broke, Printer: risk.Blind}))
+	if failed := !stopped && !unread && s.ctx.Err() == nil; s.mayHaveDropped(failed) {
+		if s.sent.Risk = risk.After(risk.Facts{Event: risk.WasReset}); s.begun > s.w.From { // the job must not complete
+			s.sent.Out, settled, err = min(s.sent.Out, s.begun-1), false, cmp.Or(err, s.ctx.Err(), errUnread)
+		}
 	}
 	if unread {
 		err = document.error

@@ -12,6 +12,7 @@ import (
 	"printq/printer/device"
 	"printq/printer/document"
 	"printq/printer/internal/risk"
+	"printq/printer/internal/witness"
 	"printq/printer/reach"
 	"printq/queue"
 )
@@ -54,6 +55,7 @@ func TestTornLabelOnTheNetworkIsEnded(t *testing.T) {
 func TestResetInsteadOfACloseIsADoubt(t *testing.T) {
 	t.Parallel()
 	w := documentWindow(document.ZPL, "^XA^FDlabel^FS^XZ")
+	w.Job.KeepsTorn = true
 	d, printer := readySocket(t, "zpl", w.Job)
 	d.crashResets = true
 	go func() {
@@ -62,7 +64,7 @@ func TestResetInsteadOfACloseIsADoubt(t *testing.T) {
 		printer.SetLinger(0)
 		printer.Close()
 	}()
-	if sent, _ := d.Send(t.Context(), w); sent.Out != 0 || !sent.Unclear || sent.Risk != risk.Dropped {
+	if sent, _ := d.Send(t.Context(), w); sent.Out != 0 || !sent.Unclear || sent.Risk != risk.Reset {
 		t.Errorf("got %+v", sent)
 	}
 }
@@ -89,11 +91,11 @@ func TestStalledSecondCopyIsDropped(t *testing.T) {
 	w.Job.Copies, w.Job.KeepsTorn, w.From, w.To = 2, true, 1, 2
 	ctx, exit := context.WithTimeout(t.Context(), time.Minute)
 	defer exit()
-	w.Waits = func(string, string) { exit() }
+	ctx, w.Waits = witness.With(ctx, witness.Recorder{ExitResets: func(bool) { exit() }}), func(string, string) {}
 	d, printer := readySocket(t, "escpos", w.Job)
 	must(t, printer.SetReadBuffer(32<<10))
 	sent, _ := d.Send(ctx, w)
-	if n, _ := io.Copy(io.Discard, printer); sent.Risk != risk.Disconnected || n >= int64(len(data)) {
+	if n, _ := io.Copy(io.Discard, printer); sent.Risk != risk.Reset || n >= int64(len(data)) {
 		t.Errorf("the printer got %d of %d bytes: %+v", n, len(data), sent)
 	}
 }
@@ -130,26 +132,51 @@ func TestHoldFinishesALongReceipt(t *testing.T) {
 	}
 }
 
-// No rendered image may be larger than the padding that follows an interrupted label.
-func TestNetworkLabelsAreRenderedInBands(t *testing.T) {
+func TestConnectionEndsBetweenUnits(t *testing.T) {
 	t.Parallel()
-	d, _ := readySocket(t, "tspl", documentWindow(document.TSPL, "").Job)
-	defer d.abort()
-	if state, err := d.identify(t.Context(), d.conn, device.Opening{}); err != nil || !state.Drawing.Bands {
-		t.Errorf("got %+v, %v", state.Drawing, err)
+	for name, c := range map[string]struct {
+		oldCluster, halfClosed, reset bool
+		want                          risk.Level
+	}{
+		"reset":                    {reset: true, want: risk.Reset},
+		"reset after a half-close": {halfClosed: true, reset: true, want: risk.Reset},
+		"reset in an old cluster":  {oldCluster: true, reset: true, want: risk.Disconnected},
+		"idle timeout":             {want: risk.Disconnected},
+	} {
+		unit := func(n int) device.Window {
+			w := documentWindow(document.ESCPOS, "item\n")
+			w.Job.Copies, w.Job.KeepsTorn, w.From, w.To = 3, !c.oldCluster, n-1, n
+			return w
+		}
+		d, printer := readySocket(t, "escpos", unit(1).Job)
+		if c.halfClosed {
+			printer.CloseWrite()
+			<-d.conn.ended
+		}
+		_, err := d.Send(t.Context(), unit(1))
+		must(t, err)
+		if !c.reset { // unread data turns the close into a reset
+			io.CopyN(io.Discard, printer, d.conn.written)
+		}
+		printer.Close()
+		<-d.conn.ended
+		if sent, err := d.Send(t.Context(), unit(2)); err == nil || sent.Out != 1 || sent.Risk != c.want {
+			t.Errorf("%s: got %+v, %v", name, sent, err)
+		}
 	}
 }
 
-func TestResetBetweenUnitsIsADoubt(t *testing.T) {
+// A leader that steps down could not report a reset.
+func TestSteppingDownInsideAPageKeepsEarlierPages(t *testing.T) {
 	t.Parallel()
-	w := documentWindow(document.ESCPOS, "item\n")
-	w.Job.Copies, w.From, w.To = 3, 1, 2
-	d, printer := readySocket(t, "escpos", w.Job)
-	d.crashResets = true
-	printer.SetLinger(0)
-	printer.Close()
-	<-d.conn.ended
-	if sent, err := d.Send(t.Context(), w); err == nil || sent.Out != 1 || sent.Risk != risk.Dropped {
-		t.Errorf("got %+v, %v", sent, err)
+	w := documentWindow(document.Text, strings.Repeat("line\n", 4<<20))
+	w.Job.Units, w.Job.KeepsTorn, w.From, w.To = 3, true, 1, 2
+	ctx, stepDown := context.WithCancel(t.Context())
+	defer stepDown()
+	w.Waits = func(string, string) { stepDown() }
+	d, printer := readySocket(t, "pcl", w.Job)
+	sent, _ := d.Send(ctx, w)
+	if _, err := io.Copy(io.Discard, printer); err != nil || !sent.Unclear {
+		t.Errorf("the printer got %v, after %+v", err, sent)
 	}
 }

@@ -1,6 +1,10 @@
 package stream
 
-import "time"
+import (
+	"time"
+
+	"printq/printer/internal/witness"
+)
 
 // The system keeps trying to deliver what was written, even after the process has ended. By the time that a broken route works
 // again, the next leader may have sent the same unit. So a unit that does not get through is dropped when its leader goes.
@@ -41,17 +45,24 @@ func (s *sending) guardDelivery() {
 		if s.delivery.resets = resets; resets {
 			linger = 0
 		}
+		if s.exposesSent() && resets {
+			witness.ExitResets(s.ctx, true)
+		}
 		_ = tcp.SetLinger(linger) // it fails only if the connection is closed
+		if s.exposesSent() && !resets {
+			witness.ExitResets(s.ctx, false)
+		}
 	}
 }
 
 // stalledInDocument reports whether a silent printer has stopped reading a unit that may have many pages. If this process
 // exits, the connection must then be reset, or the rest could print after a cancel. The printer may also drop earlier copies,
-// so a later copy is reset only from cluster version 14 on, whose doubts include them.
+// so a later copy is reset only from cluster version 14 on, whose doubts include them if the log shows the stall.
 func (s *sending) stalledInDocument() bool {
 	j, receipts := &s.w.Job, s.ending.Receipt
 	severalPages := j.Units == 1 && !s.oneSheet() || receipts != nil && receipts.Cuts() > 1
 	oneReceipt := receipts != nil && receipts.Known() && receipts.Receipts() <= 1
-	mayReset := s.acknowledged == 0 || j.KeepsTorn && j.Units == 1 && !oneReceipt
+	logged := s.progress.inactive() >= 2*stallTime // a leader that cannot commit the report has stepped down by then
+	mayReset := s.acknowledged == 0 || j.KeepsTorn && j.Units == 1 && !oneReceipt && logged
 	return severalPages && mayReset && !s.asked && !s.answers() && s.progress.reason == timedOut
 }

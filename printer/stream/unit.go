@@ -30,6 +30,7 @@ const (
 // sendUnit writes a unit. It returns nil when the system has all of it.
 func (s *sending) sendUnit(number int, piece device.Piece) error {
 	s.ending, s.at, s.paced = s.newEnding(), s.newPosition(), ql.Scanner{}
+	s.exposure.beganAfterEOF = s.readError() != nil
 	if err := s.sendZeros(number); err != nil {
 		return err
 	}
@@ -218,6 +219,7 @@ func (s *sending) writeBlocking(number int, p []byte) error {
 			if number > 0 {
 				s.begun = number
 				s.progress.advance()
+				s.findFirstLabel(p[:n])
 			}
 			if s.at != nil {
 				s.at.advance(p[:n])

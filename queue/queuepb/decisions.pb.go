@@ -925,11 +925,13 @@ func (x *Plan) GetLayout() string {
 
 // Warn replaces the warnings of a device's job, now that the device and the content are known.
 type Warn struct {
-	state         protoimpl.MessageState `protogen:"open.v1"`
-	Device        uint64                 `protobuf:"varint,1,opt,name=device,proto3" json:"device,omitempty"`
-	Token         *Token                 `protobuf:"bytes,2,opt,name=token,proto3" json:"token,omitempty"`
-	Attempt       uint64                 `protobuf:"varint,3,opt,name=attempt,proto3" json:"attempt,omitempty"`
-	Warnings      []*Warning             `protobuf:"bytes,4,rep,name=warnings,proto3" json:"warnings,omitempty"`
+	state    protoimpl.MessageState `protogen:"open.v1"`
+	Device   uint64                 `protobuf:"varint,1,opt,name=device,proto3" json:"device,omitempty"`
+	Token    *Token                 `protobuf:"bytes,2,opt,name=token,proto3" json:"token,omitempty"`
+	Attempt  uint64                 `protobuf:"varint,3,opt,name=attempt,proto3" json:"attempt,omitempty"`
+	Warnings []*Warning             `protobuf:"bytes,4,rep,name=warnings,proto3" json:"warnings,omitempty"`
+	// If set, the warnings do not change. Instead, this is the size of a rendered EPL or TSPL label that is about to be sent.
+	LabelBytes    uint64 `protobuf:"varint,5,opt,name=label_bytes,json=labelBytes,proto3" json:"label_bytes,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -990,6 +992,13 @@ func (x *Warn) GetWarnings() []*Warning {
 		return x.Warnings
 	}
 	return nil
+}
+
+func (x *Warn) GetLabelBytes() uint64 {
+	if x != nil {
+		return x.LabelBytes
+	}
+	return 0
 }
 
 // Printed reports progress: the units of the attempt that are out, over all copies.
@@ -2321,12 +2330,14 @@ const file_decisions_proto_rawDesc = "" +
 	"\x05token\x18\x02 \x01(\v2\x16.printq.queue.v1.TokenR\x05token\x12\x18\n" +
 	"\aattempt\x18\x03 \x01(\x04R\aattempt\x12\x14\n" +
 	"\x05pages\x18\x04 \x01(\rR\x05pages\x12\x16\n" +
-	"\x06layout\x18\x05 \x01(\tR\x06layout\"\x9c\x01\n" +
+	"\x06layout\x18\x05 \x01(\tR\x06layout\"\xbd\x01\n" +
 	"\x04Warn\x12\x16\n" +
 	"\x06device\x18\x01 \x01(\x04R\x06device\x12,\n" +
 	"\x05token\x18\x02 \x01(\v2\x16.printq.queue.v1.TokenR\x05token\x12\x18\n" +
 	"\aattempt\x18\x03 \x01(\x04R\aattempt\x124\n" +
-	"\bwarnings\x18\x04 \x03(\v2\x18.printq.queue.v1.WarningR\bwarnings\"\xf4\x01\n" +
+	"\bwarnings\x18\x04 \x03(\v2\x18.printq.queue.v1.WarningR\bwarnings\x12\x1f\n" +
+	"\vlabel_bytes\x18\x05 \x01(\x04R\n" +
+	"labelBytes\"\xf4\x01\n" +
 	"\aPrinted\x12\x16\n" +
 	"\x06device\x18\x01 \x01(\x04R\x06device\x12,\n" +
 	"\x05token\x18\x02 \x01(\v2\x16.printq.queue.v1.TokenR\x05token\x12\x18\n" +

@@ -428,7 +428,9 @@ type Attempt struct {
 	FromPiece    uint32 `protobuf:"varint,10,opt,name=from_piece,json=fromPiece,proto3" json:"from_piece,omitempty"`
 	PrintedPiece uint32 `protobuf:"varint,11,opt,name=printed_piece,json=printedPiece,proto3" json:"printed_piece,omitempty"`
 	// As in Done, and only if the job's pages are unknown.
-	Sides         uint32 `protobuf:"varint,12,opt,name=sides,proto3" json:"sides,omitempty"`
+	Sides uint32 `protobuf:"varint,12,opt,name=sides,proto3" json:"sides,omitempty"`
+	// The largest Warn.label_bytes.
+	LabelBytes    uint64 `protobuf:"varint,13,opt,name=label_bytes,json=labelBytes,proto3" json:"label_bytes,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -543,6 +545,13 @@ func (x *Attempt) GetPrintedPiece() uint32 {
 func (x *Attempt) GetSides() uint32 {
 	if x != nil {
 		return x.Sides
+	}
+	return 0
+}
+
+func (x *Attempt) GetLabelBytes() uint64 {
+	if x != nil {
+		return x.LabelBytes
 	}
 	return 0
 }
@@ -2660,6 +2669,8 @@ type Device struct {
 	Together []uint64 `protobuf:"varint,203,rep,packed,name=together,proto3" json:"together,omitempty"`
 	// The last unit of the current attempt that was in flight when the printer fell silent, or stopped in a way that spoils a label.
 	SpoiledUnit uint32 `protobuf:"varint,204,opt,name=spoiled_unit,json=spoiledUnit,proto3" json:"spoiled_unit,omitempty"`
+	// The last unit of the current attempt that was in flight when a network printer without status stopped reading.
+	StalledUnit uint32 `protobuf:"varint,233,opt,name=stalled_unit,json=stalledUnit,proto3" json:"stalled_unit,omitempty"`
 	// As in the last Resume.
 	Address string `protobuf:"bytes,205,opt,name=address,proto3" json:"address,omitempty"`
 	// The units that were out at the last Resume of the current attempt that had rested set.
@@ -3160,6 +3171,13 @@ func (x *Device) GetTogether() []uint64 {
 func (x *Device) GetSpoiledUnit() uint32 {
 	if x != nil {
 		return x.SpoiledUnit
+	}
+	return 0
+}
+
+func (x *Device) GetStalledUnit() uint32 {
+	if x != nil {
+		return x.StalledUnit
 	}
 	return 0
 }
@@ -4415,7 +4433,7 @@ const file_records_proto_rawDesc = "" +
 	"\x04last\x18\x02 \x01(\rR\x04last\"=\n" +
 	"\aReceipt\x12\x10\n" +
 	"\x03key\x18\x01 \x01(\fR\x03key\x12 \n" +
-	"\vfingerprint\x18\x02 \x01(\fR\vfingerprint\"\xce\x02\n" +
+	"\vfingerprint\x18\x02 \x01(\fR\vfingerprint\"\xef\x02\n" +
 	"\aAttempt\x12,\n" +
 	"\x05token\x18\x01 \x01(\v2\x16.printq.queue.v1.TokenR\x05token\x12\x16\n" +
 	"\x06number\x18\x02 \x01(\x04R\x06number\x12\x16\n" +
@@ -4430,7 +4448,9 @@ const file_records_proto_rawDesc = "" +
 	"from_piece\x18\n" +
 	" \x01(\rR\tfromPiece\x12#\n" +
 	"\rprinted_piece\x18\v \x01(\rR\fprintedPiece\x12\x14\n" +
-	"\x05sides\x18\f \x01(\rR\x05sides\"\xc3\x15\n" +
+	"\x05sides\x18\f \x01(\rR\x05sides\x12\x1f\n" +
+	"\vlabel_bytes\x18\r \x01(\x04R\n" +
+	"labelBytes\"\xc3\x15\n" +
 	"\x03Job\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\x04R\x02id\x12\x18\n" +
 	"\aprinter\x18\x02 \x01(\tR\aprinter\x12\x14\n" +
@@ -4641,7 +4661,7 @@ const file_records_proto_rawDesc = "" +
 	"\x05roles\x18\x04 \x03(\tR\x05roles\x12\x18\n" +
 	"\aexpires\x18\x05 \x01(\x03R\aexpires\x12\x0e\n" +
 	"\x02by\x18\x06 \x01(\tR\x02by\x12\x12\n" +
-	"\x04made\x18\a \x01(\x03R\x04made\"\x9e\x11\n" +
+	"\x04made\x18\a \x01(\x03R\x04made\"\xc2\x11\n" +
 	"\x06Device\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\x04R\x02id\x12\x10\n" +
 	"\x03uri\x18\x02 \x01(\tR\x03uri\x12\x18\n" +
@@ -4717,7 +4737,8 @@ const file_records_proto_rawDesc = "" +
 	"\x04room\x18\xc9\x01 \x01(\rR\x04room\x12\x11\n" +
 	"\x03due\x18\xca\x01 \x01(\x04R\x03due\x12\x1b\n" +
 	"\btogether\x18\xcb\x01 \x03(\x04R\btogether\x12\"\n" +
-	"\fspoiled_unit\x18\xcc\x01 \x01(\rR\vspoiledUnit\x12\x19\n" +
+	"\fspoiled_unit\x18\xcc\x01 \x01(\rR\vspoiledUnit\x12\"\n" +
+	"\fstalled_unit\x18\xe9\x01 \x01(\rR\vstalledUnit\x12\x19\n" +
 	"\aaddress\x18\xcd\x01 \x01(\tR\aaddress\x12\x17\n" +
 	"\x06rested\x18\xce\x01 \x01(\rR\x06rested\x12\x1f\n" +
 	"\n" +

@@ -23,6 +23,7 @@ type Event string
 const (
 	Reported   Event = "the printer's reports were added up"
 	Broke      Event = "sending failed"
+	WasReset   Event = "a connection was reset, or a port failed, after units that the printer does not report (from cluster version 14)"
 	HungUp     Event = "the printer closed an idle connection"
 	Jam        Event = "paper was stuck"
 	Off        Event = "the printer cannot be reached"
@@ -65,6 +66,7 @@ var (
 
 // The first row that matches wins. docs/internals/what-came-out.md is generated from this table, and explains how to add a row.
 var table = decision.Table[Facts, Level]{
+	when("reset", on(WasReset)).Then(Reset, "The printer may have lost power, or discarded the data that it had not read."),
 	when("reported loss", missing).Then(Dropped, "The printer itself shows that pages are missing."),
 	when("cut off", on(Broke), reporting, unreported).Then(Dropped, "A reset or a power cut can destroy the pages inside."),
 	when("broken connection", on(Broke)).Then(Disconnected, "Nothing points to a loss, but the printer may have dropped data."),

@@ -12,7 +12,7 @@ var write = flag.Bool("write", false, "rewrite the table in docs/internals/what-
 func inputs(yield func(Facts) bool) {
 	var f Facts
 	decisiontest.Combinations(&f,
-		decisiontest.OneOf(&f.Event, Reported, Broke, HungUp, Jam, Off, Returned, FellSilent, Absent, Released, Abandoned, Left, Together),
+		decisiontest.OneOf(&f.Event, Reported, Broke, WasReset, HungUp, Jam, Off, Returned, FellSilent, Absent, Released, Abandoned, Left, Together),
 		decisiontest.OneOf(&f.Printer, ReportingLaser, SilentLaser, Blind, Confirming),
 		decisiontest.Flags(&f.Missing, &f.Unreported, &f.Endangered, &f.Unwanted, &f.ByAgent, &f.OldCluster),
 	)(yield)
@@ -26,7 +26,7 @@ func TestTable(t *testing.T) {
 func TestProperties(t *testing.T) {
 	for f := range inputs {
 		level := After(f)
-		if f.Printer != ReportingLaser && !f.Missing && level == Dropped {
+		if f.Printer != ReportingLaser && !f.Missing && f.Event != WasReset && level >= Dropped {
 			t.Errorf("a printer without reports is in doubt: %+v", f)
 		}
 		for _, sign := range []*bool{&f.Missing, &f.Unreported, &f.Endangered} {
@@ -42,7 +42,7 @@ func TestProperties(t *testing.T) {
 func TestPage(t *testing.T) {
 	results := [...]string{
 		None: "nothing", Unwatched: "warning `printer-unwatched`", Disconnected: "warning `connection-lost`", Jammed: "warning `paper-jammed`",
-		Dropped: "in doubt, with the warning `pages-dropped`",
+		Dropped: "in doubt, with the warning `pages-dropped`", Reset: "in doubt, with the warnings `connection-lost` and `pages-dropped`",
 	}
 	decisiontest.Page(t, "../../../docs/internals/what-came-out.md", "risk", *write, table, func(l Level) string { return results[l] })
 }

@@ -1,4 +1,4 @@
-// Package witness lets a device record what it has seen at a label printer before its operation returns, so that the next leader or
+// Package witness lets a device record what it has seen at a printer before its operation returns, so that the next leader or
 // agent knows it, too. A leader records it in the log, and an agent on its disk.
 package witness
 
@@ -15,15 +15,16 @@ const WatchTime = 2 * time.Second
 // AllowsCancel reports whether the Cancel key works at a label printer that has stopped for this reason.
 func AllowsCancel(reason string) bool { return reason == "paused" || queue.SpoilsLabel(reason) }
 
-// A Recorder has the functions that Stopped and Cleared call. Both must be set.
+// A Recorder has the functions that this package calls. Only ExitResets may be nil.
 type Recorder struct {
-	Stopped func(reason, detail string)
-	Cleared func()
+	Stopped    func(reason, detail string)
+	Cleared    func()
+	ExitResets func(bool)
 }
 
 type key struct{}
 
-// With returns a context in which Stopped and Cleared call the functions of r.
+// With returns a context in which this package calls the functions of r.
 func With(ctx context.Context, r Recorder) context.Context { return context.WithValue(ctx, key{}, r) }
 
 // Stopped reports why a printer has stopped, while Open continues to watch it.
@@ -37,5 +38,12 @@ func Stopped(ctx context.Context, reason, detail string) {
 func Cleared(ctx context.Context) {
 	if r, ok := ctx.Value(key{}).(Recorder); ok {
 		r.Cleared()
+	}
+}
+
+// ExitResets reports whether the connection will be reset if this process dies, so that the printer may drop earlier units.
+func ExitResets(ctx context.Context, resets bool) {
+	if r, ok := ctx.Value(key{}).(Recorder); ok && r.ExitResets != nil {
+		r.ExitResets(resets)
 	}
 }

@@ -47,8 +47,6 @@ type Setup struct {
 	Stored bool `json:",omitempty"`
 	// Columns sends the images of ESC/POS in column format (ESC *), for printers that lack the raster format (GS v 0).
 	Columns bool `json:",omitempty"`
-	// Bands splits a large EPL or TSPL label into several images. This limits the padding needed after an interrupted label.
-	Bands bool `json:",omitempty"`
 	// QL names the model and the roll of a Brother QL, as its device reports them. Empty: 62 mm tape.
 	QL string `json:",omitempty"`
 	// FrameOnly says that other encoders write the pages. PostScript then does not state their number.

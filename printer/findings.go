@@ -1,0 +1,99 @@
+package printer
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"slices"
+
+	"printq/internal/check"
+	"printq/internal/device/language"
+	"printq/internal/wait"
+	"printq/queue"
+	"printq/queue/queuepb"
+)
+
+// Rendering can reveal facts that the next leader needs. This file holds a unit back until the log has them.
+
+var errUnwarned = errors.New("the claim ended before the result of rendering a page was recorded")
+
+// A finding has the facts for which an operation waits.
+type finding struct {
+	page       int   // a page that is incomplete; 0: none
+	labelBytes int64 // the size of an EPL or TSPL label, which limits the padding if it is cut off; 0: no such label
+
+	release chan struct{} // closed when the operation may continue
+	err     error         // set before that if the page must not be sent
+}
+
+// awaitFinding waits for the log, if necessary, before a rendered unit of the given size is sent.
+func (r *documentReader) awaitFinding(ctx context.Context, op *Operation, size int64) error {
+	if op.Drawing == nil {
+		return nil
+	}
+	f := new(finding)
+	if r.drawn != nil && op.Work.Edition > 0 {
+		f.page = r.drawn.Incomplete()
+	}
+	streamed := op.Kind == SendWindow || op.Kind == PrintUnit
+	if streamed && op.Work.KeepsTorn && language.Of(op.Drawing.Format).Clear != "" && size > op.Work.LabelBytes {
+		f.labelBytes = size
+	}
+	if f.page == 0 && f.labelBytes == 0 {
+		return nil
+	}
+	return op.awaitLog(ctx, f)
+}
+
+// awaitTestLabel is like awaitFinding for the labels that a printer check renders.
+func (op *Operation) awaitTestLabel(ctx context.Context) error {
+	if !op.Work.KeepsTorn || language.Of(op.testPages.Format).Clear == "" {
+		return nil
+	}
+	return op.awaitLog(ctx, &finding{labelBytes: check.SheetSize(*op.testPages)})
+}
+
+func (op *Operation) awaitLog(ctx context.Context, f *finding) error {
+	f.release = make(chan struct{})
+	op.finds(f)
+	if err := wait.For(ctx, f.release); err != nil {
+		return err
+	}
+	return cmp.Or(ctx.Err(), f.err)
+}
+
+// noteFinding tells the core that the operation with that ID waits for the log.
+func (c *Core) noteFinding(id uint64, f *finding) {
+	if c.op != nil && c.op.ID == id {
+		c.editOperation().finding = f
+	}
+}
+
+// toldFinding reports whether no operation has to wait for the log, and proposes its finding otherwise. An operation of an earlier
+// claim waits too, because its page would still print. If the log would refuse the finding, the operation fails instead.
+func (p *planner) toldFinding() bool {
+	op, w := p.op, p.drive.Work
+	if op == nil || op.finding == nil {
+		return true
+	}
+	switch f, bound := op.finding, w != nil && w.Attempt == op.Work.Attempt; {
+	case bound && f.labelBytes <= w.LabelBytes && (f.page == 0 || warnsOfLeftOut(w.Warnings)):
+	case !bound || !p.mayWarn(w):
+		f.err = errUnwarned
+	case f.labelBytes > w.LabelBytes:
+		p.propose(warn, &queuepb.Command{Body: &queuepb.Command_Warn{Warn: &queuepb.Warn{
+			Device: p.drive.Device, Token: p.token(), Attempt: w.Attempt, LabelBytes: uint64(f.labelBytes),
+		}}})
+		return false
+	case !p.recorded(w, append(slices.Clone(w.Warnings), leftOutWarning(w, f.page))):
+		return false
+	}
+	p.todo.release, p.editOperation().finding = op.finding.release, nil
+	return true
+}
+
+// mayWarn reports whether the log accepts warnings for the current job from this member.
+func (c *Core) mayWarn(w *queue.Work) bool {
+	claimed := c.leads && !c.drive.Removed && c.drive.Token.Term == c.term
+	return claimed && (c.drive.Resumed || w.Watched)
+}
