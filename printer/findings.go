@@ -17,7 +17,7 @@ import (
 
 var errUnwarned = errors.New("the claim ended before the result of rendering a page was recorded")
 
-// A finding has the facts for which an operation waits.
+// A finding is a result of rendering that the log must record before the page is sent.
 type finding struct {
 	page       int   // a page that is incomplete; 0: none
 	labelBytes int64 // the size of an EPL or TSPL label, which limits the padding if it is cut off; 0: no such label
@@ -36,7 +36,7 @@ func (r *documentReader) awaitFinding(ctx context.Context, op *Operation, size i
 		f.page = r.drawn.Incomplete()
 	}
 	streamed := op.Kind == SendWindow || op.Kind == PrintUnit
-	if streamed && op.Work.KeepsTorn && language.Of(op.Drawing.Format).Clear != "" && size > op.Work.LabelBytes {
+	if streamed && op.recordsLabelSize(op.Drawing.Format) && size > op.Work.LabelBytes {
 		f.labelBytes = size
 	}
 	if f.page == 0 && f.labelBytes == 0 {
@@ -47,10 +47,15 @@ func (r *documentReader) awaitFinding(ctx context.Context, op *Operation, size i
 
 // awaitTestLabel is like awaitFinding for the labels that a printer check renders.
 func (op *Operation) awaitTestLabel(ctx context.Context) error {
-	if !op.Work.KeepsTorn || language.Of(op.testPages.Format).Clear == "" {
+	if !op.recordsLabelSize(op.testPages.Format) {
 		return nil
 	}
 	return op.awaitLog(ctx, &finding{labelBytes: check.SheetSize(*op.testPages)})
+}
+
+// recordsLabelSize reports whether the log needs the size of labels that are rendered in this format.
+func (op *Operation) recordsLabelSize(format string) bool {
+	return op.Work.KeepsTorn && language.Of(format).Clear != ""
 }
 
 func (op *Operation) awaitLog(ctx context.Context, f *finding) error {

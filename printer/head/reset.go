@@ -21,7 +21,7 @@ func (r *record) exposedToReset() bool {
 // midway reports whether the printer has received units of an unfinished job.
 func (r *record) midway() bool { return r.Mark.Page > 0 && !r.Mark.Closed }
 
-// noteExitResets saves whether the printer's connection will be reset if this process dies during the current unit, even on Linux.
+// noteExitResets records whether a crash during the current unit would reset the printer's connection.
 func (s *Server) noteExitResets(resets bool) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -49,7 +49,7 @@ func (s *Server) releaseExposed(c Close) error {
 		return nil
 	} else if !r.exposedToReset() {
 		if s.printing.TryLock() {
-			p.HungUp()
+			p.HungUp() // records a reset for noteUndelivered
 			s.printing.Unlock()
 		}
 		s.noteUndelivered()

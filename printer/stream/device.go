@@ -312,7 +312,8 @@ func (d *Device) disconnect() {
 	d.finishJob(ctx, nil)
 }
 
-// HungUp reports whether the printer has closed its side of the socket that Ready made. It also updates Undelivered.
+// HungUp reports whether the printer has closed its side of the socket that Ready made.
+// If the printer has reset the socket, HungUp records that for Undelivered.
 func (d *Device) HungUp() bool {
 	if d.conn == nil {
 		return false

@@ -23,7 +23,7 @@ func (d *Device) newExposure(c *connection, j device.Job) exposure {
 	if d.crashResets && d.socket && !c.asked {
 		return exposure{applies: onArrival}
 	}
-	// A unit with its own connection is like a whole job, for whose delivery only Windows waits.
+	// If each unit has its own connection, a reset can be the printer's normal way to end it.
 	return exposure{applies: onArrival && (d.socket || c.atPort) && j.KeepsTorn && !c.job.single(j)}
 }
 
@@ -53,7 +53,7 @@ func (d *Device) Undelivered(attempt uint64) bool {
 	return attempt != 0 && d.undelivered.Load() == attempt
 }
 
-// exposesSent reports whether a reset could destroy units of this attempt that count as out.
+// exposesSent reports whether a reset could destroy units that this attempt has already counted as printed.
 func (s *sending) exposesSent() bool { return s.exposure.applies && s.sent.Out > s.w.Job.Start }
 
 // mayHaveDropped is called after a window has ended. failed means that the printer or the connection has ended it.

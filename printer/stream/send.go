@@ -338,8 +338,8 @@ func (s *sending) finish(err error) (device.Sent, error) {
 	case err == nil, settled && (unread || stopped), lost && !s.partial, s.discarded && !s.unsent(), errors.Is(err, device.ErrFormat):
 		s.finishJob()
 	case s.ctx.Err() != nil && (!s.partial || s.exposesSent() && s.d.socket && !s.d.crashResets) && !s.delivery.resets && !s.losesPackets():
-		// Close gently, so that the printer receives the whole units: to reset the connection would tear one, and nobody could
-		// report that. If they do not get through, only a reset frees the printer for the next leader.
+		// Close normally. A reset could destroy units that were already sent, and this leader can no longer report the loss.
+		// If packets are being lost, the connection is reset instead, to free the printer for the next leader.
 		s.delivery.orphaned = s.begun > s.acknowledged
 		s.d.inside.leave(true)
 		s.d.close(s.connection)

@@ -18,7 +18,8 @@ const (
 	Jammed
 	// Dropped means that the printer has reported a loss, or was cut off before it could report the job's end.
 	Dropped
-	// Reset means that the connection to a printer without reports was reset. It is both Disconnected and Dropped.
+	// Reset means that the connection to a printer without status was reset.
+	// The job is in doubt, and gets the warnings of both Disconnected and Dropped.
 	Reset
 )
 
@@ -40,7 +41,7 @@ func (n Note) For(attempt uint64) Note {
 // Warns reports whether the note calls for a warning.
 func (n Note) Warns() bool { return n.Level != None || n.Shortage.Due > 0 }
 
-// Of returns the level of an attempt. Reset, and any level that only a newer program knows, count as Dropped.
+// Of returns the level of an attempt. Any level above Dropped, including one from a newer program, is returned as Dropped.
 func (n Note) Of(attempt uint64) Level { return min(n.For(attempt).Level, Dropped) }
 
 // Raise records a level, and reports whether it is higher than the attempt's previous one.

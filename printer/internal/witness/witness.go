@@ -15,7 +15,7 @@ const WatchTime = 2 * time.Second
 // AllowsCancel reports whether the Cancel key works at a label printer that has stopped for this reason.
 func AllowsCancel(reason string) bool { return reason == "paused" || queue.SpoilsLabel(reason) }
 
-// A Recorder has the functions that this package calls. Only ExitResets may be nil.
+// A Recorder receives the reports of a device. Stopped and Cleared are required, and ExitResets is optional.
 type Recorder struct {
 	Stopped    func(reason, detail string)
 	Cleared    func()
