@@ -122,7 +122,7 @@ func (d *device) mostLacking() uint64 {
 	}
 	// A check may try another language than the device's first, and an older job may have begun before the upgrade.
 	unrecorded := d.job.isCheck() || d.job.Edition < Edition(OwnerVersion)
-	if unrecorded && slices.ContainsFunc(d.Formats, rendersBinaryBands) && !rendersBinaryBands(d.job.Format) {
+	if unrecorded && slices.ContainsFunc(d.Formats, rendersBinaryImage) && !rendersBinaryImage(d.job.Format) {
 		most = max(most, largeLabel)
 	}
 	return most

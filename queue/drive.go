@@ -45,6 +45,8 @@ type Drive struct {
 	WarnsAhead bool
 	// Cleared means that labels in flight have vanished from the printer. KeepsCleared means that the log would record a report of that.
 	Cleared, KeepsCleared bool
+	// TornBytes is as in Work. MayLack is the most that an image of the current attempt may lack if the attempt is cut off.
+	TornBytes, MayLack int64
 	// About is the device's last description of itself.
 	About string
 	// Reason is what the device last reported, as an IPP printer-state-reasons keyword, or why it is stopped. Detail
@@ -213,7 +215,7 @@ func (s *State) Drive(id uint64) Drive {
 	drive.KeepsCleared = s.version >= OwnerVersion && d.hasUnitsInFlight()
 	drive.Cleared = d.Cleared && drive.KeepsCleared
 	drive.About, drive.Address, drive.Unfinished = d.About, d.Address, d.unfinished()
-	drive.ahead = d.worksAhead()
+	drive.ahead, drive.TornBytes = d.worksAhead(), int64(d.TornBytes)
 	if len(d.Abandoned) > 0 {
 		a := d.Abandoned[0]
 		drive.Abandoned = &Work{Job: a.Job, Attempt: a.Attempt, Remote: a.Remote, Units: 1, Copies: 1}
@@ -244,7 +246,7 @@ func (s *State) Drive(id uint64) Drive {
 		w.Reprints = s.reprintsUnattended(j)
 		w.Expires = s.beginBy(d)
 		w.CutsGroups, w.ClearsBackground = j.mayCutGroups(), d.Background && len(d.Ahead) == 0
-		drive.Work = w
+		drive.Work, drive.MayLack = w, int64(d.tornBytes(s.version))
 	}
 	return drive
 }

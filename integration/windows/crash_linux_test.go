@@ -92,24 +92,27 @@ func TestHoldWaitsUntilThePrinterCloses(t *testing.T) {
 
 // listenWithoutClosing starts a mock printer that reads each job. The test must close the job's connection.
 func listenWithoutClosing(t *testing.T) (address string, open *atomic.Pointer[net.TCPConn]) {
+	open = new(atomic.Pointer[net.TCPConn])
+	return listen(t, func(conn *net.TCPConn) {
+		if n, _ := io.Copy(io.Discard, conn); n == 0 {
+			conn.Close()
+		} else {
+			open.Store(conn)
+		}
+	}), open
+}
+
+// listen starts a mock printer that serves one connection at a time.
+func listen(t *testing.T, serve func(*net.TCPConn)) (address string) {
 	l, err := net.ListenTCP("tcp", &net.TCPAddr{IP: net.IPv4(127, 0, 0, 1)})
 	if err != nil {
 		t.Fatal(err)
 	}
 	t.Cleanup(func() { l.Close() })
-	open = new(atomic.Pointer[net.TCPConn])
 	go func() {
-		for {
-			conn, err := l.AcceptTCP()
-			if err != nil {
-				return
-			}
-			if n, _ := io.Copy(io.Discard, conn); n == 0 {
-				conn.Close()
-			} else {
-				open.Store(conn)
-			}
+		for conn, err := l.AcceptTCP(); err == nil; conn, err = l.AcceptTCP() {
+			serve(conn)
 		}
 	}()
-	return l.Addr().String(), open
+	return l.Addr().String()
 }

@@ -139,7 +139,7 @@ func (s *Server) settle(ctx context.Context, o Open, uri string) error {
 	if err := s.use(uri); err != nil {
 		return err
 	}
-	opening := device.Opening{Printable: o.Printable, Ending: o.Ending}
+	opening := device.Opening{Printable: o.Printable, Ending: o.Ending, TornBytes: o.TornBytes}
 	s.mu.Lock()
 	if o.Discard || s.forced {
 		s.noteCalledOff()
@@ -165,6 +165,7 @@ func (s *Server) settle(ctx context.Context, o Open, uri string) error {
 		}
 	}
 	if b != nil {
+		opening.MayLack = cmp.Or(o.MayLack, o.TornBytes, b.Unit.Size) // only a claim brings the log's tighter limits
 		unwanted := make(chan struct{})
 		if opening.Discard, opening.Cleared = unwanted, b.Cleared; o.Discard {
 			close(unwanted)

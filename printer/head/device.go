@@ -121,6 +121,7 @@ func (d *Device) Open(ctx context.Context, o device.Opening) (device.State, erro
 	d.expect(strings.TrimPrefix(o.Identity, identityPrefix))
 	var s State
 	request := Open{Token: tokenOf(o.Token), Cluster: o.Cluster, Adopt: o.Adopt, Renew: o.Renew, Printable: o.Printable, Ending: o.Ending, InFlight: o.InFlight}
+	request.TornBytes, request.MayLack = o.TornBytes, o.MayLack
 	if wait.Closed(o.Discard) {
 		request.Discard, request.Force, request.Hold, request.Unwanted = true, o.Force, o.Hold, o.Unwanted
 	}

@@ -81,6 +81,9 @@ type Open struct {
 	Discard bool `json:"discard,omitempty"`
 	Force   bool `json:"force,omitempty"`
 	Hold    bool `json:"hold,omitempty"`
+	// TornBytes and MayLack are as in device.Opening. Older heads ignore them.
+	TornBytes int64 `json:"torn_bytes,omitempty"`
+	MayLack   int64 `json:"may_lack,omitempty"`
 	// Unwanted is as in device.Opening.
 	Unwanted uint64 `json:"unwanted,omitempty"`
 }

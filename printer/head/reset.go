@@ -34,7 +34,8 @@ func (s *Server) noteExitResets(resets bool) {
 
 // A lingerer closes its sockets in the background, as stream.Device does.
 type lingerer interface {
-	HungUp() bool
+	ClosedWhileSettling() bool
+	RecordReset()
 	Lingering() bool
 	Undelivered(attempt uint64) bool
 	EndLingering()
@@ -49,7 +50,7 @@ func (s *Server) releaseExposed(c Close) error {
 		return nil
 	} else if !r.exposedToReset() {
 		if s.printing.TryLock() {
-			p.HungUp() // records a reset for noteUndelivered
+			p.RecordReset()
 			s.printing.Unlock()
 		}
 		s.noteUndelivered()

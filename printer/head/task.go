@@ -276,6 +276,9 @@ type readiness struct {
 // hungUp reports whether the printer has closed its connection while the next unit was awaited, as many do when they are idle. Some
 // close their side at once and still read, so units that follow each other keep the connection. The caller holds printing.
 func (s *Server) hungUp() bool {
+	if p, ok := s.printer.(lingerer); ok && p.ClosedWhileSettling() {
+		return true
+	}
 	p, ok := s.printer.(interface{ HungUp() bool })
 	return ok && time.Since(s.ready.used) > time.Second && p.HungUp()
 }
@@ -284,7 +287,7 @@ func (s *Server) hungUp() bool {
 // printer's page counter before it. The counter is known if each unit is a page, or for the first unit.
 func (s *Server) prepare(ctx context.Context, u Unit, job device.Job, to int) (*begun, error) {
 	if !s.opened { // a claim outlasts a restart of the head; what the head knew of its printer does not
-		if err := s.openPrinter(ctx, device.Opening{}); err != nil {
+		if err := s.openPrinter(ctx, device.Opening{TornBytes: u.TornBytes}); err != nil {
 			return nil, err
 		}
 	}

@@ -35,12 +35,17 @@ func (d *Device) close(c *connection) { d.closeAfter(c, nil) }
 // closeAfter is like close. If delivered is not nil, it leaves nothing open: it waits for that function, and resets the connection
 // if the result is false.
 func (d *Device) closeAfter(c *connection, delivered func() bool) {
+	d.awaitRefusal(c)
 	broken := c.wasReset() // before the close, which some printers answer at once with a harmless reset
 	d.noteIdleReset(c)
 	close(c.closing)
 	half, ok := c.conn.(interface{ CloseWrite() error })
 	c.halfClosed = ok && half.CloseWrite() == nil
 	over := c.awaitEnd(linger, nil) || c.unsent() && c.awaitEnd(lingerUnsent-linger, nil)
+	if !broken && d.resetShowsLoss(c) {
+		broken = true
+		d.noteIdleReset(c)
+	}
 	if delivered != nil && (broken || !over && !delivered()) {
 		c.abort()
 		return
@@ -68,10 +73,20 @@ func (d *Device) closeAfter(c *connection, delivered func() bool) {
 	}
 }
 
-// finishJob closes the job's connection. On Windows, it also waits for a printer without status, because a crash would reset
-// a connection that is still open.
+// waitsForEOF reports whether a job for a printer without status completes only when the printer closes the connection.
+// This is the default on Windows, where a crash would reset a connection that is still open.
+func (d *Device) waitsForEOF() bool {
+	return d.o.waitEOF && d.socket || d.crashResets && !d.o.noWaitEOF
+}
+
+// awaitsClose reports whether the whole job was sent, and has to wait for that close.
+func (s *sending) awaitsClose() bool {
+	return s.jobSent && s.d.waitsForEOF() && (s.exposure.applies || s.d.crashResets)
+}
+
+// finishJob closes the job's connection.
 func (s *sending) finishJob() {
-	if s.d.crashResets && s.jobSent && !s.d.o.noWaitEOF {
+	if s.awaitsClose() {
 		s.d.finishJob(s.ctx, s.awaitDelivery)
 	} else {
 		s.d.finishJob(s.ctx, nil)

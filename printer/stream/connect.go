@@ -71,8 +71,8 @@ func (d *Device) probe(ctx context.Context, c *connection) error {
 		return fmt.Errorf("%w: %s sends data that is not PJL: check what listens there (if it is a printer without PJL, use pjl=off)",
 			device.ErrUnreachable, d.name)
 	case errors.Is(err, errNoAnswer) && required:
-		return fmt.Errorf("%w: %s accepts connections but does not answer within %v: it is serving another host, or hangs "+
-			"(if it never answers, use pjl=oneway or pjl=off)", device.ErrUsed, d.name, d.o.Probe)
+		return silenceError{fmt.Errorf("%w: %s accepts connections but does not answer within %v: it is serving another host, or hangs "+
+			"(if it never answers, use pjl=oneway or pjl=off)", device.ErrUsed, d.name, d.o.Probe)}
 	case errors.Is(err, errNoAnswer), errors.Is(err, io.EOF) && !required && c.stillAccepts(ctx):
 		c.unanswered = d.o.PJL == Auto && !errors.Is(err, errNotPJL)
 		return nil

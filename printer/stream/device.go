@@ -59,6 +59,7 @@ type Options struct {
 
 	status    string // any other value of status
 	noConfirm bool   // confirm=off, for a receipt printer or a Brother QL
+	waitEOF   bool   // waiteof=true: wait for the printer to close a socket, which is the default only on Windows
 	noWaitEOF bool   // waiteof=false: the printer never closes its side of a socket
 	spooled   bool   // each job is collected in a file before it is sent
 	model     string // of a Brother QL; empty: as it reports
@@ -94,6 +95,8 @@ type Device struct {
 
 	undelivered atomic.Uint64 // see Undelivered
 	crashResets bool          // the system resets the sockets of a process that dies
+	closeHabit  closeHabit
+	padding     padding
 
 	term    uint64   // of the last Open
 	speaks  []string // names of languages; none: not known
@@ -137,6 +140,10 @@ const (
 
 // Open implements device.Device.
 func (d *Device) Open(ctx context.Context, o device.Opening) (device.State, error) {
+	return withPadding(ctx, d, tornBytes(o), func() (device.State, error) { return d.open(ctx, o) })
+}
+
+func (d *Device) open(ctx context.Context, o device.Opening) (device.State, error) {
 	if d.keepTurn(o.Midway); o.Midway {
 		d.reservePort(true)
 	}
@@ -180,7 +187,7 @@ func (d *Device) Open(ctx context.Context, o device.Opening) (device.State, erro
 	d.inside.blocking = false
 	if d.close(c); d.answersLate(ctx, c) {
 		o.Learned = answersPJL
-		return d.Open(ctx, o)
+		return d.open(ctx, o)
 	}
 	state.Address, state.Risk = d.resolved, c.monitor.earlierRisk()
 	if d.Undelivered(o.Delivered) {
@@ -243,6 +250,10 @@ func (d *Device) window() int {
 
 // Ready implements device.Stream.
 func (d *Device) Ready(ctx context.Context, j device.Job) (device.Readiness, error) {
+	return withPadding(ctx, d, j.TornBytes, func() (device.Readiness, error) { return d.ready(ctx, j) })
+}
+
+func (d *Device) ready(ctx context.Context, j device.Job) (device.Readiness, error) {
 	if j.Follows {
 		return d.readyToFollow(j), nil
 	}
@@ -313,12 +324,10 @@ func (d *Device) disconnect() {
 }
 
 // HungUp reports whether the printer has closed its side of the socket that Ready made.
-// If the printer has reset the socket, HungUp records that for Undelivered.
 func (d *Device) HungUp() bool {
 	if d.conn == nil {
 		return false
 	}
-	d.noteIdleReset(d.conn)
 	_, socket := d.conn.conn.(net.Conn)
 	return socket && d.conn.readError() != nil
 }

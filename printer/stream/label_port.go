@@ -10,6 +10,9 @@ import (
 // A port stays open while its printer restarts. Without a label count, only the printer's silence shows a power failure, and a
 // sleeping computer misses even that. Labels are in doubt if the printer is empty afterwards. Otherwise the job gets a warning.
 
+// restartTime is less than a label printer is assumed to need to lose power and start again.
+const restartTime = 1500 * time.Millisecond
+
 // A portWatch holds the signs of such a power failure during a call of Send.
 type portWatch struct {
 	woke       time.Time // when this computer last woke up
@@ -19,6 +22,30 @@ type portWatch struct {
 	first     *document.LabelTracker // follows the written bytes up to firstEnd
 	lastWrite int64                  // where the latest write began
 	firstEnd  int64                  // where the first label ends, in bytes written; 0: it is not written yet
+	pauses    pauses                 // in the transfer of the first label
+}
+
+// pauses measures for how long a port takes no data. A slow port with a large buffer pauses regularly, so only a pause that
+// stands out suggests a restart.
+type pauses struct {
+	checked                  time.Time
+	arrived                  int64 // bytes
+	current, longest, second time.Duration
+}
+
+// note takes the number of bytes that have arrived, and whether more are waiting.
+func (p *pauses) note(arrived int64, waiting bool) {
+	const maxStep = 3 * writeSlice // beyond that, this process has paused, and not the port
+	if waiting && arrived <= p.arrived {
+		p.current += min(time.Since(p.checked), maxStep)
+	} else {
+		p.current, p.longest, p.second = 0, max(p.longest, p.current), max(p.second, min(p.longest, p.current))
+	}
+	p.checked, p.arrived = time.Now(), arrived
+}
+
+func (p *pauses) suggestRestart() bool {
+	return p.longest >= restartTime && p.longest-p.second >= restartTime/2
 }
 
 // hasLabelsAtPort reports whether labels are in a printer at a port that reports its state, but not a count.
@@ -45,7 +72,7 @@ func (s *sending) findFirstLabel(p []byte) {
 		return
 	}
 	if x.lastWrite = s.written - int64(len(p)); x.first == nil {
-		x.first = document.NewLabelTracker(s.w.Job.Format)
+		x.first, s.d.labels.portTransfer = document.NewLabelTracker(s.w.Job.Format), time.Now()
 	}
 	for ; len(p) > 0 && x.firstEnd == 0; p = p[1:] {
 		if _, _ = x.first.Write(p[:1]); x.first.HasLabel() {
@@ -65,12 +92,45 @@ func (s *sending) awaitsFirstLabel() bool {
 
 // noteSilentPort notices a printer that neither answers nor takes data. An answer that waits behind a slow transfer does not count.
 func (s *sending) noteSilentPort() {
-	p := &s.progress
-	if !s.hasLabelsAtPort() || p.reason != timedOut {
+	if !s.hasLabelsAtPort() {
+		return
+	}
+	p, x, first := &s.progress, &s.portWatch, s.awaitsFirstLabel()
+	onlyFirst := x.firstEnd == 0 || s.written-x.firstEnd < maxFraming // a USB transfer can stay pending while its first labels print
+	x.pauses.note(s.written-int64(p.inFlight), first && onlyFirst && s.backedUp())
+	x.inTransfer = x.inTransfer || !first && x.pauses.suggestRestart()
+	if oneUnit := s.begun == s.w.From+1 && len(s.ahead) == 0; oneUnit && s.monitor.silentWithLabels() >= restartTime {
+		s.d.labels.seemedOff = true
+	}
+	if p.reason != timedOut {
 		return
 	}
 	if p.inactive() >= stallTime || s.acknowledged == s.begun && time.Since(p.advanced) >= stallTime {
 		s.d.labels.seemedOff, s.risk = true, risk.Unwatched
-		s.portWatch.inTransfer = s.portWatch.inTransfer || s.awaitsFirstLabel()
+		x.inTransfer = x.inTransfer || first
 	}
+}
+
+func (basics) silentWithLabels() time.Duration { return 0 }
+
+func (l *labelPrinter) silentWithLabels() time.Duration {
+	if l.silentSince.IsZero() || !hasLabels(l.status) {
+		return 0
+	}
+	return time.Since(l.silentSince)
+}
+
+func (p *stateWatcher) silentWithLabels() time.Duration {
+	if p.answered() || !p.status.Busy {
+		return 0
+	}
+	return time.Since(p.silentSince)
+}
+
+// neverShown reports whether a printer that usually shows its label has stayed idle after a transfer that was long enough to
+// hide a restart. A printer that has lost the beginning of a format ignores the rest.
+func (l *labelPrinter) neverShown() bool {
+	began := l.d.labels.portTransfer
+	watched := !began.IsZero() && !l.d.countsLabels() && l.d.labels.showsOneLabel && l.bounds.Labels > 0
+	return watched && !l.idle.busy && l.idle.done() && l.firstAnswer.Sub(began) >= restartTime
 }

@@ -53,6 +53,7 @@ type labelState struct {
 	presented     time.Time     // since when a label waits to be taken; zero: none does
 	peeled        time.Time     // when ~HS last showed peel-off mode
 	seemedOff     bool          // since its last answer; see label_port.go
+	portTransfer  time.Time     // when the last window of uncounted labels began to go to a port; zero: none has
 	showsOneLabel bool          // ~HS has shown a single label while it printed
 	omitsCurrent  bool          // ~HS does not count the format that is printing among the buffered ones
 }
@@ -207,7 +208,7 @@ func (l *labelPrinter) receive(s zpl.Status) {
 		} else {
 			l.idle.note(s.Idle(), hasLabels(s))
 		}
-		l.lost = l.lost || l.lacksFormat()
+		l.lost = l.lost || l.lacksFormat() || l.neverShown()
 		l.expectEnd()
 	}
 	if s.Idle() || l.watchesPause() || l.run.active && (!s.Stopped() || l.run.several()) && 2*l.interval > idleInterval {
@@ -247,8 +248,8 @@ func (l *labelPrinter) probe(ctx context.Context) (zpl.Status, error) {
 	case status.ErrorsOnly && status.Stopped():
 		return status, trouble(d.name, status)
 	case status.ErrorsOnly, errors.Is(err, errNoAnswer):
-		return status, fmt.Errorf("%s does not answer ~HS within %v: %s; otherwise %w by another host, or does not know ~HS (then remove status=zpl)",
-			d.name, d.o.Probe, silenceCauses, device.ErrUsed)
+		return status, silenceError{fmt.Errorf("%s does not answer ~HS within %v: %s; otherwise %w by another host, or does not know ~HS (then remove status=zpl)",
+			d.name, d.o.Probe, silenceCauses, device.ErrUsed)}
 	}
 	return status, d.broken(err)
 }

@@ -260,48 +260,63 @@ func TestLabelsVanishFromAPortDuringASleep(t *testing.T) {
 	}
 }
 
-// A stallingPort takes no data for 20 seconds when it reaches a #.
+// A stallingPort pauses after each #.
 type stallingPort struct {
 	Conn
+	pause time.Duration
 	until time.Time
 }
 
 func (p *stallingPort) Write(b []byte) (int, error) {
-	if i := bytes.IndexByte(b, '#'); i > 0 {
-		b, p.until = b[:i], time.Now().Add(20*time.Second)
-	} else if time.Now().Before(p.until) {
+	if time.Now().Before(p.until) {
 		time.Sleep(writeSlice)
 		return 0, nil
+	} else if i := bytes.IndexByte(b, '#'); i >= 0 {
+		b, p.until = b[:i+1], time.Now().Add(p.pause)
 	}
 	return p.Conn.Write(b)
 }
 
-func TestPortStallsInsideALabel(t *testing.T) {
-	for data, doubt := range map[string]bool{
-		"^XA^FDa#b^FS^XZ\n":              true,
-		"^XA^FDa#b^FS^XZ^XA^FDc^FS^XZ\n": true,
-		"^XA^FDa^FS^XZ^XA^FDb#c^FS^XZ\n": false, // it may have run out of labels
+func TestRestartAtAPort(t *testing.T) {
+	const label, slowLabel = "^XA^FDa#b^FS^XZ\n", "^XA^FDa#b#c#d^FS^XZ\n"
+	for name, c := range map[string]struct {
+		data           string
+		pause, silence time.Duration // in the transfer, and before the label has gone
+		ignored, doubt bool
+	}{
+		"long stall":              {data: label, pause: 20 * time.Second, doubt: true},
+		"short stall":             {data: label, pause: 2 * time.Second, doubt: true},
+		"too short for a restart": {data: label, pause: time.Second},
+		"slow port":               {data: slowLabel, pause: 2 * time.Second},
+		"label never shown":       {data: slowLabel, pause: time.Second, ignored: true, doubt: true},
+		"silence while printing":  {data: label, silence: 2 * time.Second, doubt: true},
+		"slow answer":             {data: label, silence: time.Second / 2},
+		"first of two labels":     {data: "^XA^FDa#b^FS^XZ^XA^FDc^FS^XZ\n", pause: 20 * time.Second, doubt: true},
+		"may be out of labels":    {data: "^XA^FDa^FS^XZ^XA^FDb#c^FS^XZ\n", pause: 20 * time.Second},
 	} {
-		p := new(fakeLabelPrinter)
+		p, printed := new(fakeLabelPrinter), false
 		withLabelPrinter(t, p, 1, func(t *testing.T, d *Device, job device.Job) {
 			d.dial = func(ctx context.Context) (Conn, error) {
 				conn, err := p.dial(ctx)
-				return &stallingPort{Conn: conn}, err
+				return &stallingPort{Conn: conn, pause: c.pause}, err
 			}
 			_, err := d.Ready(t.Context(), job)
 			must(t, err)
-			d.conn.atPort = true
+			d.conn.atPort, d.labels.showsOneLabel = true, true
 			p.set(func() {
 				p.onAsk = func(p *fakeLabelPrinter) {
-					if p.status.Labels = 0; p.labels > 0 && p.asked < 20 {
+					if p.status.Labels = 0; p.labels > 0 && p.asked < 20 && !c.ignored && !printed {
 						p.status.Labels = 1
+					} else if p.asked == 20 && !printed {
+						printed = true
+						time.Sleep(c.silence)
 					}
 				}
 			})
-			w := window(job, 0, 1, func(int) (device.Piece, error) { return piece(data), nil })
+			w := window(job, 0, 1, func(int) (device.Piece, error) { return piece(c.data), nil })
 			w.Waits = func(string, string) {}
-			if sent, err := d.Send(t.Context(), w); sent.Unclear != doubt {
-				t.Errorf("%q: got %+v, %v", data, sent, err)
+			if sent, err := d.Send(t.Context(), w); sent.Unclear != c.doubt {
+				t.Errorf("%s: got %+v, %v", name, sent, err)
 			}
 		})
 	}

@@ -102,6 +102,8 @@ type monitor interface {
 	counter() uint64
 	// waitingFor returns why the printer does not print, or a warning, as in progress.cause.
 	waitingFor() (reason, detail string)
+	// silentWithLabels returns for how long a label printer that was last seen printing has left a query unanswered.
+	silentWithLabels() time.Duration
 	// isFull reports whether the printer takes no more data. Many printers give no other sign of being out of paper.
 	isFull(*sending) bool
 

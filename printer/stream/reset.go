@@ -3,6 +3,7 @@ package stream
 import (
 	"errors"
 	"io"
+	"time"
 
 	"printq/printer/device"
 )
@@ -20,7 +21,7 @@ type exposure struct {
 
 func (d *Device) newExposure(c *connection, j device.Job) exposure {
 	onArrival := c.monitor.outOnArrival()
-	if d.crashResets && d.socket && !c.asked {
+	if (d.crashResets || d.o.waitEOF) && d.socket && !c.asked {
 		return exposure{applies: onArrival}
 	}
 	// If each unit has its own connection, a reset can be the printer's normal way to end it.
@@ -46,6 +47,54 @@ func (d *Device) noteIdleReset(c *connection) {
 	if c.holdsUnits() && c.wasReset() && (d.socket || c.asked) { // some ports cannot be read at all
 		d.undelivered.Store(c.job.attempt)
 	}
+}
+
+// RecordReset makes Undelivered include a reset of the connection that is still open.
+func (d *Device) RecordReset() {
+	if d.conn != nil {
+		d.noteIdleReset(d.conn)
+	}
+}
+
+// ClosedWhileSettling reports whether the printer has closed the socket since the last unit began, on a system that waits for settleTime
+// after each unit. A printer's idle timeout can be shorter than that wait, so the next unit needs a new connection.
+func (d *Device) ClosedWhileSettling() bool {
+	return d.crashResets && d.HungUp() && !d.conn.exposure.beganAfterEOF
+}
+
+// A closeHabit is how a printer responds when printq closes its side of a socket.
+type closeHabit int
+
+const (
+	habitUnknown  closeHabit = iota
+	alwaysResets             // it has reset a connection that carried no job, so its resets do not show a loss
+	closesInOrder            // it has closed a connection normally
+)
+
+// awaitRefusal delays the close of a connection without a job. A printer that is serving another host resets it in that time,
+// which must not be mistaken for a habit.
+func (d *Device) awaitRefusal(c *connection) {
+	if d.socket && d.waitsForEOF() && d.closeHabit == habitUnknown && !c.asked && !c.answers() && !c.unconfirmed {
+		select {
+		case <-c.ended:
+		case <-time.After(linger / 4):
+		}
+	}
+}
+
+// resetShowsLoss is called after printq has closed its side and waited for the printer. It learns the printer's habit, and reports
+// whether the printer has unexpectedly reset a connection with unconfirmed units.
+func (d *Device) resetShowsLoss(c *connection) bool {
+	switch {
+	case !d.socket || !d.waitsForEOF() || c.asked || c.readError() == nil:
+	case !c.wasReset():
+		d.closeHabit = closesInOrder
+	case !c.unconfirmed:
+		d.closeHabit = max(d.closeHabit, alwaysResets)
+	default:
+		return d.closeHabit != alwaysResets
+	}
+	return false
 }
 
 // Undelivered reports whether the connection that carried an attempt's units has ended, and the printer may not have read them.

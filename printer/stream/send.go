@@ -29,7 +29,8 @@ const (
 // errStopped says that Stop was closed in the middle of a document, or while the printer made no progress.
 var errStopped = errors.New("stopped")
 
-var errUnread = errors.New("the connection ended before the printer had confirmed the end of the job")
+var errUnread = errors.New("the printer may not have read the end of the job, because the connection did not close normally " +
+	"(if this happens after every job, add waiteof=false to the device URI)")
 
 const errCanceled = device.Lost("the job was canceled at the printer")
 
@@ -256,6 +257,9 @@ func (s *sending) report() {
 	}
 	if now != s.sent {
 		s.sent, s.reported = now, time.Now()
+		if s.exposure.applies && s.awaitsClose() { // the last unit would complete the job
+			now.Out = min(now.Out, s.w.Job.Total()-1)
+		}
 		if s.w.Progress != nil {
 			s.w.Progress(now)
 		}

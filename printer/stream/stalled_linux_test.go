@@ -52,21 +52,85 @@ func TestTornLabelOnTheNetworkIsEnded(t *testing.T) {
 	}
 }
 
-func TestResetInsteadOfACloseIsADoubt(t *testing.T) {
+func TestResetInsteadOfAClose(t *testing.T) {
 	t.Parallel()
-	w := documentWindow(document.ZPL, "^XA^FDlabel^FS^XZ")
-	w.Job.KeepsTorn = true
-	d, printer := readySocket(t, "zpl", w.Job)
-	d.crashResets = true
-	go func() {
-		io.Copy(io.Discard, printer)
-		time.Sleep(3 * linger)
-		printer.SetLinger(0)
-		printer.Close()
-	}()
-	if sent, _ := d.Send(t.Context(), w); sent.Out != 0 || !sent.Unclear || sent.Risk != risk.Reset {
-		t.Errorf("got %+v", sent)
+	for name, c := range map[string]struct {
+		windows, waitEOF, alwaysResets, doubt bool
+		delay                                 time.Duration
+	}{
+		"late":               {windows: true, delay: 3 * linger, doubt: true},
+		"immediate":          {windows: true, doubt: true},
+		"habitual":           {windows: true, alwaysResets: true},
+		"Linux with waiteof": {waitEOF: true, delay: 3 * linger, doubt: true},
+		"Linux":              {},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			d := servedSocket(t, url.Values{"speaks": {"zpl"}}, func(printer *net.TCPConn) {
+				if n, _ := io.Copy(io.Discard, printer); n > 0 || c.alwaysResets {
+					time.Sleep(c.delay)
+					printer.SetLinger(0)
+				}
+			})
+			d.crashResets, d.o.waitEOF = c.windows, c.waitEOF
+			w, completed := documentWindow(document.ZPL, "^XA^FDlabel^FS^XZ"), false
+			w.Job.KeepsTorn, w.Progress = true, func(s device.Sent) { completed = completed || s.Out > 0 }
+			_, err := d.Open(t.Context(), device.Opening{})
+			must(t, err)
+			_, err = d.Ready(t.Context(), w.Job)
+			must(t, err)
+			sent, _ := d.Send(t.Context(), w)
+			if w.Progress(sent); completed == c.doubt || sent.Unclear != c.doubt || (sent.Risk == risk.Reset) != c.doubt {
+				t.Errorf("got %+v, and completed is %t", sent, completed)
+			}
+		})
 	}
+}
+
+// A hold must not continue after a label that the printer has dropped. An earlier refusal does not make that reset a habit.
+func TestResetAfterRelease(t *testing.T) {
+	t.Parallel()
+	busy := true
+	d := servedSocket(t, url.Values{"speaks": {"zpl"}}, func(printer *net.TCPConn) {
+		if !busy {
+			io.Copy(io.Discard, printer)
+		}
+		busy = false
+		printer.SetLinger(0)
+	})
+	d.crashResets = true
+	if c, err := d.connect(t.Context(), false); err == nil {
+		<-c.ended
+		d.close(c)
+	}
+	w := documentWindow(document.ZPL, "^XA^FDlabel^FS^XZ")
+	w.Job.Copies, d.speaks = 2, d.o.Speaks
+	_, err := d.Ready(t.Context(), w.Job)
+	must(t, err)
+	_, err = d.Send(t.Context(), w)
+	must(t, err)
+	for d.Release(); d.Lingering(); {
+		time.Sleep(time.Millisecond)
+	}
+	if !d.Undelivered(w.Job.Attempt) {
+		t.Error("the label counts as delivered")
+	}
+}
+
+// servedSocket returns a device whose printer handles one connection at a time.
+func servedSocket(t *testing.T, options url.Values, serve func(*net.TCPConn)) *Device {
+	l, err := net.ListenTCP("tcp", &net.TCPAddr{IP: net.IPv4(127, 0, 0, 1)})
+	must(t, err)
+	t.Cleanup(func() { l.Close() })
+	go func() {
+		for conn, err := l.AcceptTCP(); err == nil; conn, err = l.AcceptTCP() {
+			serve(conn)
+			conn.Close()
+		}
+	}()
+	d, err := Socket("//"+l.Addr().String(), options, reach.Unlimited())
+	must(t, err)
+	return d
 }
 
 func TestStalledDocumentIsNotLeftToTheSystem(t *testing.T) {

@@ -119,8 +119,8 @@ func (q *stateQuery) explain(err error) error {
 			return fmt.Errorf("%w: %s does not report its roll: %s, or replace status=%s with speaks=%[4]s "+
 				"and media=SIZE, with which a wrong roll goes unnoticed", device.ErrUnreachable, d.name, advice, d.o.status)
 		}
-		return fmt.Errorf("%s does not answer %s within %v: it may be out of paper, or open; otherwise %w by another host, "+
-			"or does not know the question (then remove status=%s)", d.name, q.dialect.Query, d.o.Probe, device.ErrUsed, d.o.status)
+		return silenceError{fmt.Errorf("%s does not answer %s within %v: it may be out of paper, or open; otherwise %w by another host, "+
+			"or does not know the question (then remove status=%s)", d.name, q.dialect.Query, d.o.Probe, device.ErrUsed, d.o.status)}
 	}
 	return q.d.broken(err)
 }

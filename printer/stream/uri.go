@@ -177,6 +177,7 @@ func (o *Options) set(name, value string) (err error) {
 		o.noConfirm, err = choose(value, map[string]bool{"on": false, "off": true})
 	case "waiteof": // CUPS writes true and false
 		o.noWaitEOF, err = choose(value, map[string]bool{"true": false, "false": true, "on": false, "off": true})
+		o.waitEOF = !o.noWaitEOF
 	case "count":
 		o.CountLabels, err = choose(value, map[string]bool{"off": false, "on": true})
 	case "window":
