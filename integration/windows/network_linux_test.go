@@ -45,14 +45,17 @@ func TestShortIdleTimeoutCausesNoDoubt(t *testing.T) {
 
 const bitmapCommand, bitmapSize = "BITMAP 0,0,100,9000,0,", 900_000
 
-// A bitmapPrinter speaks TSPL, and reads queries inside a bitmap as image data. It resets its connection inside the first bitmap.
-type bitmapPrinter struct {
-	missing int
-	labels  atomic.Int32
+// A tsplPrinter speaks TSPL, and reads queries inside a bitmap as image data. It resets its connection inside the first bitmap.
+type tsplPrinter struct {
+	labelTime time.Duration // unless it is 0, the printer stays busy until it is cleared
+	busy      atomic.Bool
+	missing   int
+	labels    atomic.Int32
 }
 
-func (p *bitmapPrinter) serve(conn *net.TCPConn) {
+func (p *tsplPrinter) serve(conn *net.TCPConn) {
 	defer conn.Close()
+	conn.SetReadBuffer(32 << 10)
 	for r, line := bufio.NewReader(conn), ""; ; {
 		b, err := r.ReadByte()
 		if err != nil {
@@ -61,13 +64,19 @@ func (p *bitmapPrinter) serve(conn *net.TCPConn) {
 			continue
 		}
 		switch line += string(b); {
+		case strings.HasSuffix(line, "\x1b!."):
+			p.busy.Store(false)
+		case strings.HasSuffix(line, "\x1b!S") && p.busy.Load():
+			io.WriteString(conn, "\x02P@@@\x03")
 		case strings.HasSuffix(line, "\x1b!S"):
 			io.WriteString(conn, "\x02@@@@\x03")
 		case line == bitmapCommand:
 			p.missing = bitmapSize
 			return
 		case line == "PRINT 1":
+			p.busy.Store(p.labelTime > 0)
 			p.labels.Add(1)
+			time.Sleep(p.labelTime)
 		case b != '\n':
 			continue
 		}
@@ -82,7 +91,7 @@ func TestTornBitmapDoesNotBlockThePrinter(t *testing.T) {
 	c := checkout{Cluster: harness.StartSingle(ctx, t)}
 	siteagent.New(c.Cluster, till, "shop", "--device-net", "127.0.0.1").Enroll(ctx)
 	for name, site := range map[string][]string{"till": {"--site", "shop"}, "direct": nil} {
-		p := new(bitmapPrinter)
+		p := new(tsplPrinter)
 		c.run(ctx, append([]string{"printer", "add", name, "socket://" + listen(t, p.serve) + "?status=tspl"}, site...)...)
 		const label = "SIZE 4,6\r\nCLS\r\n%s\r\nPRINT 1\r\n"
 		torn := submitLabels(ctx, c, name, "torn", fmt.Sprintf(label, bitmapCommand+strings.Repeat("U", bitmapSize)), 1)
@@ -92,5 +101,23 @@ func TestTornBitmapDoesNotBlockThePrinter(t *testing.T) {
 		if n := p.labels.Load(); n != 1 {
 			t.Errorf("%s printed %d labels", name, n)
 		}
+	}
+}
+
+func TestCancelClearsASlowLabelPrinter(t *testing.T) {
+	t.Parallel()
+	till := wine.New(t)
+	ctx := harness.Within(t, time.Minute)
+	c := checkout{Cluster: harness.StartSingle(ctx, t)}
+	siteagent.New(c.Cluster, till, "shop", "--device-net", "127.0.0.1").Enroll(ctx)
+	for name, site := range map[string][]string{"till": {"--site", "shop"}, "direct": nil} {
+		p := &tsplPrinter{labelTime: 200 * time.Millisecond}
+		c.run(ctx, append([]string{"printer", "add", name, "socket://" + listen(t, p.serve) + "?status=tspl"}, site...)...)
+		label := "CLS\r\n" + strings.Repeat("BAR 0,0,9,9\r\n", 400) + "PRINT 1\r\n"
+		job := submitLabels(ctx, c, name, "", "SIZE 4,6\r\n"+strings.Repeat(label, 200), 1)
+		harness.Until(ctx, t, "a label prints", func() bool { return p.labels.Load() > 0 })
+		c.cancel(ctx, sale{job: job})
+		harness.Until(ctx, t, name+" is cleared", func() bool { return p.labels.Load() < 200 && !p.busy.Load() })
+		awaitState(ctx, c.Cluster, job, "canceled")
 	}
 }

@@ -12,6 +12,7 @@ import (
 	"printq/printer/internal/motion"
 	"printq/printer/internal/risk"
 	"printq/printer/internal/setting"
+	"printq/printer/internal/unsent"
 	"printq/queue"
 )
 
@@ -254,7 +255,7 @@ func (s *Server) recordWindow(t *task, out int, err error) error {
 		}
 		return errors.Join(err, s.save(r))
 	}
-	s.forced = t.forced
+	s.forced = t.forced || errors.Is(err, unsent.ErrLabelsDropped)
 	if s.ctx.Err() == nil { // else the head itself has ended the connection
 		b := *r.Begun
 		b.Broken, b.Lost, r.Begun = true, errors.As(err, new(device.Lost)), &b

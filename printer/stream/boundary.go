@@ -67,7 +67,19 @@ func (s *sending) finishesForHold() bool { return s.holding() && s.w.Job.Sides >
 
 // endsEarly reports whether the rest of the unit goes to writeToBoundary.
 func (s *sending) endsEarly() bool {
-	return s.at != nil && s.abandoned() && (s.overdue() || s.ending.Receipt != nil || s.morePages || s.paced.Named)
+	return s.at != nil && s.abandoned() && (s.overdue() || s.ending.Receipt != nil || s.morePages || s.paced.Named || s.cancelIsDue())
+}
+
+// cancelIsDue reports whether a label printer is receiving an abandoned document of several labels, which would all print
+// ahead of the cancel command. ZPL is left out, because it is normally sent label by label.
+func (s *sending) cancelIsDue() bool {
+	severalLabels := s.dropsLabels() && !s.d.o.HostStatus && s.w.Job.Units == 1 && !s.oneSheet()
+	return severalLabels && s.w.Job.KeepsTorn && s.begun > s.sent.Out && s.abandoned() && time.Since(s.stopped) >= finishTime
+}
+
+// cancelIsDelayed reports whether such labels wait in the system's buffer for a running network printer.
+func (s *sending) cancelIsDelayed() bool {
+	return s.d.socket && s.progress.inFlight > lastChunkSize && s.progress.reason != timedOut && s.cancelIsDue()
 }
 
 // expectsBoundary reports whether an abandoned document continues into its next chunk, to finish a receipt or a page of PCL.

@@ -35,7 +35,7 @@ func (d *Device) close(c *connection) { d.closeAfter(c, nil) }
 // closeAfter is like close. If delivered is not nil, it leaves nothing open: it waits for that function, and resets the connection
 // if the result is false.
 func (d *Device) closeAfter(c *connection, delivered func() bool) {
-	d.awaitRefusal(c)
+	d.awaitReset(c)
 	broken := c.wasReset() // before the close, which some printers answer at once with a harmless reset
 	d.noteIdleReset(c)
 	close(c.closing)

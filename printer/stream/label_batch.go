@@ -216,8 +216,11 @@ func (s *sending) cutShort() error {
 	if !s.dropsLabels() || !wait.Closed(s.w.Discard) {
 		return errStopped
 	}
-	s.discarded = true
-	err := s.writeCommands(append(s.endLabel(s.begun), s.d.o.cancelCommand()...))
+	write := s.writeCommands
+	if s.discarded = true; s.w.Job.KeepsTorn && !s.oneSheet() { // the zeros count as progress, so that the cancel reaches earlier labels
+		s.at, write = nil, func(p []byte) error { return s.writeBlocking(s.begun, p) }
+	}
+	err := write(append(s.endLabel(s.begun), s.d.o.cancelCommand()...))
 	for err == nil && s.unsent() {
 		err = cmp.Or(wait.Sleep(s.ctx, settleInterval), s.check())
 	}

@@ -128,9 +128,21 @@ func (p *stateWatcher) silentWithLabels() time.Duration {
 }
 
 // neverShown reports whether a printer that usually shows its label has stayed idle after a transfer that was long enough to
-// hide a restart. A printer that has lost the beginning of a format ignores the rest.
-func (l *labelPrinter) neverShown() bool {
-	began := l.d.labels.portTransfer
-	watched := !began.IsZero() && !l.d.countsLabels() && l.d.labels.showsOneLabel && l.bounds.Labels > 0
-	return watched && !l.idle.busy && l.idle.done() && l.firstAnswer.Sub(began) >= restartTime
+// hide a restart. A printer that has lost a part of a label may ignore the rest.
+func (d *Device) neverShown(idle idleness, labels int64) bool {
+	began := d.labels.portTransfer
+	watched := !began.IsZero() && !d.countsLabels() && d.labels.showsOneLabel && labels > 0
+	return watched && !idle.busy && idle.done() && idle.since.Sub(began) >= restartTime
+}
+
+// noteShown applies neverShown after an answer, and learns whether the printer shows a single label.
+func (p *stateWatcher) noteShown() {
+	if p.c.tracker == nil {
+		return
+	}
+	labels := p.c.tracker.LineLabels - p.labelsBefore
+	p.d.labels.showsOneLabel = p.d.labels.showsOneLabel || labels == 1 && p.status.Busy
+	if !p.lost && p.d.neverShown(p.idle, labels) {
+		p.lost, p.wiped = true, true
+	}
 }

@@ -54,7 +54,7 @@ type labelState struct {
 	peeled        time.Time     // when ~HS last showed peel-off mode
 	seemedOff     bool          // since its last answer; see label_port.go
 	portTransfer  time.Time     // when the last window of uncounted labels began to go to a port; zero: none has
-	showsOneLabel bool          // ~HS has shown a single label while it printed
+	showsOneLabel bool          // its status has shown a single label while it printed
 	omitsCurrent  bool          // ~HS does not count the format that is printing among the buffered ones
 }
 
@@ -208,7 +208,7 @@ func (l *labelPrinter) receive(s zpl.Status) {
 		} else {
 			l.idle.note(s.Idle(), hasLabels(s))
 		}
-		l.lost = l.lost || l.lacksFormat() || l.neverShown()
+		l.lost = l.lost || l.lacksFormat() || l.d.neverShown(l.idle, int64(l.bounds.Labels))
 		l.expectEnd()
 	}
 	if s.Idle() || l.watchesPause() || l.run.active && (!s.Stopped() || l.run.several()) && 2*l.interval > idleInterval {

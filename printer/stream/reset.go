@@ -62,37 +62,34 @@ func (d *Device) ClosedWhileSettling() bool {
 	return d.crashResets && d.HungUp() && !d.conn.exposure.beganAfterEOF
 }
 
-// A closeHabit is how a printer responds when printq closes its side of a socket.
-type closeHabit int
-
-const (
-	habitUnknown  closeHabit = iota
-	alwaysResets             // it has reset a connection that carried no job, so its resets do not show a loss
-	closesInOrder            // it has closed a connection normally
-)
-
-// awaitRefusal delays the close of a connection without a job. A printer that is serving another host resets it in that time,
-// which must not be mistaken for a habit.
-func (d *Device) awaitRefusal(c *connection) {
-	if d.socket && d.waitsForEOF() && d.closeHabit == habitUnknown && !c.asked && !c.answers() && !c.unconfirmed {
-		select {
-		case <-c.ended:
-		case <-time.After(linger / 4):
-		}
+// awaitReset delays the close, so that a reset with another cause is not mistaken for the printer's response to it.
+func (d *Device) awaitReset(c *connection) {
+	delay := settleTime / 4 // a printer that is serving another host resets a new connection at once
+	switch {
+	case !d.socket || !d.waitsForEOF() || c.asked || c.answers():
+		return
+	case c.unconfirmed && !d.alwaysResets:
+		return
+	case c.unconfirmed:
+		delay = settleTime - time.Since(c.lastWrite)
+	}
+	select {
+	case <-c.ended:
+	case <-time.After(delay):
 	}
 }
 
-// resetShowsLoss is called after printq has closed its side and waited for the printer. It learns the printer's habit, and reports
+// resetShowsLoss is called after printq has closed its side and waited for the printer. It updates alwaysResets, and reports
 // whether the printer has unexpectedly reset a connection with unconfirmed units.
 func (d *Device) resetShowsLoss(c *connection) bool {
 	switch {
 	case !d.socket || !d.waitsForEOF() || c.asked || c.readError() == nil:
 	case !c.wasReset():
-		d.closeHabit = closesInOrder
+		d.alwaysResets = false
 	case !c.unconfirmed:
-		d.closeHabit = max(d.closeHabit, alwaysResets)
+		d.alwaysResets = true
 	default:
-		return d.closeHabit != alwaysResets
+		return !d.alwaysResets
 	}
 	return false
 }

@@ -13,6 +13,7 @@ import (
 	"printq/printer/device"
 	"printq/printer/internal/ending"
 	"printq/printer/internal/risk"
+	"printq/printer/internal/unsent"
 	"printq/queue"
 )
 
@@ -178,6 +179,8 @@ func (s *sending) check() error {
 		return writeErr
 	case readErr != nil && (s.asked || !errors.Is(readErr, io.EOF)):
 		return readErr
+	case s.cancelIsDelayed():
+		return unsent.ErrLabelsDropped
 	case s.stopping() && (len(s.ahead) > 0 || s.awaitsRefill()): // the jobs ahead are still wanted
 		s.stopped = time.Now()
 	case s.stopping() && time.Since(s.stopped) > stopTimeout && time.Since(s.progress.advanced) > s.stopLimit() && (!s.answers() || !s.laser.mayStillPrint()):

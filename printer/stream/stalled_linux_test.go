@@ -87,6 +87,35 @@ func TestResetInsteadOfAClose(t *testing.T) {
 	}
 }
 
+// The printer starts to reset every connection, and then drops a label before printq has closed its side.
+func TestPrinterThatAlwaysResets(t *testing.T) {
+	t.Parallel()
+	connections := 0
+	d := servedSocket(t, url.Values{"speaks": {"zpl"}, "waiteof": {"true"}}, func(printer *net.TCPConn) {
+		if connections++; connections > 1 {
+			printer.SetLinger(0)
+		}
+		if connections < 4 {
+			io.Copy(io.Discard, printer)
+		} else {
+			printer.Read(make([]byte, 1))
+			time.Sleep(settleTime / 20)
+		}
+	})
+	for range 2 {
+		_, err := d.Open(t.Context(), device.Opening{})
+		must(t, err)
+	}
+	for _, doubt := range []bool{false, true} {
+		w := documentWindow(document.ZPL, "^XA^FDlabel^FS^XZ")
+		_, err := d.Ready(t.Context(), w.Job)
+		must(t, err)
+		if sent, err := d.Send(t.Context(), w); sent.Unclear != doubt {
+			t.Errorf("got %+v, %v", sent, err)
+		}
+	}
+}
+
 // A hold must not continue after a label that the printer has dropped. An earlier refusal does not make that reset a habit.
 func TestResetAfterRelease(t *testing.T) {
 	t.Parallel()

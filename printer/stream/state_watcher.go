@@ -12,6 +12,7 @@ import (
 	"printq/internal/wait"
 	"printq/printer/device"
 	"printq/printer/internal/motion"
+	"printq/printer/internal/unsent"
 )
 
 // A stateWatcher is the monitor of a dialect that only reports the state. A window is out when the printer is idle again.
@@ -96,6 +97,7 @@ func (p *stateWatcher) receive(s dialect.State) {
 	p.heard, p.d.labels.seemedOff = time.Now(), false
 	overtook := p.fetch != nil && p.c.unsent() // SNMP does not wait behind the label
 	p.idle.note(!s.Busy && !s.Stopped() && !overtook, s.Busy)
+	p.noteShown()
 }
 
 // awaitReady also waits for the labels of others, which a cancel would drop.
@@ -154,6 +156,8 @@ func (p *stateWatcher) poll(s *sending) error {
 		p.calledOff = time.Now()
 	}
 	switch {
+	case s.cancelIsDelayed():
+		return unsent.ErrLabelsDropped
 	case !p.calledOff.IsZero() && time.Since(p.calledOff) >= finishTime && p.idle.answers == 0:
 		_, err := p.c.writeAll(s.ctx, p.d.o.Probe, []byte(p.dialect.Cancel))
 		if s.discarded = err == nil; s.discarded {

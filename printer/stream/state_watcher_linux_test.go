@@ -1,0 +1,116 @@
+package stream
+
+import (
+	"bufio"
+	"context"
+	"errors"
+	"io"
+	"net"
+	"net/url"
+	"strings"
+	"sync/atomic"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"printq/printer/device"
+	"printq/printer/document"
+	"printq/printer/internal/unsent"
+)
+
+// longLabel takes a slowLabelPrinter two seconds to read.
+var longLabel = "CLS\r\n" + strings.Repeat("REM "+strings.Repeat("x", 200)+"\r\n", 40) + "PRINT 1\r\n"
+
+// A slowLabelPrinter speaks TSPL, and reads twenty lines a second.
+type slowLabelPrinter struct {
+	ignores, hurries, canceled atomic.Bool
+	labels                     atomic.Int32
+}
+
+func (p *slowLabelPrinter) serve(conn net.Conn) {
+	var busyUntil time.Time
+	for r, line := bufio.NewReaderSize(conn, 200), ""; ; {
+		b, err := r.ReadByte()
+		if err != nil {
+			return
+		}
+		switch line += string(b); {
+		case line == "\x1b!S" && time.Now().Before(busyUntil):
+			io.WriteString(conn, "\x02P@@@\x03")
+		case line == "\x1b!S":
+			io.WriteString(conn, "\x02@@@@\x03")
+		case line == "\x1b!.":
+			p.canceled.Store(true)
+		case b != '\n':
+			continue
+		case line == "PRINT 1\r\n" && !p.ignores.Load():
+			p.labels.Add(1)
+			busyUntil = time.Now().Add(time.Second)
+		case !p.hurries.Load():
+			time.Sleep(time.Second / 20)
+		}
+		line = ""
+	}
+}
+
+func (p *slowLabelPrinter) atPort() *Device {
+	return New("port", func(context.Context) (Conn, error) {
+		here, there := net.Pipe()
+		go p.serve(there)
+		return here, nil
+	}, Options{PJL: Off, status: "tspl"})
+}
+
+// sendLongLabels sends one document. If it has several labels, it is canceled once the transfer has begun.
+func sendLongLabels(t *testing.T, d *Device, labels int) (device.Sent, error) {
+	w, stop := documentWindow(document.TSPL, strings.Repeat(longLabel, labels)), make(chan struct{})
+	w.Job.Pages, w.Job.KeepsTorn, w.Stop, w.Discard = labels, true, stop, stop
+	if next := w.Next; labels > 1 {
+		w.Next = func(ctx context.Context) (device.Piece, error) {
+			time.AfterFunc(2*time.Second, func() { close(stop) })
+			return next(ctx)
+		}
+	}
+	_, err := d.Ready(t.Context(), w.Job)
+	must(t, err)
+	d.conn.atPort = !d.socket
+	return d.Send(t.Context(), w)
+}
+
+func TestLabelThatIsNeverShown(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		p := new(slowLabelPrinter)
+		d := p.atPort()
+		for i, c := range []struct{ ignores, doubt bool }{{true, false}, {false, false}, {true, true}, {false, false}} {
+			p.ignores.Store(c.ignores)
+			if sent, err := sendLongLabels(t, d, 1); sent.Unclear != c.doubt {
+				t.Errorf("label %d: got %+v, %v", i+1, sent, err)
+			}
+		}
+	})
+}
+
+func TestCancelOvertakesLabelsAtAPort(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		p := new(slowLabelPrinter)
+		sent, err := sendLongLabels(t, p.atPort(), 20)
+		if time.Sleep(time.Second); !sent.Unclear || p.labels.Load() != 1 || !p.canceled.Load() {
+			t.Errorf("got %d labels: %+v, %v", p.labels.Load(), sent, err)
+		}
+	})
+}
+
+func TestCancelOvertakesLabelsOnTheNetwork(t *testing.T) {
+	t.Parallel()
+	p, read := new(slowLabelPrinter), make(chan struct{})
+	d := servedSocket(t, url.Values{"status": {"tspl"}}, func(conn *net.TCPConn) {
+		conn.SetReadBuffer(32 << 10)
+		p.serve(conn)
+		close(read)
+	})
+	_, err := sendLongLabels(t, d, 24)
+	p.hurries.Store(true)
+	if <-read; !errors.Is(err, unsent.ErrLabelsDropped) || !errors.Is(err, device.ErrUnclear) || p.labels.Load() > 16 {
+		t.Errorf("got %d labels: %v", p.labels.Load(), err)
+	}
+}
