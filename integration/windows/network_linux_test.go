@@ -93,7 +93,7 @@ func TestTornBitmapDoesNotBlockThePrinter(t *testing.T) {
 	for name, site := range map[string][]string{"till": {"--site", "shop"}, "direct": nil} {
 		p := new(tsplPrinter)
 		c.run(ctx, append([]string{"printer", "add", name, "socket://" + listen(t, p.serve) + "?status=tspl"}, site...)...)
-		const label = "SIZE 4,6\r\nCLS\r\n%s\r\nPRINT 1\r\n"
+		const label = "SIZE 4,6\r\nGAP 0.1,0\r\nCLS\r\n%s\r\nPRINT 1\r\n"
 		torn := submitLabels(ctx, c, name, "torn", fmt.Sprintf(label, bitmapCommand+strings.Repeat("U", bitmapSize)), 1)
 		awaitState(ctx, c.Cluster, torn, "held")
 		c.cancel(ctx, sale{job: torn})
@@ -114,7 +114,7 @@ func TestCancelClearsASlowLabelPrinter(t *testing.T) {
 		p := &tsplPrinter{labelTime: 200 * time.Millisecond}
 		c.run(ctx, append([]string{"printer", "add", name, "socket://" + listen(t, p.serve) + "?status=tspl"}, site...)...)
 		label := "CLS\r\n" + strings.Repeat("BAR 0,0,9,9\r\n", 400) + "PRINT 1\r\n"
-		job := submitLabels(ctx, c, name, "", "SIZE 4,6\r\n"+strings.Repeat(label, 200), 1)
+		job := submitLabels(ctx, c, name, "", "SIZE 4,6\r\nGAP 0.1,0\r\n"+strings.Repeat(label, 200), 1)
 		harness.Until(ctx, t, "a label prints", func() bool { return p.labels.Load() > 0 })
 		c.cancel(ctx, sale{job: job})
 		harness.Until(ctx, t, name+" is cleared", func() bool { return p.labels.Load() < 200 && !p.busy.Load() })
