@@ -81,6 +81,7 @@ var decided = []string{
 	"./integration/emulator.Thermal.Wide",
 	"./printer.(*Core).CompareRefusals",
 	"./printer/document.(*LabelTracker).HasLabel",
+	"./printer/document.(*LabelTracker).Prints",
 	"./queue.Work.KeepsTorn",
 	"./queue.Work.LabelBytes",
 	"./printer/device.Drawing.QL",

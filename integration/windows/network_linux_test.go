@@ -47,8 +47,8 @@ const bitmapCommand, bitmapSize = "BITMAP 0,0,100,9000,0,", 900_000
 
 // A tsplPrinter speaks TSPL, and reads queries inside a bitmap as image data. It resets its connection inside the first bitmap.
 type tsplPrinter struct {
-	labelTime time.Duration // unless it is 0, the printer stays busy until it is cleared
-	busy      atomic.Bool
+	labelTime time.Duration
+	cleared   atomic.Bool // since the last label
 	missing   int
 	labels    atomic.Int32
 }
@@ -65,16 +65,14 @@ func (p *tsplPrinter) serve(conn *net.TCPConn) {
 		}
 		switch line += string(b); {
 		case strings.HasSuffix(line, "\x1b!."):
-			p.busy.Store(false)
-		case strings.HasSuffix(line, "\x1b!S") && p.busy.Load():
-			io.WriteString(conn, "\x02P@@@\x03")
+			p.cleared.Store(true)
 		case strings.HasSuffix(line, "\x1b!S"):
 			io.WriteString(conn, "\x02@@@@\x03")
 		case line == bitmapCommand:
 			p.missing = bitmapSize
 			return
 		case line == "PRINT 1":
-			p.busy.Store(p.labelTime > 0)
+			p.cleared.Store(false)
 			p.labels.Add(1)
 			time.Sleep(p.labelTime)
 		case b != '\n':
@@ -117,7 +115,7 @@ func TestCancelClearsASlowLabelPrinter(t *testing.T) {
 		job := submitLabels(ctx, c, name, "", "SIZE 4,6\r\nGAP 0.1,0\r\n"+strings.Repeat(label, 200), 1)
 		harness.Until(ctx, t, "a label prints", func() bool { return p.labels.Load() > 0 })
 		c.cancel(ctx, sale{job: job})
-		harness.Until(ctx, t, name+" is cleared", func() bool { return p.labels.Load() < 200 && !p.busy.Load() })
+		harness.Until(ctx, t, name+" is cleared", func() bool { return p.labels.Load() < 200 && p.cleared.Load() })
 		awaitState(ctx, c.Cluster, job, "canceled")
 	}
 }

@@ -73,13 +73,21 @@ func (s *sending) endsEarly() bool {
 // cancelIsDue reports whether a label printer is receiving an abandoned document of several labels, which would all print
 // ahead of the cancel command. ZPL is left out, because it is normally sent label by label.
 func (s *sending) cancelIsDue() bool {
-	severalLabels := s.dropsLabels() && !s.d.o.HostStatus && s.w.Job.Units == 1 && !s.oneSheet()
+	severalLabels := s.dropsLabels() && !s.d.o.HostStatus && s.w.Job.Units == 1 && s.severalPrints
 	return severalLabels && s.w.Job.KeepsTorn && s.begun > s.sent.Out && s.abandoned() && time.Since(s.stopped) >= finishTime
 }
 
-// cancelIsDelayed reports whether such labels wait in the system's buffer for a running network printer.
+// prints returns how many print commands the connection's tracker has seen.
+func (c *connection) prints() (n int) {
+	if c.tracker != nil {
+		n, _ = c.tracker.Prints()
+	}
+	return n
+}
+
+// cancelIsDelayed reports whether such labels wait in the system's buffer for a network printer.
 func (s *sending) cancelIsDelayed() bool {
-	return s.d.socket && s.progress.inFlight > lastChunkSize && s.progress.reason != timedOut && s.cancelIsDue()
+	return s.d.socket && s.progress.inFlight > lastChunkSize && s.cancelIsDue()
 }
 
 // expectsBoundary reports whether an abandoned document continues into its next chunk, to finish a receipt or a page of PCL.

@@ -100,6 +100,7 @@ func (s *sending) awaitDelivery() bool {
 	if s.awaitEnd(lingerLimit, s.ctx.Done()); !s.seemsDelivered() && !s.wasReset() && !s.awaitClose() {
 		return false
 	}
+	s.d.alwaysResets = s.d.alwaysResets && !s.closedInOrder()
 	return s.seemsDelivered()
 }
 

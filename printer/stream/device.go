@@ -140,6 +140,7 @@ const (
 
 // Open implements device.Device.
 func (d *Device) Open(ctx context.Context, o device.Opening) (device.State, error) {
+	d.cancelFirst(ctx, o)
 	return withPadding(ctx, d, tornBytes(o), func() (device.State, error) { return d.open(ctx, o) })
 }
 

@@ -10,6 +10,7 @@ import (
 	"printq/internal/wait"
 	"printq/printer/device"
 	"printq/printer/internal/motion"
+	"printq/printer/internal/unsent"
 	"printq/printer/internal/witness"
 	"printq/printer/zpl"
 	"printq/queue"
@@ -80,7 +81,8 @@ func (d *Device) awaitBatch(ctx context.Context, c *connection, discard <-chan s
 		}
 		followGap := left != noLabels && d.labels.drain.cleared // they would print ahead of a canceled label
 		stop, stopped := errors.AsType[*device.Trouble](err)
-		unwanted := (left == manyLabels && wait.Closed(discard) || followGap) && ctx.Err() == nil
+		mayHaveMany := left == manyLabels || d.labels.cancelOwed && err == nil
+		unwanted := (mayHaveMany && wait.Closed(discard) || followGap) && ctx.Err() == nil
 		switch shared := d.mayHoldOthersLabels(); {
 		case shared && stopped && d.labels.drain.paused:
 			return errOthersLabels
@@ -97,6 +99,7 @@ func (d *Device) awaitBatch(ctx context.Context, c *connection, discard <-chan s
 				return d.unreachable(err)
 			}
 			canceled, d.labels.drain.canceled, d.labels.drain.running = true, true, false
+			d.labels.cancelOwed = false
 		case canceled && stopped:
 			return nil
 		case stopped && d.countsLabels() && time.Since(begun) < witness.WatchTime: // somebody may press Cancel
@@ -217,10 +220,13 @@ func (s *sending) cutShort() error {
 		return errStopped
 	}
 	write := s.writeCommands
-	if s.discarded = true; s.w.Job.KeepsTorn && !s.oneSheet() { // the zeros count as progress, so that the cancel reaches earlier labels
+	if s.discarded = true; s.w.Job.KeepsTorn && s.severalPrints { // the zeros count as progress, so that the cancel reaches earlier labels
 		s.at, write = nil, func(p []byte) error { return s.writeBlocking(s.begun, p) }
 	}
 	err := write(append(s.endLabel(s.begun), s.d.o.cancelCommand()...))
+	if errors.Is(err, errStopped) && s.cancelIsDue() {
+		return unsent.ErrLabelsDropped
+	}
 	for err == nil && s.unsent() {
 		err = cmp.Or(wait.Sleep(s.ctx, settleInterval), s.check())
 	}

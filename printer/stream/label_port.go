@@ -137,8 +137,11 @@ func (d *Device) neverShown(idle idleness, labels int64) bool {
 
 // noteShown applies neverShown after an answer, and learns whether the printer shows a single label.
 func (p *stateWatcher) noteShown() {
-	if p.c.tracker == nil {
+	if p.c.tracker == nil || !p.c.atPort {
 		return
+	}
+	if _, certain := p.c.tracker.Prints(); !certain || p.status.Waiting { // no label may be due, or one is waiting to be taken
+		p.d.labels.portTransfer = time.Time{}
 	}
 	labels := p.c.tracker.LineLabels - p.labelsBefore
 	p.d.labels.showsOneLabel = p.d.labels.showsOneLabel || labels == 1 && p.status.Busy

@@ -47,28 +47,30 @@ type sending struct {
 	d   *Device
 	w   *device.Window
 
-	sent         device.Sent
-	begun        int         // units of which at least one byte was sent
-	acknowledged int         // units that arrived at the other side whole
-	ends         []int64     // where the units after these end, in bytes written
-	unseen       bool        // the system does not tell what was acknowledged
-	blocked      bool        // data waits to be written
-	partial      bool        // the system was given only a part of a unit
-	ending       ending.Unit // of the unit that is being written
-	at           position    // in that unit; may be nil
-	morePages    bool        // that unit is PCL 5 or text at a port, and has further chunks
-	ql           *ql.Scanner // of that unit; nil without status=ql
-	paced        ql.Scanner  // of that unit, with pacesQL
-	watch        qlWatch     // of that unit, if it goes to a QL unchanged
-	part         int         // a monitor sets it for Sent.Part
-	reported     time.Time   // when Progress was last called
-	discarded    bool        // the printer was told to drop its labels
-	unprinted    int         // how many of the last jobs among them had not begun
-	sides        int         // a monitor sets it for Sent.Sides
-	noPaper      bool        // a monitor sets it for Sent.NoPaper
-	sliding      bool        // further units may join the window
-	passed       bool        // the job has made way for the next one
-	stopped      time.Time   // when Stop was seen closed; zero: it was not
+	sent          device.Sent
+	begun         int         // units of which at least one byte was sent
+	acknowledged  int         // units that arrived at the other side whole
+	ends          []int64     // where the units after these end, in bytes written
+	unseen        bool        // the system does not tell what was acknowledged
+	blocked       bool        // data waits to be written
+	partial       bool        // the system was given only a part of a unit
+	ending        ending.Unit // of the unit that is being written
+	at            position    // in that unit; may be nil
+	printsBefore  int         // the value of prints before that unit
+	severalPrints bool        // that unit has more than one print command
+	morePages     bool        // that unit is PCL 5 or text at a port, and has further chunks
+	ql            *ql.Scanner // of that unit; nil without status=ql
+	paced         ql.Scanner  // of that unit, with pacesQL
+	watch         qlWatch     // of that unit, if it goes to a QL unchanged
+	part          int         // a monitor sets it for Sent.Part
+	reported      time.Time   // when Progress was last called
+	discarded     bool        // the printer was told to drop its labels
+	unprinted     int         // how many of the last jobs among them had not begun
+	sides         int         // a monitor sets it for Sent.Sides
+	noPaper       bool        // a monitor sets it for Sent.NoPaper
+	sliding       bool        // further units may join the window
+	passed        bool        // the job has made way for the next one
+	stopped       time.Time   // when Stop was seen closed; zero: it was not
 
 	named     int           // a monitor sets it for Sent.Reported
 	risk      risk.Level    // a monitor sets it for Sent.Risk
@@ -319,6 +321,10 @@ func (s *sending) shorten(pause time.Duration) time.Duration {
 // finish decides what happens to the connection after run has returned err, and what Send returns.
 func (s *sending) finish(err error) (device.Sent, error) {
 	s.progress.end()
+	if errors.Is(err, errStopped) && s.cancelIsDue() && (!s.discarded || s.unsent()) { // the cancel command has not arrived
+		err = unsent.ErrLabelsDropped
+	}
+	s.d.labels.cancelOwed = errors.Is(err, unsent.ErrLabelsDropped)
 	s.d.reservePort(s.begun > 0 && s.sent.Out < s.w.Job.Total())
 	s.d.keepTurn(s.atPort && s.begun > s.sent.Out) // until the log has told the port's other names of the torn job
 	s.d.hearing.since(s.progress.advanced)

@@ -23,15 +23,15 @@ var longLabel = "CLS\r\n" + strings.Repeat("REM "+strings.Repeat("x", 200)+"\r\n
 
 // A slowLabelPrinter speaks TSPL, and reads twenty lines a second.
 type slowLabelPrinter struct {
-	ignores, hurries, canceled atomic.Bool
-	labels                     atomic.Int32
+	full, ignores, hurries, canceled atomic.Bool
+	labels                           atomic.Int32
 }
 
 func (p *slowLabelPrinter) serve(conn net.Conn) {
 	var busyUntil time.Time
 	for r, line := bufio.NewReaderSize(conn, 200), ""; ; {
 		b, err := r.ReadByte()
-		if err != nil {
+		if err != nil || p.full.Load() {
 			return
 		}
 		switch line += string(b); {
@@ -61,13 +61,14 @@ func (p *slowLabelPrinter) atPort() *Device {
 	}, Options{PJL: Off, status: "tspl"})
 }
 
-// sendLongLabels sends one document. If it has several labels, it is canceled once the transfer has begun.
-func sendLongLabels(t *testing.T, d *Device, labels int) (device.Sent, error) {
+// sendLongLabels sends one document. It is canceled after the given time, unless that is 0.
+func sendLongLabels(t *testing.T, d *Device, labels int, cancelAfter time.Duration) (device.Sent, error) {
 	w, stop := documentWindow(document.TSPL, strings.Repeat(longLabel, labels)), make(chan struct{})
-	w.Job.Pages, w.Job.KeepsTorn, w.Stop, w.Discard = labels, true, stop, stop
-	if next := w.Next; labels > 1 {
+	w.Job.Pages, w.Job.KeepsTorn, w.Stop, w.Discard = 0, true, stop, stop
+	w.Waits = func(string, string) {}
+	if next := w.Next; cancelAfter > 0 {
 		w.Next = func(ctx context.Context) (device.Piece, error) {
-			time.AfterFunc(2*time.Second, func() { close(stop) })
+			time.AfterFunc(cancelAfter, func() { close(stop) })
 			return next(ctx)
 		}
 	}
@@ -83,7 +84,7 @@ func TestLabelThatIsNeverShown(t *testing.T) {
 		d := p.atPort()
 		for i, c := range []struct{ ignores, doubt bool }{{true, false}, {false, false}, {true, true}, {false, false}} {
 			p.ignores.Store(c.ignores)
-			if sent, err := sendLongLabels(t, d, 1); sent.Unclear != c.doubt {
+			if sent, err := sendLongLabels(t, d, 1, 0); sent.Unclear != c.doubt {
 				t.Errorf("label %d: got %+v, %v", i+1, sent, err)
 			}
 		}
@@ -93,9 +94,34 @@ func TestLabelThatIsNeverShown(t *testing.T) {
 func TestCancelOvertakesLabelsAtAPort(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		p := new(slowLabelPrinter)
-		sent, err := sendLongLabels(t, p.atPort(), 20)
+		sent, err := sendLongLabels(t, p.atPort(), 20, 2*time.Second)
 		if time.Sleep(time.Second); !sent.Unclear || p.labels.Load() != 1 || !p.canceled.Load() {
 			t.Errorf("got %d labels: %+v, %v", p.labels.Load(), sent, err)
+		}
+	})
+}
+
+func TestCancelReachesAFullPrinterLater(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		p, discard := new(slowLabelPrinter), make(chan struct{})
+		d := p.atPort()
+		time.AfterFunc(time.Second, func() { p.full.Store(true) })
+		if _, err := sendLongLabels(t, d, 20, 2*time.Second); !errors.Is(err, unsent.ErrLabelsDropped) {
+			t.Fatal(err)
+		}
+		p.full.Store(false)
+		close(discard)
+		if _, err := d.Open(t.Context(), device.Opening{Discard: discard}); err != nil || !p.canceled.Load() {
+			t.Errorf("the printer was not cleared: %v", err)
+		}
+	})
+}
+
+func TestCancelDoesNotCutOffASingleLabel(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		p := new(slowLabelPrinter)
+		if sent, err := sendLongLabels(t, p.atPort(), 1, time.Millisecond); p.labels.Load() != 1 {
+			t.Errorf("got %+v, %v", sent, err)
 		}
 	})
 }
@@ -108,9 +134,9 @@ func TestCancelOvertakesLabelsOnTheNetwork(t *testing.T) {
 		p.serve(conn)
 		close(read)
 	})
-	_, err := sendLongLabels(t, d, 24)
+	_, err := sendLongLabels(t, d, 24, stallTime)
 	p.hurries.Store(true)
-	if <-read; !errors.Is(err, unsent.ErrLabelsDropped) || !errors.Is(err, device.ErrUnclear) || p.labels.Load() > 16 {
+	if <-read; !errors.Is(err, unsent.ErrLabelsDropped) || !errors.Is(err, device.ErrUnclear) || p.labels.Load() > 20 {
 		t.Errorf("got %d labels: %v", p.labels.Load(), err)
 	}
 }

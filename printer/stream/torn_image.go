@@ -54,6 +54,16 @@ func withPadding[T any](ctx context.Context, d *Device, tornBytes int64, ask fun
 	return result, err
 }
 
+// cancelFirst sends an owed cancel command together with the padding. Canceled labels would print while a first query times out.
+func (d *Device) cancelFirst(ctx context.Context, o device.Opening) {
+	zeros, query := d.paddingFor(tornBytes(o))
+	if zeros > 0 && d.labels.cancelOwed && wait.Closed(o.Discard) && d.padding.began.IsZero() && !d.mayHoldOthersLabels() {
+		d.labels.drain.canceled = true
+		d.padUntilAnswer(ctx, zeros, d.o.cancelCommand()+query)
+		d.padding.bytes = 0 // the printer may still be reading the old connection, so withPadding must not skip its own attempt
+	}
+}
+
 // paddingFor returns how many zeros complete a torn image, and a query that the printer answers afterwards.
 func (d *Device) paddingFor(tornBytes int64) (zeros int64, query string) {
 	switch asked := d.o.dialect(); {

@@ -30,7 +30,7 @@ const (
 // sendUnit writes a unit. It returns nil when the system has all of it.
 func (s *sending) sendUnit(number int, piece device.Piece) error {
 	s.ending, s.at, s.paced = s.newEnding(), s.newPosition(), ql.Scanner{}
-	s.exposure.beganAfterEOF = s.readError() != nil
+	s.exposure.beganAfterEOF, s.printsBefore = s.readError() != nil, s.prints()
 	if err := s.sendZeros(number); err != nil {
 		return err
 	}
@@ -193,6 +193,7 @@ func (s *sending) trailer(number int) []byte {
 }
 
 func (s *sending) writeData(number int, p []byte) error {
+	s.severalPrints = s.prints()-s.printsBefore > 1
 	s.guardDelivery()
 	return s.writeBlocking(number, p)
 }

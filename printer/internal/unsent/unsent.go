@@ -13,9 +13,9 @@ const CrashResets = runtime.GOOS == "windows"
 // PacketsLost describes a connection on which the printer has room for data, but acknowledges none.
 const PacketsLost = "data does not reach the printer: if it is on and plugged in, the network drops packets, as with an MTU mismatch"
 
-// ErrLabelsDropped means that a connection was reset because canceled labels were waiting in its buffer.
+// ErrLabelsDropped means that a connection has ended because the cancel command was stuck behind canceled labels.
 // The printer must be opened again, so that it also drops the labels that it has received.
-var ErrLabelsDropped = errors.New("the connection was reset to stop the remaining labels")
+var ErrLabelsDropped = errors.New("printq ended the connection to stop the remaining labels")
 
 // Drop discards what the printer has not received yet. The caller closes the connection next, which resets a socket.
 func Drop(conn io.Closer) {
