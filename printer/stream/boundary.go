@@ -67,14 +67,14 @@ func (s *sending) finishesForHold() bool { return s.holding() && s.w.Job.Sides >
 
 // endsEarly reports whether the rest of the unit goes to writeToBoundary.
 func (s *sending) endsEarly() bool {
-	return s.at != nil && s.abandoned() && (s.overdue() || s.ending.Receipt != nil || s.morePages || s.paced.Named || s.cancelIsDue())
+	return s.at != nil && (s.cancelIsDue() || s.abandoned() && (s.overdue() || s.ending.Receipt != nil || s.morePages || s.paced.Named))
 }
 
-// cancelIsDue reports whether a label printer is receiving an abandoned document of several labels, which would all print
+// cancelIsDue reports whether a label printer is receiving a canceled, held or moved document of several labels, which would all print
 // ahead of the cancel command. ZPL is left out, because it is normally sent label by label.
 func (s *sending) cancelIsDue() bool {
 	severalLabels := s.dropsLabels() && !s.d.o.HostStatus && s.w.Job.Units == 1 && s.severalPrints
-	return severalLabels && s.w.Job.KeepsTorn && s.begun > s.sent.Out && s.abandoned() && time.Since(s.stopped) >= finishTime
+	return severalLabels && s.w.Job.KeepsTorn && s.begun > s.sent.Out && wait.Closed(s.w.Discard) && s.stopping() && time.Since(s.stopped) >= finishTime
 }
 
 // prints returns how many print commands the connection's tracker has seen.

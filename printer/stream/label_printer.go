@@ -55,6 +55,7 @@ type labelState struct {
 	seemedOff     bool          // since its last answer; see label_port.go
 	portTransfer  time.Time     // when the last window of uncounted labels began to go to a port; zero: neverShown does not apply
 	cancelOwed    bool          // a reset has cut off canceled labels, and the printer may have some that it does not show yet
+	answersBusy   bool          // a stateWatcher has had an answer while the printer was printing
 	showsOneLabel bool          // its status has shown a single label while it printed
 	omitsCurrent  bool          // ~HS does not count the format that is printing among the buffered ones
 }

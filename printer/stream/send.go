@@ -52,6 +52,7 @@ type sending struct {
 	acknowledged  int         // units that arrived at the other side whole
 	ends          []int64     // where the units after these end, in bytes written
 	unseen        bool        // the system does not tell what was acknowledged
+	inserted      int64       // bytes of queries that were written in the middle of units
 	blocked       bool        // data waits to be written
 	partial       bool        // the system was given only a part of a unit
 	ending        ending.Unit // of the unit that is being written

@@ -20,6 +20,7 @@ import (
 type stateWatcher struct {
 	*stateQuery
 	idle      idleness
+	checks    checkpoints
 	calledOff time.Time // when Window.Discard was seen closed; zero: it was not
 
 	began        time.Time     // the window
@@ -82,6 +83,11 @@ func (p *stateWatcher) checkPrintable(ctx context.Context) error {
 }
 
 func (p *stateWatcher) receive(s dialect.State) {
+	if p.d.labels.answersBusy = p.d.labels.answersBusy || s.Busy; p.checks.asking {
+		p.answer(s)
+		p.heard, p.d.labels.seemedOff = time.Now(), false
+		return
+	}
 	if w := p.atQL; w != nil && w.begun > w.sent.Out {
 		p.loss = cmp.Or(p.loss, p.lossAtQL(s))
 		if s.Busy && p.started.IsZero() {

@@ -25,6 +25,7 @@ var longLabel = "CLS\r\n" + strings.Repeat("REM "+strings.Repeat("x", 200)+"\r\n
 type slowLabelPrinter struct {
 	full, ignores, hurries, canceled atomic.Bool
 	labels                           atomic.Int32
+	afterLabel                       func(n int32) (busy time.Duration) // may be nil
 }
 
 func (p *slowLabelPrinter) serve(conn net.Conn) {
@@ -44,8 +45,11 @@ func (p *slowLabelPrinter) serve(conn net.Conn) {
 		case b != '\n':
 			continue
 		case line == "PRINT 1\r\n" && !p.ignores.Load():
-			p.labels.Add(1)
-			busyUntil = time.Now().Add(time.Second)
+			busy := time.Second
+			if n := p.labels.Add(1); p.afterLabel != nil {
+				busy = p.afterLabel(n)
+			}
+			busyUntil = time.Now().Add(busy)
 		case !p.hurries.Load():
 			time.Sleep(time.Second / 20)
 		}
@@ -65,7 +69,7 @@ func (p *slowLabelPrinter) atPort() *Device {
 func sendLongLabels(t *testing.T, d *Device, labels int, cancelAfter time.Duration) (device.Sent, error) {
 	w, stop := documentWindow(document.TSPL, strings.Repeat(longLabel, labels)), make(chan struct{})
 	w.Job.Pages, w.Job.KeepsTorn, w.Stop, w.Discard = 0, true, stop, stop
-	w.Waits = func(string, string) {}
+	w.Waits, w.Holding = func(string, string) {}, func() bool { return d.socket } // a hold must act like a cancel
 	if next := w.Next; cancelAfter > 0 {
 		w.Next = func(ctx context.Context) (device.Piece, error) {
 			time.AfterFunc(cancelAfter, func() { close(stop) })
@@ -91,10 +95,43 @@ func TestLabelThatIsNeverShown(t *testing.T) {
 	})
 }
 
+func TestPauseInAFileOfLabels(t *testing.T) {
+	for name, c := range map[string]struct {
+		pause, busy time.Duration // after the third label
+		labels      int32
+	}{
+		"restart":     {2 * time.Second, 0, 3},
+		"full memory": {20 * time.Second, 5 * time.Second, 6},
+		"slow line":   {0, 0, 6},
+	} {
+		synctest.Test(t, func(t *testing.T) {
+			p := &slowLabelPrinter{afterLabel: func(n int32) time.Duration {
+				if n != 3 {
+					return 3 * time.Second
+				}
+				time.Sleep(c.pause)
+				return c.busy
+			}}
+			if sent, err := sendLongLabels(t, p.atPort(), 6, 0); p.labels.Load() != c.labels || sent.Unclear != (c.labels < 6) {
+				t.Errorf("%s: got %d labels: %+v, %v", name, p.labels.Load(), sent, err)
+			}
+		})
+	}
+}
+
+func TestNoQueryInsideDataOrPrograms(t *testing.T) {
+	c := checkpoints{tracker: document.NewLabelTracker(document.TSPL)}
+	for i, line := range []string{"BITMAP 0,0,1,10,0,\n", "PRINT 1\r\n", "\r\n", "PRINT 1\r\n", "DOWNLOAD \"A.BAS\"\r\n", "PRINT 1\r\n"} {
+		if got := c.beforePrint([]byte(line)); got != (i == 3) {
+			t.Errorf("line %d: got %t", i+1, got)
+		}
+	}
+}
+
 func TestCancelOvertakesLabelsAtAPort(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		p := new(slowLabelPrinter)
-		sent, err := sendLongLabels(t, p.atPort(), 20, 2*time.Second)
+		sent, err := sendLongLabels(t, p.atPort(), 20, 2500*time.Millisecond)
 		if time.Sleep(time.Second); !sent.Unclear || p.labels.Load() != 1 || !p.canceled.Load() {
 			t.Errorf("got %d labels: %+v, %v", p.labels.Load(), sent, err)
 		}

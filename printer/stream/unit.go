@@ -85,9 +85,9 @@ func (s *sending) sendWhole(number int, piece device.Piece) error {
 func (s *sending) writeLast(number int, header, body []byte) error {
 	data := s.monitor.withQuery(number, slices.Concat(header, s.track(body), s.trailer(number)), true)
 	s.partial = true
-	end := s.written + int64(len(data))
+	end := s.written - s.inserted + int64(len(data))
 	err := s.writeData(number, data)
-	s.partial = s.written < end // an error may come after the last byte
+	s.partial = s.written-s.inserted < end // an error may come after the last byte
 	if err != nil && s.begun == s.w.From {
 		s.job.end = nil // the printer has not entered the language, and would print this as text
 	}
@@ -195,7 +195,7 @@ func (s *sending) trailer(number int) []byte {
 func (s *sending) writeData(number int, p []byte) error {
 	s.severalPrints = s.prints()-s.printsBefore > 1
 	s.guardDelivery()
-	return s.writeBlocking(number, p)
+	return s.monitor.writePart(s, number, p)
 }
 
 func (s *sending) writeCommands(p []byte) error { return s.writeBlocking(0, p) }

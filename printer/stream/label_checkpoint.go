@@ -1,0 +1,114 @@
+package stream
+
+import (
+	"bytes"
+	"regexp"
+	"time"
+
+	"printq/internal/device/dialect"
+	"printq/internal/wait"
+	"printq/printer/document"
+)
+
+// At a port, a pause in a file of several labels can mean a full memory, an empty roll or a restart. To tell them apart, printq asks
+// for the printer's state before each print command. Only a restart leaves the printer idle after such a pause.
+
+// checkpoints holds the state of those queries during one unit.
+type checkpoints struct {
+	tracker *document.LabelTracker // follows the unit up to the next checkpoint
+	asking  bool                   // answers belong to a checkpoint
+	passed  time.Time              // the last checkpoint, or the start of the unit
+	written int64                  // the connection's bytes at that time
+	// The duration and size of the transfer that led to the last checkpoint. They are zero before the first.
+	took time.Duration
+	size int64
+}
+
+var printLine = regexp.MustCompile(`(?i)^PRINT [^\r\n]*\r?\n$`)
+
+// beforePrint takes the next line of the unit, and reports whether it is a print command, and not binary data or part of a program.
+func (c *checkpoints) beforePrint(line []byte) bool {
+	before, _ := c.tracker.Prints()
+	_, _ = c.tracker.Write(line) // it never fails
+	after, certain := c.tracker.Prints()
+	return certain && after > before && printLine.Match(line)
+}
+
+// late reports whether the transfer since the last checkpoint has taken much longer than the one before it.
+func (c *checkpoints) late(written int64) bool {
+	if c.size == 0 {
+		return false
+	}
+	expected := time.Duration(float64(c.took) * max(1, float64(written-c.written)/float64(c.size)))
+	return time.Since(c.passed) >= max(restartTime, expected+time.Second)
+}
+
+func (basics) writePart(s *sending, number int, data []byte) error {
+	return s.writeBlocking(number, data)
+}
+
+func (p *stateWatcher) writePart(s *sending, number int, data []byte) error {
+	if !s.atPort || !s.dropsLabels() || !s.w.Job.KeepsTorn || s.tracker == nil || s.at == nil {
+		return s.writeBlocking(number, data)
+	}
+	if s.begun < number {
+		p.checks = checkpoints{tracker: document.NewLabelTracker(s.w.Job.Format), passed: time.Now(), written: s.written}
+	}
+	from, to := 0, 0
+	for line := range bytes.Lines(data) {
+		if p.checks.beforePrint(line) && s.severalPrints && to > 0 {
+			if err := s.writeBlocking(number, data[from:to]); err != nil {
+				return err
+			}
+			if err := p.checkpoint(s); err != nil {
+				return err
+			}
+			if from = to; s.stopping() && wait.Closed(s.w.Discard) {
+				at := s.at
+				s.at = nil
+				return at.stop(s, number, nil)
+			}
+		}
+		to += len(line)
+	}
+	return s.writeBlocking(number, data[from:])
+}
+
+// checkpoint waits until the printer says that it is running, or the job is stopped. It returns errVanished after a restart.
+func (p *stateWatcher) checkpoint(s *sending) error {
+	c, at, written := &p.checks, s.at, s.written
+	c.asking, s.at = true, nil // the queries are not part of the document
+	defer func() { c.asking, s.at, s.inserted = false, at, s.inserted+s.written-written }()
+	var stopped dialect.State // the last answer that showed a stop
+	for first := true; !s.stopping(); first = false {
+		if first || p.due() || p.answered() && time.Since(p.asked) >= 2*idleInterval {
+			if err := s.writeCommands(p.ask()); err != nil {
+				return err
+			}
+		}
+		if err := s.check(); err != nil {
+			return err
+		}
+		if p.answered() && !p.status.Stopped() {
+			return p.passCheckpoint(written, stopped)
+		} else if p.answered() {
+			stopped, c.passed = p.status, time.Now()
+		}
+		p.pause(s.ctx)
+	}
+	return nil
+}
+
+func (p *stateWatcher) passCheckpoint(written int64, stopped dialect.State) error {
+	c := &p.checks
+	heldLabels := stopped.Fault.Reason != "" && c.size > 0 // they should be printing now
+	if !p.status.Busy && p.d.labels.answersBusy && (heldLabels || c.late(written)) {
+		p.lost, p.wiped = true, true
+		return errVanished
+	}
+	if !stopped.Stopped() {
+		c.took, c.size = time.Since(c.passed), written-c.written
+	}
+	c.passed, c.written = time.Now(), written
+	return nil
+}
