@@ -81,7 +81,7 @@ func (d *Device) awaitBatch(ctx context.Context, c *connection, discard <-chan s
 		}
 		followGap := left != noLabels && d.labels.drain.cleared // they would print ahead of a canceled label
 		stop, stopped := errors.AsType[*device.Trouble](err)
-		mayHaveMany := left == manyLabels || d.labels.cancelOwed && err == nil
+		mayHaveMany := left == manyLabels || d.labels.cancelOwed && err == nil && !d.mayHoldOthersLabels()
 		unwanted := (mayHaveMany && wait.Closed(discard) || followGap) && ctx.Err() == nil
 		switch shared := d.mayHoldOthersLabels(); {
 		case shared && stopped && d.labels.drain.paused:
@@ -220,7 +220,7 @@ func (s *sending) cutShort() error {
 		return errStopped
 	}
 	write := s.writeCommands
-	if s.discarded = true; s.w.Job.KeepsTorn && s.severalPrints { // the zeros count as progress, so that the cancel reaches earlier labels
+	if s.discarded = true; s.w.Job.KeepsTorn && !s.oneSheet() { // the zeros count as progress, so that the cancel reaches earlier labels
 		s.at, write = nil, func(p []byte) error { return s.writeBlocking(s.begun, p) }
 	}
 	err := write(append(s.endLabel(s.begun), s.d.o.cancelCommand()...))

@@ -5,7 +5,6 @@ import (
 	"regexp"
 	"time"
 
-	"printq/internal/device/dialect"
 	"printq/internal/wait"
 	"printq/printer/document"
 )
@@ -15,11 +14,13 @@ import (
 
 // checkpoints holds the state of those queries during one unit.
 type checkpoints struct {
-	tracker *document.LabelTracker // follows the unit up to the next checkpoint
-	asking  bool                   // answers belong to a checkpoint
-	passed  time.Time              // the last checkpoint, or the start of the unit
-	written int64                  // the connection's bytes at that time
-	// The duration and size of the transfer that led to the last checkpoint. They are zero before the first.
+	tracker   *document.LabelTracker // follows the unit up to the next checkpoint
+	asking    bool                   // answers belong to a checkpoint
+	passed    time.Time              // the last checkpoint, or the start of the unit
+	written   int64                  // the connection's bytes at that time
+	busy      bool                   // the printer was printing then
+	partEnded time.Time              // when writePart last returned
+	// The duration and size of the last transfer that was not delayed. They are zero before the first.
 	took time.Duration
 	size int64
 }
@@ -34,13 +35,13 @@ func (c *checkpoints) beforePrint(line []byte) bool {
 	return certain && after > before && printLine.Match(line)
 }
 
-// late reports whether the transfer since the last checkpoint has taken much longer than the one before it.
+// late reports whether the transfer since the last checkpoint has taken much longer than its size explains.
 func (c *checkpoints) late(written int64) bool {
 	if c.size == 0 {
 		return false
 	}
-	expected := time.Duration(float64(c.took) * max(1, float64(written-c.written)/float64(c.size)))
-	return time.Since(c.passed) >= max(restartTime, expected+time.Second)
+	expected := time.Duration(float64(c.took) * float64(written-c.written) / float64(c.size))
+	return time.Since(c.passed) >= max(restartTime, expected+expected/10+time.Second)
 }
 
 func (basics) writePart(s *sending, number int, data []byte) error {
@@ -53,7 +54,10 @@ func (p *stateWatcher) writePart(s *sending, number int, data []byte) error {
 	}
 	if s.begun < number {
 		p.checks = checkpoints{tracker: document.NewLabelTracker(s.w.Job.Format), passed: time.Now(), written: s.written}
+	} else { // the printer did not cause the wait for this part
+		p.checks.passed = p.checks.passed.Add(time.Since(p.checks.partEnded))
 	}
+	defer func() { p.checks.partEnded = time.Now() }()
 	from, to := 0, 0
 	for line := range bytes.Lines(data) {
 		if p.checks.beforePrint(line) && s.severalPrints && to > 0 {
@@ -79,7 +83,7 @@ func (p *stateWatcher) checkpoint(s *sending) error {
 	c, at, written := &p.checks, s.at, s.written
 	c.asking, s.at = true, nil // the queries are not part of the document
 	defer func() { c.asking, s.at, s.inserted = false, at, s.inserted+s.written-written }()
-	var stopped dialect.State // the last answer that showed a stop
+	stopped, heldLabels, arrived := false, false, time.Now()
 	for first := true; !s.stopping(); first = false {
 		if first || p.due() || p.answered() && time.Since(p.asked) >= 2*idleInterval {
 			if err := s.writeCommands(p.ask()); err != nil {
@@ -89,26 +93,33 @@ func (p *stateWatcher) checkpoint(s *sending) error {
 		if err := s.check(); err != nil {
 			return err
 		}
-		if p.answered() && !p.status.Stopped() {
-			return p.passCheckpoint(written, stopped)
-		} else if p.answered() {
-			stopped, c.passed = p.status, time.Now()
+		switch status := p.status; {
+		case p.answered() && !status.Stopped():
+			return p.passCheckpoint(written, stopped, heldLabels, time.Since(arrived) >= stallTime-stateInterval)
+		case p.answered():
+			whilePrinting := status.Fault.Reason != "" && status.Fault.Reason != "cover-open" && c.size > 0
+			heldLabels = heldLabels || whilePrinting || c.busy && !status.Waiting
+			stopped, c.passed, arrived = true, time.Now(), time.Now()
+		case s.unsent() && p.asked.Equal(p.silentSince): // the first query is still on its way
+			arrived = time.Now()
 		}
 		p.pause(s.ctx)
 	}
 	return nil
 }
 
-func (p *stateWatcher) passCheckpoint(written int64, stopped dialect.State) error {
+// passCheckpoint judges the answer of a running printer. heldLabels means that it had stopped with labels, which should be printing now.
+// silent means that it has ignored a query.
+func (p *stateWatcher) passCheckpoint(written int64, stopped, heldLabels, silent bool) error {
 	c := &p.checks
-	heldLabels := stopped.Fault.Reason != "" && c.size > 0 // they should be printing now
-	if !p.status.Busy && p.d.labels.answersBusy && (heldLabels || c.late(written)) {
-		p.lost, p.wiped = true, true
+	late, first := c.late(written), c.size == 0
+	if !p.status.Busy && (p.d.labels.answersBusy && (heldLabels || late || silent) || first && silent) {
+		p.lost, p.wiped = true, late || silent
 		return errVanished
 	}
-	if !stopped.Stopped() {
+	if !stopped && !late {
 		c.took, c.size = time.Since(c.passed), written-c.written
 	}
-	c.passed, c.written = time.Now(), written
+	c.passed, c.written, c.busy = time.Now(), written, p.status.Busy
 	return nil
 }

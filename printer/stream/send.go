@@ -58,7 +58,7 @@ type sending struct {
 	ending        ending.Unit // of the unit that is being written
 	at            position    // in that unit; may be nil
 	printsBefore  int         // the value of prints before that unit
-	severalPrints bool        // that unit has more than one print command
+	severalPrints bool        // that unit continues after its first print command
 	morePages     bool        // that unit is PCL 5 or text at a port, and has further chunks
 	ql            *ql.Scanner // of that unit; nil without status=ql
 	paced         ql.Scanner  // of that unit, with pacesQL

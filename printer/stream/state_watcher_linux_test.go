@@ -106,6 +106,9 @@ func TestPauseInAFileOfLabels(t *testing.T) {
 	} {
 		synctest.Test(t, func(t *testing.T) {
 			p := &slowLabelPrinter{afterLabel: func(n int32) time.Duration {
+				if n == 2 { // a full memory must not hide what follows
+					time.Sleep(20 * time.Second)
+				}
 				if n != 3 {
 					return 3 * time.Second
 				}

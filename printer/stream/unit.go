@@ -30,7 +30,7 @@ const (
 // sendUnit writes a unit. It returns nil when the system has all of it.
 func (s *sending) sendUnit(number int, piece device.Piece) error {
 	s.ending, s.at, s.paced = s.newEnding(), s.newPosition(), ql.Scanner{}
-	s.exposure.beganAfterEOF, s.printsBefore = s.readError() != nil, s.prints()
+	s.exposure.beganAfterEOF, s.printsBefore, s.severalPrints = s.readError() != nil, s.prints(), false
 	if err := s.sendZeros(number); err != nil {
 		return err
 	}
@@ -129,7 +129,9 @@ func (s *sending) sendChunks(number int, piece device.Piece) error {
 			if err := s.follow(number, buffer[:n], piece.Size-size); err != nil {
 				return err
 			}
-			if err := s.writeData(number, s.monitor.withQuery(number, s.track(buffer[:n]), false)); err != nil {
+			chunk := s.track(buffer[:n])
+			s.severalPrints = s.prints() > s.printsBefore // more data follows
+			if err := s.writeData(number, s.monitor.withQuery(number, chunk, false)); err != nil {
 				return err
 			}
 			if !s.stopping() {
@@ -193,7 +195,7 @@ func (s *sending) trailer(number int) []byte {
 }
 
 func (s *sending) writeData(number int, p []byte) error {
-	s.severalPrints = s.prints()-s.printsBefore > 1
+	s.severalPrints = s.severalPrints || s.prints()-s.printsBefore > 1
 	s.guardDelivery()
 	return s.monitor.writePart(s, number, p)
 }
