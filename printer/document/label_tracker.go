@@ -71,12 +71,13 @@ func (t *LabelTracker) Write(p []byte) (int, error) {
 // HasLabel reports whether a complete label has been written.
 func (t *LabelTracker) HasLabel() bool { return t.zpl.count > 0 || t.lines.anyPrint }
 
-// Prints returns how many print commands of EPL or TSPL have been written. They are not certain to print if a program or form was written too.
-func (t *LabelTracker) Prints() (n int, certain bool) {
+// Prints returns how many print commands of EPL or TSPL have been written, and the sum of their quantities.
+// They are not certain to print if a program or form was written too.
+func (t *LabelTracker) Prints() (n int, labels int64, certain bool) {
 	if t.lines == nil {
-		return 0, false
+		return 0, 0, false
 	}
-	return t.lines.prints, !t.lines.unknown
+	return t.lines.prints, t.lines.labels, !t.lines.unknown
 }
 
 // Close returns what ends the open command or format, and takes it as sent. That is nothing after a complete unit. An open

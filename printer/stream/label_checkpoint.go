@@ -10,7 +10,7 @@ import (
 )
 
 // At a port, a pause in a file of several labels can mean a full memory, an empty roll or a restart. To tell them apart, printq asks
-// for the printer's state before each print command. Only a restart leaves the printer idle after such a pause.
+// for the printer's state before each print command. A printer that is idle after an unexplained pause may have restarted.
 
 // checkpoints holds the state of those queries during one unit.
 type checkpoints struct {
@@ -20,18 +20,22 @@ type checkpoints struct {
 	written   int64                  // the connection's bytes at that time
 	busy      bool                   // the printer was printing then
 	partEnded time.Time              // when writePart last returned
-	// The duration and size of the last transfer that was not delayed. They are zero before the first.
-	took time.Duration
-	size int64
+	idleAt    int64                  // the labels that had been sent when the printer was last idle
+	labels    int64                  // the labels before the latest line
+	// The last transfer that was not late: its duration, its size, and how many labels the printer may have had meanwhile.
+	// They are zero before the first checkpoint.
+	took          time.Duration
+	size, pending int64
 }
 
 var printLine = regexp.MustCompile(`(?i)^PRINT [^\r\n]*\r?\n$`)
 
 // beforePrint takes the next line of the unit, and reports whether it is a print command, and not binary data or part of a program.
 func (c *checkpoints) beforePrint(line []byte) bool {
-	before, _ := c.tracker.Prints()
+	before, labels, _ := c.tracker.Prints()
+	c.labels = labels
 	_, _ = c.tracker.Write(line) // it never fails
-	after, certain := c.tracker.Prints()
+	after, _, certain := c.tracker.Prints()
 	return certain && after > before && printLine.Match(line)
 }
 
@@ -40,7 +44,12 @@ func (c *checkpoints) late(written int64) bool {
 	if c.size == 0 {
 		return false
 	}
-	expected := time.Duration(float64(c.took) * float64(written-c.written) / float64(c.size))
+	ratio := float64(written-c.written) / float64(c.size)
+	expected := time.Duration(float64(c.took) * max(1, ratio))
+	// A printer with little memory may finish its labels before it reads the next one.
+	if readsAhead, pending := c.busy && ratio <= 2, c.labels-c.idleAt; !readsAhead && pending > c.pending {
+		expected += time.Duration(pending) * labelTime
+	}
 	return time.Since(c.passed) >= max(restartTime, expected+expected/10+time.Second)
 }
 
@@ -113,12 +122,15 @@ func (p *stateWatcher) checkpoint(s *sending) error {
 func (p *stateWatcher) passCheckpoint(written int64, stopped, heldLabels, silent bool) error {
 	c := &p.checks
 	late, first := c.late(written), c.size == 0
-	if !p.status.Busy && (p.d.labels.answersBusy && (heldLabels || late || silent) || first && silent) {
+	if !p.status.Busy && (p.d.labels.answersBusy && (heldLabels || late) || first && silent) {
 		p.lost, p.wiped = true, late || silent
 		return errVanished
 	}
 	if !stopped && !late {
-		c.took, c.size = time.Since(c.passed), written-c.written
+		c.took, c.size, c.pending = time.Since(c.passed), written-c.written, c.labels-c.idleAt
+	}
+	if !p.status.Busy {
+		c.idleAt = c.labels
 	}
 	c.passed, c.written, c.busy = time.Now(), written, p.status.Busy
 	return nil

@@ -140,7 +140,7 @@ func (p *stateWatcher) noteShown() {
 	if p.c.tracker == nil || !p.c.atPort {
 		return
 	}
-	if _, certain := p.c.tracker.Prints(); !certain || p.status.Waiting { // no label may be due, or one is waiting to be taken
+	if _, _, certain := p.c.tracker.Prints(); !certain || p.status.Waiting { // no label may be due, or one is waiting to be taken
 		p.d.labels.portTransfer = time.Time{}
 	}
 	labels := p.c.tracker.LineLabels - p.labelsBefore

@@ -122,6 +122,25 @@ func TestPauseInAFileOfLabels(t *testing.T) {
 	}
 }
 
+func TestPrintingExplainsAPause(t *testing.T) {
+	for name, c := range map[string]struct {
+		checkpoints
+		late bool
+	}{
+		"first label":         {checkpoints{labels: 1}, false},
+		"batch":               {checkpoints{labels: 12, pending: 1}, false},
+		"label like the last": {checkpoints{labels: 1, pending: 1}, true},
+		"printer reads ahead": {checkpoints{labels: 12, pending: 1, busy: true}, true},
+	} {
+		synctest.Test(t, func(t *testing.T) {
+			c.passed, c.took, c.size = time.Now().Add(-4*time.Second), time.Second, 8000
+			if got := c.checkpoints.late(8000); got != c.late {
+				t.Errorf("%s: got %t", name, got)
+			}
+		})
+	}
+}
+
 func TestNoQueryInsideDataOrPrograms(t *testing.T) {
 	c := checkpoints{tracker: document.NewLabelTracker(document.TSPL)}
 	for i, line := range []string{"BITMAP 0,0,1,10,0,\n", "PRINT 1\r\n", "\r\n", "PRINT 1\r\n", "DOWNLOAD \"A.BAS\"\r\n", "PRINT 1\r\n"} {
