@@ -2,11 +2,13 @@ package stream
 
 import (
 	"bytes"
+	"cmp"
 	"regexp"
 	"time"
 
 	"printq/internal/wait"
 	"printq/printer/document"
+	"printq/printer/internal/unsent"
 )
 
 // At a port, a pause in a file of several labels can mean a full memory, an empty roll or a restart. To tell them apart, printq asks
@@ -73,65 +75,88 @@ func (p *stateWatcher) writePart(s *sending, number int, data []byte) error {
 			if err := s.writeBlocking(number, data[from:to]); err != nil {
 				return err
 			}
-			if err := p.checkpoint(s); err != nil {
+			if err := p.checkpoint(s, number, line); err != nil {
 				return err
 			}
-			if from = to; s.stopping() && wait.Closed(s.w.Discard) {
-				at := s.at
-				s.at = nil
-				return at.stop(s, number, nil)
-			}
+			from = to + len(line)
 		}
 		to += len(line)
 	}
 	return s.writeBlocking(number, data[from:])
 }
 
-// checkpoint waits until the printer says that it is running, or the job is stopped. It returns errVanished after a restart.
-func (p *stateWatcher) checkpoint(s *sending) error {
-	c, at, written := &p.checks, s.at, s.written
-	c.asking, s.at = true, nil // the queries are not part of the document
-	defer func() { c.asking, s.at, s.inserted = false, at, s.inserted+s.written-written }()
-	stopped, heldLabels, arrived := false, false, time.Now()
-	for first := true; !s.stopping(); first = false {
-		if first || p.due() || p.answered() && time.Since(p.asked) >= 2*idleInterval {
-			if err := s.writeCommands(p.ask()); err != nil {
-				return err
-			}
+// checkpoint writes a print command, unless the printer has restarted or the job is no longer wanted.
+func (p *stateWatcher) checkpoint(s *sending, number int, command []byte) error {
+	c, written := &p.checks, s.written
+	c.asking = true
+	defer func() { c.asking = false }()
+	if err := p.askInside(s, number, nil); err != nil {
+		return err
+	}
+	if !c.late(written) {
+		c.took, c.size, c.pending = time.Since(c.passed), written-c.written, c.labels-c.idleAt
+	}
+	if p.isEmpty() {
+		c.idleAt = c.labels
+	}
+	c.passed, c.written, c.busy = time.Now(), written, p.status.Busy
+	// The command goes right behind a second query. After a restart, it would print a blank label and make the printer look busy.
+	err := p.askInside(s, number, command)
+	for err == nil && p.status.Stopped() && !s.stopping() {
+		holdsLabel := !p.status.Waiting
+		c.passed = time.Now()
+		err = cmp.Or(wait.Sleep(s.ctx, 2*idleInterval), p.askInside(s, number, nil))
+		if err == nil && holdsLabel && p.isEmpty() {
+			p.lost, err = true, errVanished
 		}
-		if err := s.check(); err != nil {
-			return err
-		}
-		switch status := p.status; {
-		case p.answered() && !status.Stopped():
-			return p.passCheckpoint(written, stopped, heldLabels, time.Since(arrived) >= stallTime-stateInterval)
-		case p.answered():
-			whilePrinting := status.Fault.Reason != "" && status.Fault.Reason != "cover-open" && c.size > 0
-			heldLabels = heldLabels || whilePrinting || c.busy && !status.Waiting
-			stopped, c.passed, arrived = true, time.Now(), time.Now()
-		case s.unsent() && p.asked.Equal(p.silentSince): // the first query is still on its way
+	}
+	c.passed = time.Now()
+	return err
+}
+
+func (p *stateWatcher) isEmpty() bool { return p.answered() && !p.status.Busy && !p.status.Stopped() }
+
+// askInside writes a query and the next bytes of the unit, and waits for the answer. It returns errVanished after a restart.
+func (p *stateWatcher) askInside(s *sending, number int, next []byte) error {
+	if err := p.insertQuery(s); err != nil {
+		return err
+	}
+	err, arrived := s.writeBlocking(number, next), time.Now()
+	for ; err == nil && !p.answered() && !s.stopping(); err = cmp.Or(err, s.check()) {
+		if s.unsent() && p.asked.Equal(p.silentSince) { // the first query is still on its way
 			arrived = time.Now()
 		}
-		p.pause(s.ctx)
+		if p.pause(s.ctx); p.due() {
+			err = p.insertQuery(s)
+		}
+	}
+	ignoredFirst := p.checks.size == 0 && time.Since(arrived) >= stallTime-stateInterval
+	switch {
+	case err != nil:
+		return err
+	case p.isEmpty() && (ignoredFirst || p.d.labels.answersBusy && p.checks.late(s.written)):
+		p.lost, p.wiped = true, true
+		return errVanished
+	case s.stopping() && wait.Closed(s.w.Discard):
+		return p.stopAtCheckpoint(s, number)
 	}
 	return nil
 }
 
-// passCheckpoint judges the answer of a running printer. heldLabels means that it had stopped with labels, which should be printing now.
-// silent means that it has ignored a query.
-func (p *stateWatcher) passCheckpoint(written int64, stopped, heldLabels, silent bool) error {
-	c := &p.checks
-	late, first := c.late(written), c.size == 0
-	if !p.status.Busy && (p.d.labels.answersBusy && (heldLabels || late) || first && silent) {
-		p.lost, p.wiped = true, late || silent
-		return errVanished
+// insertQuery writes a query without counting it as a part of the unit.
+func (p *stateWatcher) insertQuery(s *sending) error {
+	at, written := s.at, s.written
+	s.at = nil
+	err := s.writeCommands(p.ask())
+	s.at, s.inserted = at, s.inserted+s.written-written
+	return err
+}
+
+func (p *stateWatcher) stopAtCheckpoint(s *sending, number int) error {
+	if !p.answered() && time.Since(p.silentSince) >= restartTime { // it would not read the cancel command either
+		return unsent.ErrLabelsDropped
 	}
-	if !stopped && !late {
-		c.took, c.size, c.pending = time.Since(c.passed), written-c.written, c.labels-c.idleAt
-	}
-	if !p.status.Busy {
-		c.idleAt = c.labels
-	}
-	c.passed, c.written, c.busy = time.Now(), written, p.status.Busy
-	return nil
+	at := s.at
+	s.at = nil
+	return at.stop(s, number, nil)
 }

@@ -2,6 +2,7 @@ package stream
 
 import (
 	"bufio"
+	"cmp"
 	"context"
 	"errors"
 	"io"
@@ -26,6 +27,7 @@ type slowLabelPrinter struct {
 	full, ignores, hurries, canceled atomic.Bool
 	labels                           atomic.Int32
 	afterLabel                       func(n int32) (busy time.Duration) // may be nil
+	state                            func() string                      // may be nil; a result that is not empty replaces the usual answer
 }
 
 func (p *slowLabelPrinter) serve(conn net.Conn) {
@@ -36,10 +38,15 @@ func (p *slowLabelPrinter) serve(conn net.Conn) {
 			return
 		}
 		switch line += string(b); {
-		case line == "\x1b!S" && time.Now().Before(busyUntil):
-			io.WriteString(conn, "\x02P@@@\x03")
 		case line == "\x1b!S":
-			io.WriteString(conn, "\x02@@@@\x03")
+			state := "@@@@"
+			if time.Now().Before(busyUntil) {
+				state = "P@@@"
+			}
+			if p.state != nil {
+				state = cmp.Or(p.state(), state)
+			}
+			io.WriteString(conn, "\x02"+state+"\x03")
 		case line == "\x1b!.":
 			p.canceled.Store(true)
 		case b != '\n':
@@ -117,6 +124,35 @@ func TestPauseInAFileOfLabels(t *testing.T) {
 			}}
 			if sent, err := sendLongLabels(t, p.atPort(), 6, 0); p.labels.Load() != c.labels || sent.Unclear != (c.labels < 6) {
 				t.Errorf("%s: got %d labels: %+v, %v", name, p.labels.Load(), sent, err)
+			}
+		})
+	}
+}
+
+func TestAnswersAroundAPrintCommand(t *testing.T) {
+	const idle, busy, empty, restart = "@@@@", "P@@@", "E@@A", "restart"
+	for name, c := range map[string]struct {
+		answers []string // after the second label
+		doubt   bool
+	}{
+		"new roll":                   {[]string{empty, empty, empty, busy}, false},
+		"cleared at the panel":       {[]string{empty, empty, empty, idle}, true},
+		"restart before the command": {[]string{busy, restart}, true},
+	} {
+		synctest.Test(t, func(t *testing.T) {
+			p := new(slowLabelPrinter)
+			p.state = func() (state string) {
+				if p.labels.Load() >= 2 && len(c.answers) > 0 {
+					state, c.answers = c.answers[0], c.answers[1:]
+				}
+				if state == restart {
+					time.Sleep(4 * time.Second)
+					return idle
+				}
+				return state
+			}
+			if sent, err := sendLongLabels(t, p.atPort(), 5, 0); sent.Unclear != c.doubt {
+				t.Errorf("%s: got %+v, %v", name, sent, err)
 			}
 		})
 	}
