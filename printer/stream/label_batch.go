@@ -230,5 +230,10 @@ func (s *sending) cutShort() error {
 	for err == nil && s.unsent() {
 		err = cmp.Or(wait.Sleep(s.ctx, settleInterval), s.check())
 	}
+	if err == nil && s.severalPrints && s.w.Job.KeepsTorn && !s.d.o.HostStatus {
+		if _, err := s.monitor.backlog(s.ctx); errors.As(err, new(silenceError)) { // the printer has not read the command
+			return unsent.ErrLabelsDropped
+		}
+	}
 	return cmp.Or(err, errStopped)
 }

@@ -8,7 +8,8 @@ import (
 
 	"printq/internal/wait"
 	"printq/printer/document"
-	"printq/printer/internal/unsent"
+	"printq/printer/internal/motion"
+	"printq/printer/internal/risk"
 )
 
 // At a port, a pause in a file of several labels can mean a full memory, an empty roll or a restart. To tell them apart, printq asks
@@ -16,14 +17,15 @@ import (
 
 // checkpoints holds the state of those queries during one unit.
 type checkpoints struct {
-	tracker   *document.LabelTracker // follows the unit up to the next checkpoint
-	asking    bool                   // answers belong to a checkpoint
-	passed    time.Time              // the last checkpoint, or the start of the unit
-	written   int64                  // the connection's bytes at that time
-	busy      bool                   // the printer was printing then
-	partEnded time.Time              // when writePart last returned
-	idleAt    int64                  // the labels that had been sent when the printer was last idle
-	labels    int64                  // the labels before the latest line
+	tracker    *document.LabelTracker // follows the unit up to the next checkpoint
+	unanswered int                    // queries
+	asking     bool                   // answers belong to a checkpoint
+	passed     time.Time              // the last checkpoint, or the start of the unit
+	written    int64                  // the connection's bytes at that time
+	busy       bool                   // the printer was printing then
+	partEnded  time.Time              // when writePart last returned
+	idleAt     int64                  // the labels that had been sent when the printer was last idle
+	labels     int64                  // the labels before the latest line
 	// The last transfer that was not late: its duration, its size, and how many labels the printer may have had meanwhile.
 	// They are zero before the first checkpoint.
 	took          time.Duration
@@ -88,6 +90,7 @@ func (p *stateWatcher) writePart(s *sending, number int, data []byte) error {
 // checkpoint writes a print command, unless the printer has restarted or the job is no longer wanted.
 func (p *stateWatcher) checkpoint(s *sending, number int, command []byte) error {
 	c, written := &p.checks, s.written
+	large := written-c.written > lastChunkSize
 	c.asking = true
 	defer func() { c.asking = false }()
 	if err := p.askInside(s, number, nil); err != nil {
@@ -101,23 +104,42 @@ func (p *stateWatcher) checkpoint(s *sending, number int, command []byte) error 
 	}
 	c.passed, c.written, c.busy = time.Now(), written, p.status.Busy
 	// The command goes right behind a second query. After a restart, it would print a blank label and make the printer look busy.
-	err := p.askInside(s, number, command)
-	for err == nil && p.status.Stopped() && !s.stopping() {
-		holdsLabel := !p.status.Waiting
-		c.passed = time.Now()
-		err = cmp.Or(wait.Sleep(s.ctx, 2*idleInterval), p.askInside(s, number, nil))
-		if err == nil && holdsLabel && p.isEmpty() {
-			p.lost, err = true, errVanished
+	if err := p.askInside(s, number, command); err != nil {
+		return err
+	}
+	before := c.labels
+	_, c.labels, _ = c.tracker.Prints()
+	return p.awaitRoom(s, number, large && c.labels-before > 1)
+}
+
+// awaitRoom keeps asking while the printer is stopped. With forBatch, it also waits while the printer prints, because the next
+// large label could fill its memory and block all queries until the batch ends.
+func (p *stateWatcher) awaitRoom(s *sending, number int, forBatch bool) error {
+	c, began := &p.checks, time.Now()
+	for first := true; ; first = false {
+		before := p.status
+		if c.passed = time.Now(); s.stopping() || !before.Stopped() && (!forBatch || !first && !before.Busy) {
+			return nil
+		}
+		if before.Busy && int64(time.Since(began)/labelTime) < c.labels-c.idleAt {
+			motion.Note(s.ctx)
+		}
+		if err := cmp.Or(wait.Sleep(s.ctx, 2*idleInterval), p.askInside(s, number, nil)); err != nil {
+			return err
+		}
+		fellSilent := !first && before.Busy && time.Since(c.passed) >= restartTime
+		if p.isEmpty() && (fellSilent || before.Stopped() && !before.Waiting) {
+			p.lost, p.wiped = true, fellSilent
+			return errVanished
 		}
 	}
-	c.passed = time.Now()
-	return err
 }
 
 func (p *stateWatcher) isEmpty() bool { return p.answered() && !p.status.Busy && !p.status.Stopped() }
 
 // askInside writes a query and the next bytes of the unit, and waits for the answer. It returns errVanished after a restart.
 func (p *stateWatcher) askInside(s *sending, number int, next []byte) error {
+	p.checks.unanswered = 0
 	if err := p.insertQuery(s); err != nil {
 		return err
 	}
@@ -130,15 +152,23 @@ func (p *stateWatcher) askInside(s *sending, number int, next []byte) error {
 			err = p.insertQuery(s)
 		}
 	}
+	for until := time.Now().Add(settleTime); err == nil && p.answered() && p.checks.unanswered > 0 && time.Now().Before(until); err = s.check() {
+		p.pause(s.ctx) // a printer that was only full answers every query
+	}
+	if p.isEmpty() && time.Since(arrived) >= stallTime {
+		s.risk = risk.Unwatched
+	}
 	ignoredFirst := p.checks.size == 0 && time.Since(arrived) >= stallTime-stateInterval
 	switch {
 	case err != nil:
 		return err
-	case p.isEmpty() && (ignoredFirst || p.d.labels.answersBusy && p.checks.late(s.written)):
+	case p.isEmpty() && (ignoredFirst || p.d.labels.answersBusy && (p.checks.unanswered > 0 || p.checks.late(s.written))):
 		p.lost, p.wiped = true, true
 		return errVanished
 	case s.stopping() && wait.Closed(s.w.Discard):
-		return p.stopAtCheckpoint(s, number)
+		at := s.at
+		s.at = nil
+		return at.stop(s, number, nil)
 	}
 	return nil
 }
@@ -148,15 +178,7 @@ func (p *stateWatcher) insertQuery(s *sending) error {
 	at, written := s.at, s.written
 	s.at = nil
 	err := s.writeCommands(p.ask())
+	p.checks.unanswered++
 	s.at, s.inserted = at, s.inserted+s.written-written
 	return err
-}
-
-func (p *stateWatcher) stopAtCheckpoint(s *sending, number int) error {
-	if !p.answered() && time.Since(p.silentSince) >= restartTime { // it would not read the cancel command either
-		return unsent.ErrLabelsDropped
-	}
-	at := s.at
-	s.at = nil
-	return at.stop(s, number, nil)
 }

@@ -84,6 +84,7 @@ func (p *stateWatcher) checkPrintable(ctx context.Context) error {
 
 func (p *stateWatcher) receive(s dialect.State) {
 	if p.d.labels.answersBusy = p.d.labels.answersBusy || s.Busy; p.checks.asking {
+		p.checks.unanswered--
 		p.answer(s)
 		p.heard, p.d.labels.seemedOff = time.Now(), false
 		return
@@ -167,7 +168,10 @@ func (p *stateWatcher) poll(s *sending) error {
 	case !p.calledOff.IsZero() && time.Since(p.calledOff) >= finishTime && p.idle.answers == 0:
 		_, err := p.c.writeAll(s.ctx, p.d.o.Probe, []byte(p.dialect.Cancel))
 		if s.discarded = err == nil; s.discarded {
-			_ = p.d.awaitBatch(s.ctx, p.c, make(chan struct{})) // the window is in doubt in any case
+			err = p.d.awaitBatch(s.ctx, p.c, make(chan struct{})) // the window is in doubt in any case
+		}
+		if errors.As(err, new(silenceError)) && s.cancelIsDue() { // the printer has not read the command
+			return unsent.ErrLabelsDropped
 		}
 		return errStopped
 	case p.lost && p.idle.answers > 0:

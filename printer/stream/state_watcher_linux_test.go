@@ -135,6 +135,7 @@ func TestAnswersAroundAPrintCommand(t *testing.T) {
 		answers []string // after the second label
 		doubt   bool
 	}{
+		"lost query":                 {[]string{busy, busy, "?", idle}, true},
 		"new roll":                   {[]string{empty, empty, empty, busy}, false},
 		"cleared at the panel":       {[]string{empty, empty, empty, idle}, true},
 		"restart before the command": {[]string{busy, restart}, true},
@@ -153,6 +154,30 @@ func TestAnswersAroundAPrintCommand(t *testing.T) {
 			}
 			if sent, err := sendLongLabels(t, p.atPort(), 5, 0); sent.Unclear != c.doubt {
 				t.Errorf("%s: got %+v, %v", name, sent, err)
+			}
+		})
+	}
+}
+
+func TestRestartInsideABatch(t *testing.T) {
+	for silence, doubt := range map[time.Duration]bool{0: false, 2 * time.Second: true} {
+		synctest.Test(t, func(t *testing.T) {
+			answers := 0
+			p := &slowLabelPrinter{state: func() string {
+				if answers++; answers > 4 && answers < 20 {
+					return "P@@@"
+				} else if answers == 20 {
+					time.Sleep(silence)
+				}
+				return ""
+			}}
+			d, w := p.atPort(), documentWindow(document.TSPL, strings.Replace(longLabel, "PRINT 1", "PRINT 9", 1)+longLabel)
+			w.Job.KeepsTorn = true
+			_, err := d.Ready(t.Context(), w.Job)
+			must(t, err)
+			d.conn.atPort = true
+			if sent, err := d.Send(t.Context(), w); sent.Unclear != doubt || (p.labels.Load() == 0) != doubt {
+				t.Errorf("after a silence of %v: got %+v, %v", silence, sent, err)
 			}
 		})
 	}
