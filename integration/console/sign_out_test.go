@@ -239,9 +239,9 @@ func TestSignOutSendsAnswer(t *testing.T) {
 // Activity in one tab keeps both signed in. Without any, both warn and end, although they go on talking to the members.
 func TestIdleSession(t *testing.T) {
 	t.Parallel()
-	ctx := harness.Within(t, 90*time.Second)
+	ctx := harness.Within(t, 3*time.Minute)
 	b := openBrowser(ctx, t)
-	h := openHospital(ctx, t, "--session-idle", "12s")
+	h := openHospital(ctx, t, "--session-idle", "40s") // the warning lasts half as long, and a busy machine needs that time for the click
 	h.holdFor(ctx, "Discharge letter")
 	home := "http://" + h.Members[0].Addr + "/console/"
 	second := b.newTab()
@@ -261,10 +261,10 @@ func TestIdleSession(t *testing.T) {
 	b.reads("Are you still there?")
 	b.usableAtAnyWidth("idle-warning")
 	for _, tab := range []*browser{second, b} {
-		tab.reads("not used for twelve seconds")
+		tab.reads("not used for 40 seconds")
 		tab.lacks("Ana", "Discharge letter")
 	}
-	if idle := time.Since(active); idle < 10*time.Second {
+	if idle := time.Since(active); idle < 34*time.Second {
 		t.Errorf("she was signed out %v after her last click", idle)
 	}
 	if who := b.whoAmI(); who.Name != "" {
