@@ -32,6 +32,9 @@ type checkpoints struct {
 	size, pending int64
 }
 
+// largeLabelTime is the least time that a large label is assumed to take while nobody sees it print: one inch at five inches a second.
+const largeLabelTime = 200 * time.Millisecond
+
 var printLine = regexp.MustCompile(`(?i)^PRINT [^\r\n]*\r?\n$`)
 
 // beforePrint takes the next line of the unit, and reports whether it is a print command, and not binary data or part of a program.
@@ -127,7 +130,12 @@ func (p *stateWatcher) awaitRoom(s *sending, number int, forBatch bool) error {
 		if err := cmp.Or(wait.Sleep(s.ctx, 2*idleInterval), p.askInside(s, number, nil)); err != nil {
 			return err
 		}
-		fellSilent := !first && before.Busy && time.Since(c.passed) >= restartTime
+		silent := time.Since(c.passed) >= restartTime
+		tooFast := int64(time.Since(began)/largeLabelTime) < c.labels-c.idleAt
+		fellSilent := silent && (tooFast || !first && before.Busy)
+		if silent && p.isEmpty() {
+			s.risk = risk.Unwatched
+		}
 		if p.isEmpty() && (fellSilent || before.Stopped() && !before.Waiting) {
 			p.lost, p.wiped = true, fellSilent
 			return errVanished

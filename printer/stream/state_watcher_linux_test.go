@@ -160,24 +160,28 @@ func TestAnswersAroundAPrintCommand(t *testing.T) {
 }
 
 func TestRestartInsideABatch(t *testing.T) {
-	for silence, doubt := range map[time.Duration]bool{0: false, 2 * time.Second: true} {
+	for _, c := range []struct {
+		at      int // the query that is answered late; the fifth is the first one during the batch
+		silence time.Duration
+		doubt   bool
+	}{{20, 0, false}, {20, 4500 * time.Millisecond, true}, {5, 2 * time.Second, true}, {5, 4500 * time.Millisecond, false}} {
 		synctest.Test(t, func(t *testing.T) {
 			answers := 0
 			p := &slowLabelPrinter{state: func() string {
-				if answers++; answers > 4 && answers < 20 {
+				if answers++; answers > 4 && answers < c.at {
 					return "P@@@"
-				} else if answers == 20 {
-					time.Sleep(silence)
+				} else if answers == c.at {
+					time.Sleep(c.silence)
 				}
 				return ""
 			}}
-			d, w := p.atPort(), documentWindow(document.TSPL, strings.Replace(longLabel, "PRINT 1", "PRINT 9", 1)+longLabel)
+			d, w := p.atPort(), documentWindow(document.TSPL, strings.Replace(longLabel, "PRINT 1", "PRINT 20", 1)+longLabel)
 			w.Job.KeepsTorn = true
 			_, err := d.Ready(t.Context(), w.Job)
 			must(t, err)
 			d.conn.atPort = true
-			if sent, err := d.Send(t.Context(), w); sent.Unclear != doubt || (p.labels.Load() == 0) != doubt {
-				t.Errorf("after a silence of %v: got %+v, %v", silence, sent, err)
+			if sent, err := d.Send(t.Context(), w); sent.Unclear != c.doubt || (p.labels.Load() == 0) != c.doubt {
+				t.Errorf("%+v: got %+v, %v", c, sent, err)
 			}
 		})
 	}
