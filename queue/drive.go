@@ -45,8 +45,10 @@ type Drive struct {
 	WarnsAhead bool
 	// Cleared means that labels in flight have vanished from the printer. KeepsCleared means that the log would record a report of that.
 	Cleared, KeepsCleared bool
-	// TornBytes is as in Work. MayLack is the most that an image of the current attempt may lack if the attempt is cut off.
-	TornBytes, MayLack int64
+	// TornBytes is the maximum number of image bytes that the printer still expects from an interrupted attempt.
+	TornBytes int64
+	// MayLack is the number of bytes that the printer could expect if the current attempt were interrupted.
+	MayLack int64
 	// About is the device's last description of itself.
 	About string
 	// Reason is what the device last reported, as an IPP printer-state-reasons keyword, or why it is stopped. Detail

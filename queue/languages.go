@@ -46,5 +46,5 @@ func onlyReportsBusy(format string) bool { return format == formatTSPL || format
 // isLabelDialect reports whether a value of the URI option status is for label printers.
 func isLabelDialect(status string) bool { return status == "zpl" || status == "tspl" || status == "ql" }
 
-// rendersBinaryImage reports whether a label that is rendered in a format is one large command with binary data.
+// rendersBinaryImage reports whether labels in this format are rendered as a single binary image.
 func rendersBinaryImage(format string) bool { return format == formatEPL || format == formatTSPL }

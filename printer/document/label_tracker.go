@@ -72,7 +72,7 @@ func (t *LabelTracker) Write(p []byte) (int, error) {
 func (t *LabelTracker) HasLabel() bool { return t.zpl.count > 0 || t.lines.anyPrint }
 
 // Prints returns how many print commands of EPL or TSPL have been written, and the sum of their quantities.
-// They are not certain to print if a program or form was written too.
+// certain is false if the counts may be wrong, for example because the document stores a program or form.
 func (t *LabelTracker) Prints() (n int, labels int64, certain bool) {
 	if t.lines == nil {
 		return 0, 0, false

@@ -70,26 +70,6 @@ func (s *sending) endsEarly() bool {
 	return s.at != nil && (s.cancelIsDue() || s.abandoned() && (s.overdue() || s.ending.Receipt != nil || s.morePages || s.paced.Named))
 }
 
-// cancelIsDue reports whether a label printer is receiving a canceled, held or moved document of several labels, which would all print
-// ahead of the cancel command. ZPL is left out, because it is normally sent label by label.
-func (s *sending) cancelIsDue() bool {
-	severalLabels := s.dropsLabels() && !s.d.o.HostStatus && s.w.Job.Units == 1 && s.severalPrints
-	return severalLabels && s.w.Job.KeepsTorn && s.begun > s.sent.Out && wait.Closed(s.w.Discard) && s.stopping() && time.Since(s.stopped) >= finishTime
-}
-
-// prints returns how many print commands the connection's tracker has seen.
-func (c *connection) prints() (n int) {
-	if c.tracker != nil {
-		n, _, _ = c.tracker.Prints()
-	}
-	return n
-}
-
-// cancelIsDelayed reports whether such labels wait in the system's buffer for a network printer.
-func (s *sending) cancelIsDelayed() bool {
-	return s.d.socket && s.progress.inFlight > lastChunkSize && s.cancelIsDue()
-}
-
 // expectsBoundary reports whether an abandoned document continues into its next chunk, to finish a receipt or a page of PCL.
 // It limits the unwanted bytes, because a document may have no form feeds.
 func (s *sending) expectsBoundary(unwanted int64) bool {

@@ -79,7 +79,7 @@ func (d *Device) waitsForEOF() bool {
 	return d.o.waitEOF && d.socket || d.crashResets && !d.o.noWaitEOF
 }
 
-// awaitsClose reports whether the whole job was sent, and has to wait for that close.
+// awaitsClose reports whether a fully sent job must wait for the printer to close the connection.
 func (s *sending) awaitsClose() bool {
 	return s.jobSent && s.d.waitsForEOF() && (s.exposure.applies || s.d.crashResets)
 }

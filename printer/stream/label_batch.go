@@ -10,7 +10,6 @@ import (
 	"printq/internal/wait"
 	"printq/printer/device"
 	"printq/printer/internal/motion"
-	"printq/printer/internal/unsent"
 	"printq/printer/internal/witness"
 	"printq/printer/zpl"
 	"printq/queue"
@@ -212,28 +211,4 @@ func (d *drain) stoppedAt(counted, size int) bool {
 	least := size - d.last.Labels
 	oneBatch := !d.mixed && d.first > 0 && d.first <= size
 	return d.canceled && !d.faulted && oneBatch && least <= counted && counted <= least+fewLabels
-}
-
-// cutShort gives up a long document of which a part was sent. A label printer would print all that it has received.
-func (s *sending) cutShort() error {
-	if !s.dropsLabels() || !wait.Closed(s.w.Discard) {
-		return errStopped
-	}
-	write := s.writeCommands
-	if s.discarded = true; s.w.Job.KeepsTorn && !s.oneSheet() { // the zeros count as progress, so that the cancel reaches earlier labels
-		s.at, write = nil, func(p []byte) error { return s.writeBlocking(s.begun, p) }
-	}
-	err := write(append(s.endLabel(s.begun), s.d.o.cancelCommand()...))
-	if errors.Is(err, errStopped) && s.cancelIsDue() {
-		return unsent.ErrLabelsDropped
-	}
-	for err == nil && s.unsent() {
-		err = cmp.Or(wait.Sleep(s.ctx, settleInterval), s.check())
-	}
-	if err == nil && s.severalPrints && s.w.Job.KeepsTorn && !s.d.o.HostStatus {
-		if _, err := s.monitor.backlog(s.ctx); errors.As(err, new(silenceError)) { // the printer has not read the command
-			return unsent.ErrLabelsDropped
-		}
-	}
-	return cmp.Or(err, errStopped)
 }

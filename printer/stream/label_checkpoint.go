@@ -37,7 +37,7 @@ const largeLabelTime = 200 * time.Millisecond
 
 var printLine = regexp.MustCompile(`(?i)^PRINT [^\r\n]*\r?\n$`)
 
-// beforePrint takes the next line of the unit, and reports whether it is a print command, and not binary data or part of a program.
+// beforePrint consumes the next line, and reports whether it is a print command. Lines inside images and programs do not count.
 func (c *checkpoints) beforePrint(line []byte) bool {
 	before, labels, _ := c.tracker.Prints()
 	c.labels = labels

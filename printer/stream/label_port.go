@@ -25,7 +25,7 @@ type portWatch struct {
 	pauses    pauses                 // in the transfer of the first label
 }
 
-// pauses measures for how long a port takes no data. A slow port with a large buffer pauses regularly, so only a pause that
+// pauses records the periods in which a port accepts no data. A slow port with a large buffer pauses regularly, so only a pause that
 // stands out suggests a restart.
 type pauses struct {
 	checked                  time.Time

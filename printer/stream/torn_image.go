@@ -22,8 +22,8 @@ const (
 	paddingBlock = 2 << 10
 	// paddingBacklog limits how much padding is still on its way when the printer answers.
 	paddingBacklog = 4 * paddingBlock
-	// paddingTime is for how long padding counts as progress, because a port may take any amount while its printer is off.
-	// It is also the pause before padding that has not helped is repeated.
+	// paddingTime limits how long padding counts as progress, because a port may accept data while its printer is off.
+	// Unsuccessful padding is retried after the same interval.
 	paddingTime = time.Minute
 )
 
@@ -52,16 +52,6 @@ func withPadding[T any](ctx context.Context, d *Device, tornBytes int64, ask fun
 		d.padding = padding{}
 	}
 	return result, err
-}
-
-// cancelFirst sends an owed cancel command together with the padding. Canceled labels would print while a first query times out.
-func (d *Device) cancelFirst(ctx context.Context, o device.Opening) {
-	zeros, query := d.paddingFor(tornBytes(o))
-	if zeros > 0 && d.labels.cancelOwed && wait.Closed(o.Discard) && d.padding.began.IsZero() && !d.mayHoldOthersLabels() {
-		d.labels.drain.canceled = true
-		d.padUntilAnswer(ctx, zeros, d.o.cancelCommand()+query)
-		d.padding.bytes = 0 // the printer may still be reading the old connection, so withPadding must not skip its own attempt
-	}
 }
 
 // paddingFor returns how many zeros complete a torn image, and a query that the printer answers afterwards.

@@ -13,7 +13,7 @@ const CrashResets = runtime.GOOS == "windows"
 // PacketsLost describes a connection on which the printer has room for data, but acknowledges none.
 const PacketsLost = "data does not reach the printer: if it is on and plugged in, the network drops packets, as with an MTU mismatch"
 
-// ErrLabelsDropped means that a connection has ended because the cancel command was stuck behind canceled labels.
+// ErrLabelsDropped means that printq ended a connection because the cancel command could not reach the printer.
 // The printer must be opened again, so that it also drops the labels that it has received.
 var ErrLabelsDropped = errors.New("printq ended the connection to stop the remaining labels")
 
