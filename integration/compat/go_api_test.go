@@ -82,6 +82,7 @@ var decided = []string{
 	"./printer.(*Core).CompareRefusals",
 	"./printer/document.(*LabelTracker).HasLabel",
 	"./printer/document.(*LabelTracker).Prints",
+	"./printer/document.LabelTracker.Stores",
 	"./queue.Work.KeepsTorn",
 	"./queue.Work.LabelBytes",
 	"./printer/device.Drawing.QL",

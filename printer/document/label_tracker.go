@@ -1,6 +1,10 @@
 package document
 
-import "printq/internal/device/language"
+import (
+	"regexp"
+
+	"printq/internal/device/language"
+)
 
 // maxPadding limits the zeros that complete binary data. Few label printers have more memory for a download.
 const maxPadding = 8 << 20
@@ -16,6 +20,8 @@ type LabelTracker struct {
 	Foreign bool
 	// Feeds, after Close, means that a command of ZPL may feed blank labels or print a report, which Batches leaves out. The caller may reset it.
 	Feeds bool
+	// Stores means that a command of ZPL or TSPL writes to flash memory. The printer may read nothing for seconds meanwhile.
+	Stores bool
 	// LineLabels, after Close, is the sum of the quantities in EPL or TSPL.
 	LineLabels int64
 	// LineInches, after Close, is the length of those of them whose size is given in TSPL.
@@ -45,9 +51,24 @@ func NewLabelTracker(format string) *LabelTracker {
 			t.NoReprint = noReprint(t.NoReprint, parameters)
 		default:
 			t.noteFeed(name)
+			t.Stores = t.Stores || zplStores(name, parameters)
 		}
 	}
+	t.lines.observe = func(line []byte) { t.Stores = t.Stores || tsplStores.Match(line) }
 	return t
+}
+
+var tsplStores = regexp.MustCompile(`(?i)^(?:DOWNLOAD +[FE] *,|KILL +[FE] *,|MOVE\s*$)`)
+
+// zplStores reports whether a command saves the settings, or stores or deletes an object on a drive other than the RAM, R:.
+func zplStores(command string, parameters []byte) bool {
+	switch command {
+	case "JU":
+		return len(parameters) > 0 && upper(parameters[0]) == 'S'
+	case "DB", "DE", "DF", "DG", "DS", "DT", "DU", "DY", "ID", "IS":
+		return len(parameters) > 1 && parameters[1] == ':' && upper(parameters[0]) != 'R'
+	}
+	return false
 }
 
 func (t *LabelTracker) noteFeed(command string) {
@@ -71,13 +92,13 @@ func (t *LabelTracker) Write(p []byte) (int, error) {
 // HasLabel reports whether a complete label has been written.
 func (t *LabelTracker) HasLabel() bool { return t.zpl.count > 0 || t.lines.anyPrint }
 
-// Prints returns how many print commands of EPL or TSPL have been written, and the sum of their quantities.
-// certain is false if the counts may be wrong, for example because the document stores a program or form.
-func (t *LabelTracker) Prints() (n int, labels int64, certain bool) {
+// Prints returns how many print commands of EPL or TSPL have been written.
+// certain is false if the count may be wrong, for example because the document stores a program or form.
+func (t *LabelTracker) Prints() (n int, certain bool) {
 	if t.lines == nil {
-		return 0, 0, false
+		return 0, false
 	}
-	return t.lines.prints, t.lines.labels, !t.lines.unknown
+	return t.lines.prints, !t.lines.unknown
 }
 
 // Close returns what ends the open command or format, and takes it as sent. That is nothing after a complete unit. An open

@@ -28,3 +28,24 @@ func TestLabelTrackerEndsOnlyWhatIsOpen(t *testing.T) {
 		}
 	}
 }
+
+func TestLabelTrackerNoticesFlashMemory(t *testing.T) {
+	for _, c := range []struct {
+		format, doc string
+		stores      bool
+	}{
+		{ZPL, "~DYE:A,B,G,2,1,xx^XA^FDa^XZ", true},
+		{ZPL, "^XA^DFe:A.ZPL^FS^XZ", true},
+		{ZPL, "^XA^JUS^XZ", true},
+		{ZPL, "^XA^JUR^XZ", false},
+		{ZPL, "~DGR:A.GRF,1,1,00^XA^XGE:B.GRF^FS^XZ^XA^IDA.GRF^FS^XZ", false},
+		{TSPL, "DOWNLOAD F,\"A.PCX\",2,xx\r\nPRINT 1\r\n", true},
+		{TSPL, "DOWNLOAD \"A.PCX\",2,xx\r\nMOVE\r\n", true},
+		{TSPL, "DOWNLOAD \"A.PCX\",8,\r\nMOVE\r\n\r\nPRINT 1\r\n", false},
+	} {
+		tracker := NewLabelTracker(c.format)
+		if tracker.Write([]byte(c.doc)); tracker.Stores != c.stores {
+			t.Errorf("%q: got %t", c.doc, tracker.Stores)
+		}
+	}
+}

@@ -29,6 +29,7 @@ type connection struct {
 	asked     bool   // the printer has to answer, in any dialect
 	writeOnly bool   // nothing can be read
 	atPort    bool   // conn is a USB, serial or parallel port
+	atUSB     bool   // conn is a USB printer port
 
 	monitor  monitor
 	laser    laser         // the monitor, if the printer answers PJL; else nil
@@ -64,7 +65,8 @@ type connection struct {
 func (d *Device) newConnection(conn Conn) *connection {
 	c := &connection{
 		conn: resumable(conn), closing: make(chan struct{}), news: make(chan struct{}, 1),
-		ended: make(chan struct{}), quit: make(chan struct{}), lastWrite: time.Now(), endTurn: func() {}, atPort: d.isPort(conn),
+		ended: make(chan struct{}), quit: make(chan struct{}), lastWrite: time.Now(), endTurn: func() {},
+		atPort: d.isPort(conn), atUSB: d.isUSB(conn),
 	}
 	c.monitor, c.asked = d.newMonitor(c), d.o.dialect() != nil
 	if w, ok := conn.(interface{ WriteOnly() bool }); ok && w.WriteOnly() {

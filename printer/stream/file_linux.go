@@ -13,6 +13,8 @@ const (
 	openFlags = unix.O_NOCTTY | unix.O_NONBLOCK
 	// lpGetStatus is LPGETSTATUS of linux/lp.h. The usblp driver supports it, too.
 	lpGetStatus = 0x060b
+	// usbMajor is the major number of USB character devices, including those of usblp. USB serial adapters have other numbers.
+	usbMajor = 180
 )
 
 // The status lines of a parallel port, as LPGETSTATUS returns them.
@@ -48,6 +50,13 @@ func (f *file) pending() (n int, err error) {
 		return nil
 	})
 	return n, err
+}
+
+// isUSB reports whether the file is a USB printer, such as /dev/usb/lp0.
+func (f *file) isUSB() bool {
+	var stat unix.Stat_t
+	err := control(f.File, func(fd int) error { return unix.Fstat(fd, &stat) })
+	return err == nil && stat.Mode&unix.S_IFMT == unix.S_IFCHR && unix.Major(uint64(stat.Rdev)) == usbMajor
 }
 
 // pollOut returns the events of a descriptor that is written to. It does not wait.

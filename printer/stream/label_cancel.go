@@ -28,7 +28,7 @@ func (s *sending) cancelIsDue() bool {
 // prints returns how many print commands the connection's tracker has seen.
 func (c *connection) prints() (n int) {
 	if c.tracker != nil {
-		n, _, _ = c.tracker.Prints()
+		n, _ = c.tracker.Prints()
 	}
 	return n
 }

@@ -7,13 +7,14 @@ import (
 	"printq/printer/internal/risk"
 )
 
-// A port stays open while its printer restarts. Without a label count, only the printer's silence shows a power failure, and a
+// A serial or parallel port stays open while its printer restarts. Without a label count, only the printer's silence shows a power failure, and a
 // sleeping computer misses even that. Labels are in doubt if the printer is empty afterwards. Otherwise the job gets a warning.
+// A USB printer disconnects when it loses power. A USB port may also be an adapter, so long silences count there too.
 
 // restartTime is less than a label printer is assumed to need to lose power and start again.
 const restartTime = 1500 * time.Millisecond
 
-// A portWatch holds the signs of such a power failure during a call of Send.
+// A portWatch holds the signs of such a power failure since the printer was last ready for labels.
 type portWatch struct {
 	woke       time.Time // when this computer last woke up
 	withLabels bool      // the printer had labels during that sleep
@@ -23,6 +24,8 @@ type portWatch struct {
 	lastWrite int64                  // where the latest write began
 	firstEnd  int64                  // where the first label ends, in bytes written; 0: it is not written yet
 	pauses    pauses                 // in the transfer of the first label
+
+	labelArrived bool // the unit is sent one label at a time, and the printer has the current label
 }
 
 // pauses records the periods in which a port accepts no data. A slow port with a large buffer pauses regularly, so only a pause that
@@ -48,6 +51,9 @@ func (p *pauses) suggestRestart() bool {
 	return p.longest >= restartTime && p.longest-p.second >= restartTime/2
 }
 
+// hidesRestarts reports whether the connection is certain to survive a restart of the printer.
+func (c *connection) hidesRestarts() bool { return c.atPort && !c.atUSB }
+
 // hasLabelsAtPort reports whether labels are in a printer at a port that reports its state, but not a count.
 func (s *sending) hasLabelsAtPort() bool {
 	return s.atPort && s.tracker != nil && s.asked && !s.d.countsLabels() && s.begun > s.sent.Out
@@ -72,7 +78,9 @@ func (s *sending) findFirstLabel(p []byte) {
 		return
 	}
 	if x.lastWrite = s.written - int64(len(p)); x.first == nil {
-		x.first, s.d.labels.portTransfer = document.NewLabelTracker(s.w.Job.Format), time.Now()
+		if x.first = document.NewLabelTracker(s.w.Job.Format); s.hidesRestarts() {
+			s.d.labels.portTransfer = time.Now()
+		}
 	}
 	for ; len(p) > 0 && x.firstEnd == 0; p = p[1:] {
 		if _, _ = x.first.Write(p[:1]); x.first.HasLabel() {
@@ -96,18 +104,26 @@ func (s *sending) noteSilentPort() {
 		return
 	}
 	p, x, first := &s.progress, &s.portWatch, s.awaitsFirstLabel()
-	onlyFirst := x.firstEnd == 0 || s.written-x.firstEnd < maxFraming // a USB transfer can stay pending while its first labels print
-	x.pauses.note(s.written-int64(p.inFlight), first && onlyFirst && s.backedUp())
-	x.inTransfer = x.inTransfer || !first && x.pauses.suggestRestart()
-	if oneUnit := s.begun == s.w.From+1 && len(s.ahead) == 0; oneUnit && s.monitor.silentWithLabels() >= restartTime {
-		s.d.labels.seemedOff = true
+	if s.hidesRestarts() {
+		s.noteShortSilence(first)
 	}
-	if p.reason != timedOut {
-		return
-	}
-	if p.inactive() >= stallTime || s.acknowledged == s.begun && time.Since(p.advanced) >= stallTime {
+	arrived := s.acknowledged == s.begun || x.labelArrived
+	if p.reason == timedOut && (p.inactive() >= stallTime || arrived && time.Since(p.advanced) >= stallTime) {
 		s.d.labels.seemedOff, s.risk = true, risk.Unwatched
 		x.inTransfer = x.inTransfer || first
+	}
+}
+
+// noteShortSilence notices a restart that takes less than stallTime. first is the result of awaitsFirstLabel.
+func (s *sending) noteShortSilence(first bool) {
+	x := &s.portWatch
+	onlyFirst := x.firstEnd == 0 || s.written-x.firstEnd < maxFraming // a transfer can stay pending while its first labels print
+	x.pauses.note(s.written-int64(s.progress.inFlight), first && onlyFirst && s.backedUp())
+	if !first && x.pauses.suggestRestart() && !x.first.Stores {
+		x.inTransfer = true
+	}
+	if oneUnit := s.begun == s.w.From+1 && len(s.ahead) == 0; oneUnit && s.monitor.silentWithLabels() >= restartTime {
+		s.d.labels.seemedOff = true
 	}
 }
 
@@ -137,13 +153,14 @@ func (d *Device) neverShown(idle idleness, labels int64) bool {
 
 // noteShown applies neverShown after an answer, and learns whether the printer shows a single label.
 func (p *stateWatcher) noteShown() {
-	if p.c.tracker == nil || !p.c.atPort {
+	t := p.tracker()
+	if t == nil || !p.c.hidesRestarts() {
 		return
 	}
-	if _, _, certain := p.c.tracker.Prints(); !certain || p.status.Waiting { // no label may be due, or one is waiting to be taken
+	if _, certain := t.Prints(); !certain || p.status.Waiting { // no label may be due, or one is waiting to be taken
 		p.d.labels.portTransfer = time.Time{}
 	}
-	labels := p.c.tracker.LineLabels - p.labelsBefore
+	labels, _ := p.sentLabels()
 	p.d.labels.showsOneLabel = p.d.labels.showsOneLabel || labels == 1 && p.status.Busy
 	if !p.lost && p.d.neverShown(p.idle, labels) {
 		p.lost, p.wiped = true, true

@@ -53,9 +53,8 @@ type labelState struct {
 	presented     time.Time     // since when a label waits to be taken; zero: none does
 	peeled        time.Time     // when ~HS last showed peel-off mode
 	seemedOff     bool          // since its last answer; see label_port.go
-	portTransfer  time.Time     // when the last window of uncounted labels began to go to a port; zero: neverShown does not apply
+	portTransfer  time.Time     // when the latest uncounted labels began to go to a serial or parallel port; zero: neverShown does not apply
 	cancelOwed    bool          // a reset has cut off canceled labels, and the printer may have some that it does not show yet
-	answersBusy   bool          // a stateWatcher has had an answer while the printer was printing
 	showsOneLabel bool          // its status has shown a single label while it printed
 	omitsCurrent  bool          // ~HS does not count the format that is printing among the buffered ones
 }

@@ -197,11 +197,7 @@ func (p *stateWatcher) vanished(now dialect.State) bool {
 	if now.Busy || now.Stopped() || before.Waiting {
 		return false
 	}
-	var labels int64
-	var inches float64
-	if p.c.tracker != nil {
-		labels, inches = p.c.tracker.LineLabels-p.labelsBefore, p.c.tracker.LineInches-p.inchesBefore
-	}
+	labels, inches := p.sentLabels()
 	took := time.Since(p.began)
 	ran := (took - p.stood).Seconds() + showTime.Seconds() // it may finish a label while it says that it has stopped
 	early := before.Busy && took >= showTime && (labels > topPace*int64(1+took/maxInterval) || labels > 1 && inches > topSpeed*ran)

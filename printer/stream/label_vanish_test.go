@@ -280,12 +280,16 @@ func (p *stallingPort) Write(b []byte) (int, error) {
 func TestRestartAtAPort(t *testing.T) {
 	const label, slowLabel = "^XA^FDa#b^FS^XZ\n", "^XA^FDa#b#c#d^FS^XZ\n"
 	for name, c := range map[string]struct {
-		data           string
-		pause, silence time.Duration // in the transfer, and before the label has gone
-		ignored, doubt bool
+		data                string
+		pause, silence      time.Duration // in the transfer, and before the label has gone
+		usb, ignored, doubt bool
 	}{
 		"long stall":              {data: label, pause: 20 * time.Second, doubt: true},
 		"short stall":             {data: label, pause: 2 * time.Second, doubt: true},
+		"short stall on USB":      {data: label, pause: 2 * time.Second, usb: true},
+		"long stall on USB":       {data: label, pause: 20 * time.Second, usb: true, doubt: true},
+		"storing in flash memory": {data: "~DGE:A.GRF,1,1,00\n" + label, pause: 2 * time.Second},
+		"storing in RAM":          {data: "~DGR:A.GRF,1,1,00\n" + label, pause: 2 * time.Second, doubt: true},
 		"too short for a restart": {data: label, pause: time.Second},
 		"slow port":               {data: slowLabel, pause: 2 * time.Second},
 		"label never shown":       {data: slowLabel, pause: time.Second, ignored: true, doubt: true},
@@ -302,7 +306,7 @@ func TestRestartAtAPort(t *testing.T) {
 			}
 			_, err := d.Ready(t.Context(), job)
 			must(t, err)
-			d.conn.atPort, d.labels.showsOneLabel = true, true
+			d.conn.atPort, d.conn.atUSB, d.labels.showsOneLabel = true, c.usb, true
 			p.set(func() {
 				p.onAsk = func(p *fakeLabelPrinter) {
 					if p.status.Labels = 0; p.labels > 0 && p.asked < 20 && !c.ignored && !printed {

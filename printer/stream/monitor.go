@@ -67,8 +67,8 @@ type monitor interface {
 	beforeUnit(head []byte) (commands []byte, used int)
 	// withQuery is given all bytes of a unit before they are written, and returns them. It may insert a query into the last part.
 	withQuery(number int, part []byte, last bool) []byte
-	// writePart writes a part of a unit. It may pause to ask the printer.
-	writePart(s *sending, number int, part []byte) error
+	// writePart writes a part of a unit. It may wait for the printer between two labels.
+	writePart(s *sending, number int, part []byte, last bool) error
 	// afterUnit is called when all of a unit was written. It may ask the printer about that unit.
 	afterUnit(s *sending, number int) error
 	// warmsUp reports whether the printer may still be at its first page, and need neither read nor answer.

@@ -8,6 +8,7 @@ import (
 
 	"printq/internal/device/dialect"
 	"printq/internal/device/language"
+	"printq/internal/device/winpath"
 	"printq/internal/wait"
 	"printq/printer/device"
 	"printq/printer/document"
@@ -31,6 +32,11 @@ const (
 func (d *Device) isPort(conn Conn) bool {
 	f, ok := conn.(*file)
 	return ok && !f.plain && !f.fifo && f.Name() != os.DevNull || d.sharesPort()
+}
+
+func (d *Device) isUSB(conn Conn) bool {
+	f, ok := conn.(*file)
+	return ok && f.isUSB() || d.sharesPort() && winpath.IsUSB(d.port.path)
 }
 
 // checkReset returns an error if only a person can clear the rest of an earlier job from the printer.

@@ -284,11 +284,16 @@ func (s *sending) stopping() bool {
 
 // awaitOut waits until all that was sent is out, or the job makes way for the next one.
 func (s *sending) awaitOut() error {
+	return s.pollUntil(func() bool { return s.sent.Out >= s.begun && len(s.ahead) == 0 })
+}
+
+// pollUntil asks the printer until done returns true, or the job makes way for the next one.
+func (s *sending) pollUntil(done func() bool) error {
 	timer := time.NewTimer(0)
 	defer timer.Stop()
 	ended, pass := s.ended, s.w.Pass
 	for pause := time.Millisecond; ; pause = min(2*pause, 250*time.Millisecond) {
-		if err := s.check(); s.sent.Out >= s.begun && len(s.ahead) == 0 {
+		if err := s.check(); done() {
 			return nil
 		} else if err != nil || s.makesWay() {
 			return err

@@ -11,6 +11,7 @@ import (
 	"printq/internal/device/ql"
 	"printq/internal/wait"
 	"printq/printer/device"
+	"printq/printer/document"
 	"printq/printer/internal/motion"
 	"printq/printer/internal/unsent"
 )
@@ -20,13 +21,13 @@ import (
 type stateWatcher struct {
 	*stateQuery
 	idle      idleness
-	checks    checkpoints
-	calledOff time.Time // when Window.Discard was seen closed; zero: it was not
+	file      *labelFile // nil unless the unit is sent one label at a time
+	calledOff time.Time  // when Window.Discard was seen closed; zero: it was not
 
-	began        time.Time     // the window
+	began        time.Time     // when the printer was last ready for labels
 	stood        time.Duration // since then, by its answers
 	heard        time.Time     // its last answer
-	labelsBefore int64         // that were sent before the window
+	labelsBefore int64         // that were sent before that
 	inchesBefore float64       // their length
 	lost         bool          // its labels have vanished
 	wiped        bool          // with lost: it may have restarted
@@ -83,12 +84,6 @@ func (p *stateWatcher) checkPrintable(ctx context.Context) error {
 }
 
 func (p *stateWatcher) receive(s dialect.State) {
-	if p.d.labels.answersBusy = p.d.labels.answersBusy || s.Busy; p.checks.asking {
-		p.checks.unanswered--
-		p.answer(s)
-		p.heard, p.d.labels.seemedOff = time.Now(), false
-		return
-	}
 	if w := p.atQL; w != nil && w.begun > w.sent.Out {
 		p.loss = cmp.Or(p.loss, p.lossAtQL(s))
 		if s.Busy && p.started.IsZero() {
@@ -114,9 +109,8 @@ func (p *stateWatcher) awaitReady(s *sending) error {
 			if err == nil {
 				p.d.noteEmpty()
 			}
-			if p.idle, p.lost, p.stood = (idleness{}), false, 0; s.tracker != nil {
-				p.began, p.labelsBefore, p.inchesBefore = time.Now(), s.tracker.LineLabels, s.tracker.LineInches
-			}
+			p.file = s.newLabelFile()
+			p.beginLabels()
 			if p.d.o.asksQL() {
 				p.atQL, p.started, s.ql = s, time.Time{}, &ql.Scanner{Loaded: p.d.o.override(p.status.QL).Roll}
 			}
@@ -126,6 +120,30 @@ func (p *stateWatcher) awaitReady(s *sending) error {
 			return err
 		}
 	}
+}
+
+// beginLabels is called when the printer has nothing left to print.
+func (p *stateWatcher) beginLabels() {
+	p.idle, p.lost, p.stood = idleness{}, false, 0
+	if t := p.tracker(); t != nil {
+		p.began, p.labelsBefore, p.inchesBefore = time.Now(), t.LineLabels, t.LineInches
+	}
+}
+
+// tracker returns the tracker that has counted the labels sent so far, or nil.
+func (p *stateWatcher) tracker() *document.LabelTracker {
+	if p.file != nil {
+		return p.file.tracker
+	}
+	return p.c.tracker
+}
+
+// sentLabels returns the number and length of the labels that were sent since beginLabels.
+func (p *stateWatcher) sentLabels() (labels int64, inches float64) {
+	if t := p.tracker(); t != nil {
+		return t.LineLabels - p.labelsBefore, t.LineInches - p.inchesBefore
+	}
+	return 0, 0
 }
 
 // afterUnit keeps the next unit of the window from a printer that has stopped.
@@ -156,7 +174,7 @@ func (p *stateWatcher) out(s *sending) int {
 }
 
 func (p *stateWatcher) poll(s *sending) error {
-	if p.status.Busy && p.answered() && s.tracker != nil && int64(time.Since(s.progress.advanced)/labelTime) < s.tracker.LineLabels {
+	if t := p.tracker(); p.status.Busy && p.answered() && t != nil && int64(time.Since(s.progress.advanced)/labelTime) < t.LineLabels {
 		motion.Note(s.ctx)
 	}
 	if p.calledOff.IsZero() && wait.Closed(s.w.Discard) && s.dropsLabels() {

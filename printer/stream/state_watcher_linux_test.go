@@ -26,6 +26,7 @@ var longLabel = "CLS\r\n" + strings.Repeat("REM "+strings.Repeat("x", 200)+"\r\n
 type slowLabelPrinter struct {
 	full, ignores, hurries, canceled atomic.Bool
 	labels                           atomic.Int32
+	onLine                           func(line string, busy bool)       // may be nil; called for each line and query
 	afterLabel                       func(n int32) (busy time.Duration) // may be nil
 	state                            func() string                      // may be nil; a result that is not empty replaces the usual answer
 }
@@ -60,6 +61,9 @@ func (p *slowLabelPrinter) serve(conn net.Conn) {
 		case !p.hurries.Load():
 			time.Sleep(time.Second / 20)
 		}
+		if p.onLine != nil {
+			p.onLine(line, time.Now().Before(busyUntil))
+		}
 		line = ""
 	}
 }
@@ -74,7 +78,11 @@ func (p *slowLabelPrinter) atPort() *Device {
 
 // sendLongLabels sends one document. It is canceled after the given time, unless that is 0.
 func sendLongLabels(t *testing.T, d *Device, labels int, cancelAfter time.Duration) (device.Sent, error) {
-	w, stop := documentWindow(document.TSPL, strings.Repeat(longLabel, labels)), make(chan struct{})
+	return sendLabelFile(t, d, strings.Repeat(longLabel, labels), cancelAfter, false)
+}
+
+func sendLabelFile(t *testing.T, d *Device, data string, cancelAfter time.Duration, usb bool) (device.Sent, error) {
+	w, stop := documentWindow(document.TSPL, data), make(chan struct{})
 	w.Job.Pages, w.Job.KeepsTorn, w.Stop, w.Discard = 0, true, stop, stop
 	w.Waits, w.Holding = func(string, string) {}, func() bool { return d.socket } // a hold must act like a cancel
 	if next := w.Next; cancelAfter > 0 {
@@ -85,7 +93,7 @@ func sendLongLabels(t *testing.T, d *Device, labels int, cancelAfter time.Durati
 	}
 	_, err := d.Ready(t.Context(), w.Job)
 	must(t, err)
-	d.conn.atPort = !d.socket
+	d.conn.atPort, d.conn.atUSB = !d.socket, usb
 	return d.Send(t.Context(), w)
 }
 
@@ -102,127 +110,16 @@ func TestLabelThatIsNeverShown(t *testing.T) {
 	})
 }
 
-func TestPauseInAFileOfLabels(t *testing.T) {
-	for name, c := range map[string]struct {
-		pause, busy time.Duration // after the third label
-		labels      int32
-	}{
-		"restart":     {2 * time.Second, 0, 3},
-		"full memory": {20 * time.Second, 5 * time.Second, 6},
-		"slow line":   {0, 0, 6},
-	} {
-		synctest.Test(t, func(t *testing.T) {
-			p := &slowLabelPrinter{afterLabel: func(n int32) time.Duration {
-				if n == 2 { // a full memory must not hide what follows
-					time.Sleep(20 * time.Second)
-				}
-				if n != 3 {
-					return 3 * time.Second
-				}
-				time.Sleep(c.pause)
-				return c.busy
-			}}
-			if sent, err := sendLongLabels(t, p.atPort(), 6, 0); p.labels.Load() != c.labels || sent.Unclear != (c.labels < 6) {
-				t.Errorf("%s: got %d labels: %+v, %v", name, p.labels.Load(), sent, err)
-			}
-		})
-	}
-}
-
-func TestAnswersAroundAPrintCommand(t *testing.T) {
-	const idle, busy, empty, restart = "@@@@", "P@@@", "E@@A", "restart"
-	for name, c := range map[string]struct {
-		answers []string // after the second label
-		doubt   bool
-	}{
-		"lost query":                 {[]string{busy, busy, "?", idle}, true},
-		"new roll":                   {[]string{empty, empty, empty, busy}, false},
-		"cleared at the panel":       {[]string{empty, empty, empty, idle}, true},
-		"restart before the command": {[]string{busy, restart}, true},
-	} {
+func TestCancelOvertakesLabelsAtAPort(t *testing.T) {
+	for _, usb := range []bool{false, true} {
 		synctest.Test(t, func(t *testing.T) {
 			p := new(slowLabelPrinter)
-			p.state = func() (state string) {
-				if p.labels.Load() >= 2 && len(c.answers) > 0 {
-					state, c.answers = c.answers[0], c.answers[1:]
-				}
-				if state == restart {
-					time.Sleep(4 * time.Second)
-					return idle
-				}
-				return state
-			}
-			if sent, err := sendLongLabels(t, p.atPort(), 5, 0); sent.Unclear != c.doubt {
-				t.Errorf("%s: got %+v, %v", name, sent, err)
+			sent, err := sendLabelFile(t, p.atPort(), strings.Repeat(longLabel, 20), 2500*time.Millisecond, usb)
+			if time.Sleep(time.Second); !sent.Unclear || p.labels.Load() != 1 || !p.canceled.Load() {
+				t.Errorf("USB %t: got %d labels: %+v, %v", usb, p.labels.Load(), sent, err)
 			}
 		})
 	}
-}
-
-func TestRestartInsideABatch(t *testing.T) {
-	for _, c := range []struct {
-		at      int // the query that is answered late; the fifth is the first one during the batch
-		silence time.Duration
-		doubt   bool
-	}{{20, 0, false}, {20, 4500 * time.Millisecond, true}, {5, 2 * time.Second, true}, {5, 4500 * time.Millisecond, false}} {
-		synctest.Test(t, func(t *testing.T) {
-			answers := 0
-			p := &slowLabelPrinter{state: func() string {
-				if answers++; answers > 4 && answers < c.at {
-					return "P@@@"
-				} else if answers == c.at {
-					time.Sleep(c.silence)
-				}
-				return ""
-			}}
-			d, w := p.atPort(), documentWindow(document.TSPL, strings.Replace(longLabel, "PRINT 1", "PRINT 20", 1)+longLabel)
-			w.Job.KeepsTorn = true
-			_, err := d.Ready(t.Context(), w.Job)
-			must(t, err)
-			d.conn.atPort = true
-			if sent, err := d.Send(t.Context(), w); sent.Unclear != c.doubt || (p.labels.Load() == 0) != c.doubt {
-				t.Errorf("%+v: got %+v, %v", c, sent, err)
-			}
-		})
-	}
-}
-
-func TestPrintingExplainsAPause(t *testing.T) {
-	for name, c := range map[string]struct {
-		checkpoints
-		late bool
-	}{
-		"first label":         {checkpoints{labels: 1}, false},
-		"batch":               {checkpoints{labels: 12, pending: 1}, false},
-		"label like the last": {checkpoints{labels: 1, pending: 1}, true},
-		"printer reads ahead": {checkpoints{labels: 12, pending: 1, busy: true}, true},
-	} {
-		synctest.Test(t, func(t *testing.T) {
-			c.passed, c.took, c.size = time.Now().Add(-4*time.Second), time.Second, 8000
-			if got := c.checkpoints.late(8000); got != c.late {
-				t.Errorf("%s: got %t", name, got)
-			}
-		})
-	}
-}
-
-func TestNoQueryInsideDataOrPrograms(t *testing.T) {
-	c := checkpoints{tracker: document.NewLabelTracker(document.TSPL)}
-	for i, line := range []string{"BITMAP 0,0,1,10,0,\n", "PRINT 1\r\n", "\r\n", "PRINT 1\r\n", "DOWNLOAD \"A.BAS\"\r\n", "PRINT 1\r\n"} {
-		if got := c.beforePrint([]byte(line)); got != (i == 3) {
-			t.Errorf("line %d: got %t", i+1, got)
-		}
-	}
-}
-
-func TestCancelOvertakesLabelsAtAPort(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
-		p := new(slowLabelPrinter)
-		sent, err := sendLongLabels(t, p.atPort(), 20, 2500*time.Millisecond)
-		if time.Sleep(time.Second); !sent.Unclear || p.labels.Load() != 1 || !p.canceled.Load() {
-			t.Errorf("got %d labels: %+v, %v", p.labels.Load(), sent, err)
-		}
-	})
 }
 
 func TestCancelReachesAFullPrinterLater(t *testing.T) {

@@ -86,7 +86,7 @@ func (s *sending) writeLast(number int, header, body []byte) error {
 	data := s.monitor.withQuery(number, slices.Concat(header, s.track(body), s.trailer(number)), true)
 	s.partial = true
 	end := s.written - s.inserted + int64(len(data))
-	err := s.writeData(number, data)
+	err := s.writeData(number, data, true)
 	s.partial = s.written-s.inserted < end // an error may come after the last byte
 	if err != nil && s.begun == s.w.From {
 		s.job.end = nil // the printer has not entered the language, and would print this as text
@@ -131,7 +131,7 @@ func (s *sending) sendChunks(number int, piece device.Piece) error {
 			}
 			chunk := s.track(buffer[:n])
 			s.severalPrints = s.prints() > s.printsBefore // more data follows
-			if err := s.writeData(number, s.monitor.withQuery(number, chunk, false)); err != nil {
+			if err := s.writeData(number, s.monitor.withQuery(number, chunk, false), false); err != nil {
 				return err
 			}
 			if !s.stopping() {
@@ -194,10 +194,10 @@ func (s *sending) trailer(number int) []byte {
 	return append(after, s.job.eject(number == s.w.Job.Total() || jobPerUnit(s.w.Job))...)
 }
 
-func (s *sending) writeData(number int, p []byte) error {
+func (s *sending) writeData(number int, p []byte, last bool) error {
 	s.severalPrints = s.severalPrints || s.prints()-s.printsBefore > 1
 	s.guardDelivery()
-	return s.monitor.writePart(s, number, p)
+	return s.monitor.writePart(s, number, p, last)
 }
 
 func (s *sending) writeCommands(p []byte) error { return s.writeBlocking(0, p) }
