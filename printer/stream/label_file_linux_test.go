@@ -1,6 +1,7 @@
 package stream
 
 import (
+	"context"
 	"slices"
 	"strings"
 	"testing"
@@ -66,7 +67,7 @@ func TestOnlyASerialLineWaitsBetweenLabels(t *testing.T) {
 }
 
 func TestPrinterThatReadsNothingWhileItPrints(t *testing.T) {
-	for third, want := range map[time.Duration]int32{3 * time.Second: 6, 9 * time.Second: 3} {
+	for third, want := range map[time.Duration]int32{2500 * time.Millisecond: 6, 4 * time.Second: 3, 9 * time.Second: 3} {
 		synctest.Test(t, func(t *testing.T) {
 			p := &slowLabelPrinter{afterLabel: func(n int32) time.Duration {
 				time.Sleep(map[bool]time.Duration{true: third, false: 2 * time.Second}[n == 3])
@@ -116,6 +117,67 @@ func TestAccidentsInAFileOfLabels(t *testing.T) {
 			want := map[bool]int32{true: 3, false: 6}[c.doubt] // no label may follow a gap
 			if sent, err := sendLongLabels(t, p.atPort(), 6, 0); sent.Unclear != c.doubt || p.labels.Load() != want {
 				t.Errorf("%s: got %d labels: %+v, %v", name, p.labels.Load(), sent, err)
+			}
+		})
+	}
+}
+
+// A bufferedPort accepts all data at once, like a serial adapter that hides its queue.
+type bufferedPort struct {
+	Conn
+	queue chan []byte
+}
+
+func (p bufferedPort) SetWriteDeadline(time.Time) error { return nil }
+
+func (p bufferedPort) Write(data []byte) (int, error) {
+	p.queue <- slices.Clone(data)
+	return len(data), nil
+}
+
+func (p bufferedPort) Close() error {
+	close(p.queue)
+	return p.Conn.Close()
+}
+
+func TestRestartBehindABuffer(t *testing.T) {
+	const short, long = "CLS\r\nPRINT 1\r\n", "CLS\r\nREM\r\nREM\r\nREM\r\nREM\r\nREM\r\nREM\r\nPRINT 1\r\n"
+	for name, c := range map[string]struct {
+		jobs  []string
+		stall time.Duration // in the transfer of the third label
+		doubt bool
+	}{
+		"in a file":         {[]string{strings.Repeat(longLabel, 5)}, 2 * time.Second, true},
+		"in the third job":  {[]string{longLabel, longLabel, longLabel}, 2 * time.Second, true},
+		"short delay":       {[]string{strings.Repeat(longLabel, 3)}, time.Second / 2, false},
+		"much larger label": {[]string{short + short + long}, 2 * time.Second, false},
+	} {
+		synctest.Test(t, func(t *testing.T) {
+			p := new(slowLabelPrinter)
+			p.onLine = func(line string, _ bool) {
+				if p.labels.Load() == 2 && line == "CLS\r\n" {
+					time.Sleep(c.stall)
+				}
+			}
+			d := p.atPort()
+			dial := d.dial
+			d.dial = func(ctx context.Context) (Conn, error) {
+				conn, err := dial(ctx)
+				port := bufferedPort{conn, make(chan []byte, 100)}
+				go func() {
+					for data := range port.queue {
+						conn.Write(data)
+					}
+				}()
+				return port, err
+			}
+			for i, job := range c.jobs {
+				if sent, err := sendLabelFile(t, d, job, 0, false); sent.Unclear != (c.doubt && i == len(c.jobs)-1) {
+					t.Errorf("%s, job %d: got %+v, %v", name, i+1, sent, err)
+				}
+			}
+			if got := p.labels.Load(); got != 3 {
+				t.Errorf("%s: got %d labels", name, got)
 			}
 		})
 	}

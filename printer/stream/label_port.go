@@ -1,6 +1,7 @@
 package stream
 
 import (
+	"cmp"
 	"time"
 
 	"printq/printer/document"
@@ -20,12 +21,13 @@ type portWatch struct {
 	withLabels bool      // the printer had labels during that sleep
 	inTransfer bool      // a sleep or an unexplained stall interrupted a transfer, so a label may print without its image
 
-	first     *document.LabelTracker // follows the written bytes up to firstEnd
-	lastWrite int64                  // where the latest write began
-	firstEnd  int64                  // where the first label ends, in bytes written; 0: it is not written yet
-	pauses    pauses                 // in the transfer of the first label
+	first            *document.LabelTracker // follows the written bytes up to firstEnd
+	start, lastWrite int64                  // where the first write and the latest write began
+	firstEnd         int64                  // where the first label ends, in bytes written; 0: it is not written yet
+	pauses           pauses                 // in the transfer of the first label
 
 	labelArrived bool // the unit is sent one label at a time, and the printer has the current label
+	timed        bool // noteDelay has seen the first answer after the label
 }
 
 // pauses records the periods in which a port accepts no data. A slow port with a large buffer pauses regularly, so only a pause that
@@ -34,13 +36,15 @@ type pauses struct {
 	checked                  time.Time
 	arrived                  int64 // bytes
 	current, longest, second time.Duration
+	elapsed                  time.Duration // the whole time so far, in which this process was running
 }
 
 // note takes the number of bytes that have arrived, and whether more are waiting.
 func (p *pauses) note(arrived int64, waiting bool) {
 	const maxStep = 3 * writeSlice // beyond that, this process has paused, and not the port
-	if waiting && arrived <= p.arrived {
-		p.current += min(time.Since(p.checked), maxStep)
+	step := min(time.Since(cmp.Or(p.checked, time.Now())), maxStep)
+	if p.elapsed += step; waiting && arrived <= p.arrived {
+		p.current += step
 	} else {
 		p.current, p.longest, p.second = 0, max(p.longest, p.current), max(p.second, min(p.longest, p.current))
 	}
@@ -78,7 +82,7 @@ func (s *sending) findFirstLabel(p []byte) {
 		return
 	}
 	if x.lastWrite = s.written - int64(len(p)); x.first == nil {
-		if x.first = document.NewLabelTracker(s.w.Job.Format); s.hidesRestarts() {
+		if x.first, x.start = document.NewLabelTracker(s.w.Job.Format), x.lastWrite; s.hidesRestarts() {
 			s.d.labels.portTransfer = time.Now()
 		}
 	}
@@ -164,5 +168,40 @@ func (p *stateWatcher) noteShown() {
 	p.d.labels.showsOneLabel = p.d.labels.showsOneLabel || labels == 1 && p.status.Busy
 	if !p.lost && p.d.neverShown(p.idle, labels) {
 		p.lost, p.wiped = true, true
+	}
+}
+
+// A labelTransfer describes a label or batch, and how long the printer took to answer the query behind it.
+type labelTransfer struct {
+	bytes, labels int64
+	took          time.Duration
+}
+
+// lateAfter reports whether the answer came much later than it did for a comparable label.
+// If the printer is no longer busy at the answer, the time may include printing.
+func (t labelTransfer) lateAfter(before labelTransfer, busy bool) bool {
+	if t.bytes > 2*before.bytes || !busy && t.labels > before.labels {
+		return false
+	}
+	expected := time.Duration(float64(before.took) * max(1, float64(t.bytes)/float64(before.bytes)))
+	return t.took >= max(restartTime, expected+expected/10+time.Second)
+}
+
+// noteDelay notices a restart that an adapter's buffer has hidden. Unlike a Zebra, a TSPL printer then obeys the print command at
+// the end of the label, so it prints a blank label and looks busy as usual.
+func (p *stateWatcher) noteDelay(s *sending) {
+	x, last := &s.portWatch, &p.d.labels.lastTransfer
+	if x.timed || x.first == nil || !p.answered() || !s.hidesRestarts() {
+		return
+	}
+	x.timed = true
+	if _, certain := p.tracker().Prints(); !certain || x.first.Stores || p.status.Stopped() || p.d.window() != 1 {
+		return
+	}
+	labels, _ := p.sentLabels()
+	if now := (labelTransfer{s.written - x.start, labels, x.pauses.elapsed}); now.lateAfter(*last, p.status.Busy) {
+		p.lost, p.wiped, *last = true, true, labelTransfer{} // a label that is always slow causes only one doubt
+	} else if labels > 0 {
+		*last = now
 	}
 }

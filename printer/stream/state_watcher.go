@@ -177,6 +177,7 @@ func (p *stateWatcher) poll(s *sending) error {
 	if t := p.tracker(); p.status.Busy && p.answered() && t != nil && int64(time.Since(s.progress.advanced)/labelTime) < t.LineLabels {
 		motion.Note(s.ctx)
 	}
+	p.noteDelay(s)
 	if p.calledOff.IsZero() && wait.Closed(s.w.Discard) && s.dropsLabels() {
 		p.calledOff = time.Now()
 	}
