@@ -16,7 +16,7 @@ import (
 	"printq/integration/emulator"
 )
 
-// A serialLine is a pseudo-terminal with a receipt printer at its other end.
+// A serialLine is a pseudo-terminal with a printer at its other end.
 type serialLine struct {
 	*emulator.JetDirect
 	path     string
@@ -28,7 +28,13 @@ type serialLine struct {
 
 const noLimit = 1 << 40
 
+// newSerialLine returns a line to a receipt printer.
 func newSerialLine(t *testing.T) *serialLine {
+	t.Helper()
+	return newSerialLineTo(t, emulator.EpsonTMT88V)
+}
+
+func newSerialLineTo(t *testing.T, model emulator.Options) *serialLine {
 	t.Helper()
 	fd, err := unix.Open("/dev/ptmx", unix.O_RDWR|unix.O_NOCTTY|unix.O_NONBLOCK|unix.O_CLOEXEC, 0)
 	if err != nil {
@@ -36,7 +42,7 @@ func newSerialLine(t *testing.T) *serialLine {
 	}
 	terminal := os.NewFile(uintptr(fd), "terminal")
 	number, errNumber := unix.IoctlGetUint32(fd, unix.TIOCGPTN)
-	l := &serialLine{JetDirect: emulator.NewJetDirect(emulator.EpsonTMT88V), path: fmt.Sprint("/dev/pts/", number), terminal: terminal, fd: fd}
+	l := &serialLine{JetDirect: emulator.NewJetDirect(model), path: fmt.Sprint("/dev/pts/", number), terminal: terminal, fd: fd}
 	l.limit.Store(noLimit)
 	address, err := l.Start()
 	if err := errors.Join(err, errNumber, unix.IoctlSetPointerInt(fd, unix.TIOCSPTLCK, 0)); err != nil {

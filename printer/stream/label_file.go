@@ -2,47 +2,72 @@ package stream
 
 import (
 	"bytes"
+	"regexp"
 
 	"printq/internal/wait"
 	"printq/printer/document"
 )
 
 // On a serial line, a printer that restarts looks like one whose memory is full: it takes no data and answers no query.
-// So printq sends a TSPL file one label at a time, as it does with the pages of a job. The memory then never fills up with
-// later labels, and the signs of a restart in label_port.go apply to every label.
+// So printq sends TSPL one label at a time. For each label, it:
+//
+//  1. sends the label without its print command, and checks the transfer (see label_timing.go);
+//  2. sends the print command, and waits until the printer is idle again.
+//
+// The memory then never fills up with later labels, and the signs of a restart in label_port.go apply to every label.
+
+// A labelStage says what printq is waiting for while it sends one label at a time.
+type labelStage int
+
+const (
+	sendingLabel     labelStage = iota
+	checkingTransfer            // the label was written without its print command
+	labelArrived                // the printer has a whole label that is not the last of its unit
+)
 
 // A labelFile finds the boundaries between the labels of a unit.
 type labelFile struct {
 	tracker *document.LabelTracker // follows the unit up to the label that is being sent
-	prints  int                    // the print commands whose labels have printed
+	prints  int                    // the print commands before that label
 }
 
-// next consumes data up to the start of the next label. It reports whether a label ends there.
-// A print command inside an image or a program does not end a label.
-func (f *labelFile) next(data []byte) (n int, found bool) {
-	const lineEnds = "\r\n"
+var printCommand = regexp.MustCompile(`(?i)PRINT [\d ,]+[\r\n]$`)
+
+// next consumes the n bytes of data that belong to the current label, and reports whether another label may follow them.
+// command is the offset of the label's print command, or -1. A print command inside an image or a program does not count.
+func (f *labelFile) next(data []byte) (n, command int, ended bool) {
+	command = -1
 	for n < len(data) {
-		rest := data[n:]
-		if prints, certain := f.tracker.Prints(); certain && prints > f.prints && rest[0] != '\r' && rest[0] != '\n' {
-			f.prints = prints
-			return n, true
+		line := data[n:]
+		if f.hasPrint() && line[0] != '\r' && line[0] != '\n' {
+			f.prints++
+			return n, command, true
 		}
-		if end := bytes.IndexAny(rest, lineEnds); end >= 0 {
-			rest = rest[:end+1]
+		if end := bytes.IndexAny(line, "\r\n"); end >= 0 {
+			line = line[:end+1]
 		}
-		_, _ = f.tracker.Write(rest) // it never fails
-		n += len(rest)
+		if _, _ = f.tracker.Write(line); f.hasPrint() { // Write never fails
+			if at := printCommand.FindIndex(line); at != nil {
+				command = n + at[0]
+			}
+		}
+		n += len(line)
 	}
-	return n, false
+	return n, command, false
 }
 
-// newLabelFile returns nil if the labels of a unit are sent without waiting.
+// hasPrint reports whether the current label's print command has been consumed.
+func (f *labelFile) hasPrint() bool {
+	prints, certain := f.tracker.Prints()
+	return certain && prints > f.prints
+}
+
+// newLabelFile returns nil if labels are sent without waiting.
 func (s *sending) newLabelFile() *labelFile {
-	j := &s.w.Job
-	if !s.hidesRestarts() || !s.dropsLabels() || s.tracker == nil || j.Units != 1 || !j.KeepsTorn || s.d.window() != 1 {
+	if !s.hidesRestarts() || !s.dropsLabels() || s.tracker == nil || !s.w.Job.KeepsTorn || s.d.window() != 1 {
 		return nil
 	}
-	return &labelFile{tracker: document.NewLabelTracker(j.Format)}
+	return &labelFile{tracker: document.NewLabelTracker(s.w.Job.Format)}
 }
 
 func (basics) writePart(s *sending, number int, data []byte, _ bool) error {
@@ -54,43 +79,64 @@ func (p *stateWatcher) writePart(s *sending, number int, data []byte, last bool)
 		return s.writeBlocking(number, data)
 	}
 	for {
-		n, found := p.file.next(data)
-		if !found || last && p.file.prints == s.prints()-s.printsBefore { // only settings follow the last label
+		n, command, ended := p.file.next(data)
+		if ended && last && p.file.prints == s.prints()-s.printsBefore { // only settings follow the last label
 			_, _ = p.file.tracker.Write(data[n:]) // it never fails
-			if last {
-				p.file.tracker.Close()
-			}
-			return s.writeBlocking(number, data)
+			n, ended = len(data), false
 		}
-		if err := s.writeBlocking(number, data[:n]); err != nil {
+		if err := p.writeLabel(s, number, data[:n], command); err != nil {
 			return err
 		}
-		if err := p.awaitLabel(s); err != nil {
-			return err
+		if ended || last {
+			p.file.tracker.Close() // updates its totals
 		}
-		if s.stopping() && wait.Closed(s.w.Discard) {
-			at := s.at
-			s.at = nil
-			return at.stop(s, number, nil)
+		if !ended {
+			return nil
+		}
+		if err := s.interrupt(number, p.awaitLabel); err != nil {
+			return err
 		}
 		data = data[n:]
 	}
 }
 
-// awaitLabel waits until the printer has printed the label or batch that was just written.
-func (p *stateWatcher) awaitLabel(s *sending) error {
+// writeLabel writes data, and checks the transfer before the print command at the given offset, unless that is -1.
+func (p *stateWatcher) writeLabel(s *sending, number int, data []byte, command int) error {
+	if command >= 0 {
+		if err := s.writeBlocking(number, data[:command]); err != nil {
+			return err
+		}
+		if err := s.interrupt(number, p.checkTransfer); err != nil {
+			return err
+		}
+		data = data[command:]
+	}
+	return s.writeBlocking(number, data)
+}
+
+// interrupt calls ask between two commands of a unit. If a file of labels is no longer wanted afterwards, the file ends there.
+func (s *sending) interrupt(number int, ask func(*sending) error) error {
 	at, written := s.at, s.written
 	s.at = nil // the queries are not part of the unit
-	defer func() { s.at, s.inserted = at, s.inserted+s.written-written }()
-	p.file.tracker.Close() // updates its totals
+	err := ask(s)
+	s.inserted += s.written - written
+	if err == nil && s.sendsLabelFile() && s.stopping() && wait.Closed(s.w.Discard) {
+		return at.stop(s, number, nil)
+	}
+	s.at = at
+	return err
+}
+
+// awaitLabel waits until the printer has printed the label or batch that was just written.
+func (p *stateWatcher) awaitLabel(s *sending) error {
 	query := p.ask()
 	p.idle = idleness{}
 	if err := s.writeCommands(query); err != nil {
 		return err
 	}
 	err := s.pollUntil(func() bool {
-		if x := &s.portWatch; !x.labelArrived && !s.unsent() {
-			x.labelArrived = true
+		if x := &s.portWatch; x.stage != labelArrived && !s.unsent() {
+			x.stage = labelArrived
 			s.progress.advance()
 		}
 		return p.rested(s) && !p.lost

@@ -20,10 +20,14 @@ func TestLabelBoundaries(t *testing.T) {
 	doc := strings.Join(want, "")
 	for size := 1; size <= len(doc); size++ {
 		f, got := labelFile{tracker: document.NewLabelTracker(document.TSPL)}, []string{""}
+		var commands []string
 		for part := range slices.Chunk([]byte(doc), size) {
 			for len(part) > 0 {
-				n, found := f.next(part)
-				if got[len(got)-1] += string(part[:n]); found {
+				n, command, ended := f.next(part)
+				if command >= 0 {
+					commands = append(commands, string(part[command:n]))
+				}
+				if got[len(got)-1] += string(part[:n]); ended {
 					got = append(got, "")
 				}
 				part = part[n:]
@@ -31,6 +35,9 @@ func TestLabelBoundaries(t *testing.T) {
 		}
 		if !slices.Equal(got, want) {
 			t.Fatalf("in parts of %d bytes: got %q", size, got)
+		}
+		if want := []string{"PRINT 1\r\n\r\n", "print 2,3\r", "PRINT 1\n"}; size == len(doc) && !slices.Equal(commands, want) {
+			t.Errorf("got the commands %q", commands)
 		}
 	}
 }
@@ -88,14 +95,15 @@ func TestAccidentsInAFileOfLabels(t *testing.T) {
 		answers []string      // after that label: a state, or for how long the printer is silent before it is idle
 		doubt   bool
 	}{
-		"new roll":                  {answers: append(long(empty), busy)},
-		"pause":                     {answers: append([]string{busy}, long(paused)...)},
-		"restart hides the label":   {answers: []string{"3s"}, doubt: true},
-		"cleared at the panel":      {answers: append(long(empty), idle), doubt: true},
-		"restart in the transfer":   {stall: 2 * time.Second, doubt: true},
-		"restart while printing":    {answers: []string{busy, "2s"}, doubt: true},
-		"restart before any answer": {answers: []string{"6s"}, doubt: true},
-		"restart erases the query":  {answers: []string{unread, idle}, doubt: true},
+		"new roll":                   {answers: append(long(empty), busy)},
+		"new roll at a full printer": {answers: []string{"busy after 1m"}},
+		"pause":                      {answers: append([]string{busy}, long(paused)...)},
+		"restart hides the label":    {answers: []string{"3s"}, doubt: true},
+		"cleared at the panel":       {answers: append(long(empty), idle), doubt: true},
+		"restart in the transfer":    {stall: 2 * time.Second, doubt: true},
+		"restart while printing":     {answers: []string{busy, "2s"}, doubt: true},
+		"restart before any answer":  {answers: []string{"6s"}, doubt: true},
+		"restart erases the query":   {answers: []string{unread, idle}, doubt: true},
 	} {
 		synctest.Test(t, func(t *testing.T) {
 			p := new(slowLabelPrinter)
@@ -108,13 +116,19 @@ func TestAccidentsInAFileOfLabels(t *testing.T) {
 				if p.labels.Load() == 3 && len(c.answers) > 0 {
 					state, c.answers = c.answers[0], c.answers[1:]
 				}
-				if silence, err := time.ParseDuration(state); err == nil {
+				if state == "busy after 1m" {
+					time.Sleep(time.Minute)
+					return busy
+				} else if silence, err := time.ParseDuration(state); err == nil {
 					time.Sleep(silence)
 					return idle
 				}
 				return state
 			}
 			want := map[bool]int32{true: 3, false: 6}[c.doubt] // no label may follow a gap
+			if c.stall > 0 {
+				want = 2 // the damaged label gets no print command
+			}
 			if sent, err := sendLongLabels(t, p.atPort(), 6, 0); sent.Unclear != c.doubt || p.labels.Load() != want {
 				t.Errorf("%s: got %d labels: %+v, %v", name, p.labels.Load(), sent, err)
 			}
@@ -141,21 +155,25 @@ func (p bufferedPort) Close() error {
 }
 
 func TestRestartBehindABuffer(t *testing.T) {
-	const short, long = "CLS\r\nPRINT 1\r\n", "CLS\r\nREM\r\nREM\r\nREM\r\nREM\r\nREM\r\nREM\r\nPRINT 1\r\n"
+	const short, medium = "CLS\r\nPRINT 1\r\n", "CLS\r\nREM a much larger label than the one before it\r\nPRINT 1\r\n"
 	for name, c := range map[string]struct {
-		jobs  []string
-		stall time.Duration // in the transfer of the third label
-		doubt bool
+		jobs   []string
+		before int32 // the labels before the stall
+		stall  time.Duration
+		doubt  bool
+		labels int32
 	}{
-		"in a file":         {[]string{strings.Repeat(longLabel, 5)}, 2 * time.Second, true},
-		"in the third job":  {[]string{longLabel, longLabel, longLabel}, 2 * time.Second, true},
-		"short delay":       {[]string{strings.Repeat(longLabel, 3)}, time.Second / 2, false},
-		"much larger label": {[]string{short + short + long}, 2 * time.Second, false},
+		"in a file":                {[]string{strings.Repeat(longLabel, 5)}, 2, 2 * time.Second, true, 2},
+		"in the third job":         {[]string{longLabel, longLabel, longLabel}, 2, 2 * time.Second, true, 2},
+		"short delay":              {[]string{strings.Repeat(longLabel, 3)}, 2, time.Second / 2, false, 3},
+		"much larger label":        {[]string{short + short + medium}, 2, 2 * time.Second, false, 3},
+		"first label":              {[]string{short}, 0, 6 * time.Second, true, 0},
+		"first label at 9600 baud": {[]string{longLabel}, 0, 7 * time.Second, false, 1},
 	} {
 		synctest.Test(t, func(t *testing.T) {
 			p := new(slowLabelPrinter)
 			p.onLine = func(line string, _ bool) {
-				if p.labels.Load() == 2 && line == "CLS\r\n" {
+				if p.labels.Load() == c.before && line == "CLS\r\n" {
 					time.Sleep(c.stall)
 				}
 			}
@@ -172,11 +190,11 @@ func TestRestartBehindABuffer(t *testing.T) {
 				return port, err
 			}
 			for i, job := range c.jobs {
-				if sent, err := sendLabelFile(t, d, job, 0, false); sent.Unclear != (c.doubt && i == len(c.jobs)-1) {
+				if sent, err := sendLabelFile(t, d, job, 0, false); sent.Unclear != (c.doubt && i == len(c.jobs)-1) || sent.Risk != risk.None {
 					t.Errorf("%s, job %d: got %+v, %v", name, i+1, sent, err)
 				}
 			}
-			if got := p.labels.Load(); got != 3 {
+			if got := p.labels.Load(); got != c.labels {
 				t.Errorf("%s: got %d labels", name, got)
 			}
 		})

@@ -26,8 +26,7 @@ type portWatch struct {
 	firstEnd         int64                  // where the first label ends, in bytes written; 0: it is not written yet
 	pauses           pauses                 // in the transfer of the first label
 
-	labelArrived bool // the unit is sent one label at a time, and the printer has the current label
-	timed        bool // noteDelay has seen the first answer after the label
+	stage labelStage
 }
 
 // pauses records the periods in which a port accepts no data. A slow port with a large buffer pauses regularly, so only a pause that
@@ -51,8 +50,10 @@ func (p *pauses) note(arrived int64, waiting bool) {
 	p.checked, p.arrived = time.Now(), arrived
 }
 
-func (p *pauses) suggestRestart() bool {
-	return p.longest >= restartTime && p.longest-p.second >= restartTime/2
+// pausedInTransfer reports whether the transfer of the first label had a pause that suggests a restart.
+func (x *portWatch) pausedInTransfer() bool {
+	p := &x.pauses
+	return p.longest >= restartTime && p.longest-p.second >= restartTime/2 && !x.first.Stores
 }
 
 // hidesRestarts reports whether the connection is certain to survive a restart of the printer.
@@ -111,7 +112,10 @@ func (s *sending) noteSilentPort() {
 	if s.hidesRestarts() {
 		s.noteShortSilence(first)
 	}
-	arrived := s.acknowledged == s.begun || x.labelArrived
+	if x.stage == checkingTransfer && !s.backedUp() { // checkTransfer judges this silence
+		return
+	}
+	arrived := s.acknowledged == s.begun || x.stage == labelArrived
 	if p.reason == timedOut && (p.inactive() >= stallTime || arrived && time.Since(p.advanced) >= stallTime) {
 		s.d.labels.seemedOff, s.risk = true, risk.Unwatched
 		x.inTransfer = x.inTransfer || first
@@ -123,9 +127,7 @@ func (s *sending) noteShortSilence(first bool) {
 	x := &s.portWatch
 	onlyFirst := x.firstEnd == 0 || s.written-x.firstEnd < maxFraming // a transfer can stay pending while its first labels print
 	x.pauses.note(s.written-int64(s.progress.inFlight), first && onlyFirst && s.backedUp())
-	if !first && x.pauses.suggestRestart() && !x.first.Stores {
-		x.inTransfer = true
-	}
+	x.inTransfer = x.inTransfer || !first && x.pausedInTransfer()
 	if oneUnit := s.begun == s.w.From+1 && len(s.ahead) == 0; oneUnit && s.monitor.silentWithLabels() >= restartTime {
 		s.d.labels.seemedOff = true
 	}
@@ -168,40 +170,5 @@ func (p *stateWatcher) noteShown() {
 	p.d.labels.showsOneLabel = p.d.labels.showsOneLabel || labels == 1 && p.status.Busy
 	if !p.lost && p.d.neverShown(p.idle, labels) {
 		p.lost, p.wiped = true, true
-	}
-}
-
-// A labelTransfer describes a label or batch, and how long the printer took to answer the query behind it.
-type labelTransfer struct {
-	bytes, labels int64
-	took          time.Duration
-}
-
-// lateAfter reports whether the answer came much later than it did for a comparable label.
-// If the printer is no longer busy at the answer, the time may include printing.
-func (t labelTransfer) lateAfter(before labelTransfer, busy bool) bool {
-	if t.bytes > 2*before.bytes || !busy && t.labels > before.labels {
-		return false
-	}
-	expected := time.Duration(float64(before.took) * max(1, float64(t.bytes)/float64(before.bytes)))
-	return t.took >= max(restartTime, expected+expected/10+time.Second)
-}
-
-// noteDelay notices a restart that an adapter's buffer has hidden. Unlike a Zebra, a TSPL printer then obeys the print command at
-// the end of the label, so it prints a blank label and looks busy as usual.
-func (p *stateWatcher) noteDelay(s *sending) {
-	x, last := &s.portWatch, &p.d.labels.lastTransfer
-	if x.timed || x.first == nil || !p.answered() || !s.hidesRestarts() {
-		return
-	}
-	x.timed = true
-	if _, certain := p.tracker().Prints(); !certain || x.first.Stores || p.status.Stopped() || p.d.window() != 1 {
-		return
-	}
-	labels, _ := p.sentLabels()
-	if now := (labelTransfer{s.written - x.start, labels, x.pauses.elapsed}); now.lateAfter(*last, p.status.Busy) {
-		p.lost, p.wiped, *last = true, true, labelTransfer{} // a label that is always slow causes only one doubt
-	} else if labels > 0 {
-		*last = now
 	}
 }

@@ -21,8 +21,9 @@ import (
 type stateWatcher struct {
 	*stateQuery
 	idle      idleness
-	file      *labelFile // nil unless the unit is sent one label at a time
-	calledOff time.Time  // when Window.Discard was seen closed; zero: it was not
+	file      *labelFile    // nil unless the unit is sent one label at a time
+	printSent time.Duration // the port's elapsed time at the last print command; 0 once the printer has answered after it
+	calledOff time.Time     // when Window.Discard was seen closed; zero: it was not
 
 	began        time.Time     // when the printer was last ready for labels
 	stood        time.Duration // since then, by its answers
@@ -124,7 +125,7 @@ func (p *stateWatcher) awaitReady(s *sending) error {
 
 // beginLabels is called when the printer has nothing left to print.
 func (p *stateWatcher) beginLabels() {
-	p.idle, p.lost, p.stood = idleness{}, false, 0
+	p.idle, p.lost, p.stood, p.printSent = idleness{}, false, 0, 0
 	if t := p.tracker(); t != nil {
 		p.began, p.labelsBefore, p.inchesBefore = time.Now(), t.LineLabels, t.LineInches
 	}
@@ -177,7 +178,7 @@ func (p *stateWatcher) poll(s *sending) error {
 	if t := p.tracker(); p.status.Busy && p.answered() && t != nil && int64(time.Since(s.progress.advanced)/labelTime) < t.LineLabels {
 		motion.Note(s.ctx)
 	}
-	p.noteDelay(s)
+	p.checkPrintingTime(s)
 	if p.calledOff.IsZero() && wait.Closed(s.w.Discard) && s.dropsLabels() {
 		p.calledOff = time.Now()
 	}
