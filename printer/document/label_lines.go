@@ -24,6 +24,7 @@ type lineSyntax struct {
 	serial, rfid *regexp.Regexp
 	// opaque commands make the number of labels unknown: programs, forms, and data of unknown size.
 	opaque *regexp.Regexp
+	flash  *regexp.Regexp // stores or deletes something in flash memory
 	// After a store command, the printer saves all lines up to endStore.
 	store    *regexp.Regexp
 	endStore string
@@ -42,6 +43,7 @@ var eplLines = &lineSyntax{
 	serial: regexp.MustCompile(`^C\d+,`),
 	rfid:   regexp.MustCompile(`^RF`),
 	opaque: regexp.MustCompile(`^(?:P|F[RS]|ES|G[MW]|\?)`),
+	flash:  regexp.MustCompile(`^(?:[EF][KS]|G[KM]) *"`),
 }
 
 // From TSC's TSPL/TSPL2 Programming Manual. A counter is named @0 to @55.
@@ -60,6 +62,7 @@ var tsplLines = &lineSyntax{
 	serial: regexp.MustCompile(`^(?:[^"]|"[^"]*")*@\d`),
 	rfid:   regexp.MustCompile(`(?i)^RFID`),
 	opaque: regexp.MustCompile(`(?i)^(?:PRINT|BITMAP|DOWNLOAD|RUN|FOR|WHILE|DO|IF|GOTO|GOSUB|SELFTEST)\b`),
+	flash:  regexp.MustCompile(`(?i)^(?:(?:DOWNLOAD|KILL) +[EF] *,|MOVE\s*$)`),
 }
 
 var anyPrint = regexp.MustCompile(`^(?:P *\d[\d ,]*\s*$|(?i:PRINT)\b)`)

@@ -1,10 +1,6 @@
 package document
 
-import (
-	"regexp"
-
-	"printq/internal/device/language"
-)
+import "printq/internal/device/language"
 
 // maxPadding limits the zeros that complete binary data. Few label printers have more memory for a download.
 const maxPadding = 8 << 20
@@ -20,7 +16,7 @@ type LabelTracker struct {
 	Foreign bool
 	// Feeds, after Close, means that a command of ZPL may feed blank labels or print a report, which Batches leaves out. The caller may reset it.
 	Feeds bool
-	// Stores means that a command of ZPL or TSPL writes to flash memory. The printer may read nothing for seconds meanwhile.
+	// Stores means that a command writes to flash memory. The printer may read nothing for seconds meanwhile.
 	Stores bool
 	// LineLabels, after Close, is the sum of the quantities in EPL or TSPL.
 	LineLabels int64
@@ -54,11 +50,9 @@ func NewLabelTracker(format string) *LabelTracker {
 			t.Stores = t.Stores || zplStores(name, parameters)
 		}
 	}
-	t.lines.observe = func(line []byte) { t.Stores = t.Stores || tsplStores.Match(line) }
+	t.lines.observe = func(line []byte) { t.Stores = t.Stores || t.lines.flash.Match(line) }
 	return t
 }
-
-var tsplStores = regexp.MustCompile(`(?i)^(?:DOWNLOAD +[FE] *,|KILL +[FE] *,|MOVE\s*$)`)
 
 // zplStores reports whether a command saves the settings, or stores or deletes an object on a drive other than the RAM, R:.
 func zplStores(command string, parameters []byte) bool {

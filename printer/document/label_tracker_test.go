@@ -39,6 +39,8 @@ func TestLabelTrackerNoticesFlashMemory(t *testing.T) {
 		{ZPL, "^XA^JUS^XZ", true},
 		{ZPL, "^XA^JUR^XZ", false},
 		{ZPL, "~DGR:A.GRF,1,1,00^XA^XGE:B.GRF^FS^XZ^XA^IDA.GRF^FS^XZ", false},
+		{EPL, "GM\"A\"2\nxx\nN\nP1\n", true},
+		{EPL, "N\nGG0,0,\"A\"\nP1\n", false},
 		{TSPL, "DOWNLOAD F,\"A.PCX\",2,xx\r\nPRINT 1\r\n", true},
 		{TSPL, "DOWNLOAD \"A.PCX\",2,xx\r\nMOVE\r\n", true},
 		{TSPL, "DOWNLOAD \"A.PCX\",8,\r\nMOVE\r\n\r\nPRINT 1\r\n", false},
