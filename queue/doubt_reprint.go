@@ -46,10 +46,11 @@ func (d *device) sawBatchFinish(seen *queuepb.Drain, last uint32) bool {
 	if seen.First == 0 || seen.Last != 0 || last != j.Printed+1 {
 		return false
 	}
-	obstacle := j.pieces().after(j.piecesOut()).obstacle
-	if j.countsLabels() && obstacle != obstacleStored && seen.First > j.pieces().in(last)-j.piecesOut() {
+	obstacle, left := j.pieces().after(j.piecesOut()).obstacle, j.piecesLeftInUnit()
+	if j.countsLabels() && obstacle != obstacleStored && seen.First > left {
 		return false // it was another host's batch
 	}
-	oneFormat := j.countsLabels() && obstacle != "one-document" // which prints only once it has arrived whole
+	// A ZPL format prints only once it has arrived whole. A unit in another language may have many print commands.
+	oneFormat := j.countsLabels() && obstacle != "one-document" && (j.Format == formatZPL || left == 1)
 	return oneFormat || j.Bytes <= onePacket
 }

@@ -57,6 +57,23 @@ func TestReprintNeedsNoPersonForABatch(t *testing.T) {
 	}
 }
 
+// A long TSPL file may have been cut off between two labels, so the printer's last label need not be the file's last.
+func TestReprintDoesNotCompleteHalfAFile(t *testing.T) {
+	for labels, want := range map[uint32]JobState{1: Completed, 40: Processing} {
+		w, doc := newWorldAt(t, OwnerVersion), document(formatTSPL, 1, 1, 0)
+		w.blindPrinter(&queuepb.PrinterSettings{InDoubt: "reprint"}, 1)
+		intake := doc.GetSubmit().Intake
+		intake.Edition, intake.Quantities = Edition(OwnerVersion), []*queuepb.Quantity{formats(1, labels, "")}
+		w.send(doc)
+		w.jobs[1].Bytes = onePacket + 1
+		w.reaches(0, 0)
+		w.answers(1, &queuepb.Resume{Class: uint32(Blind), Drain: &queuepb.Drain{First: 1}})
+		if got := JobState(w.job(1).State); got != want {
+			t.Errorf("a job of %d labels is %v, want %v", labels, got, want)
+		}
+	}
+}
+
 func TestReprintRepeatsDroppedPages(t *testing.T) {
 	for name, c := range map[string]struct {
 		reported         uint32

@@ -12,6 +12,9 @@ import (
 // piecesOut returns the recorded progress in pieces.
 func (j *job) piecesOut() uint32 { return j.pieces().position(j.Printed, j.PrintedPiece) }
 
+// piecesLeftInUnit returns how many pieces of the next unit are not recorded as out.
+func (j *job) piecesLeftInUnit() uint32 { return j.pieces().in(j.Printed+1) - j.piecesOut() }
+
 // seek sets the progress to a number of pieces.
 func (j *job) seek(n uint32) {
 	at := j.pieces().after(n)
