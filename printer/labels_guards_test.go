@@ -32,6 +32,16 @@ func TestGuardsOfAnUnwatchedBatch(t *testing.T) {
 	}
 }
 
+func TestGuardsOfAFileSentOneByOne(t *testing.T) {
+	var c Core
+	c.session.state.Drain.First, c.session.state.Drain.OneByOne = 1, true
+	for last, want := range map[bool]uint32{true: 0, false: 1} {
+		if c.drive.Work = (&queue.Work{KeepsTorn: true, LastLabel: last}); c.drained().GetLast() != want {
+			t.Errorf("at the last label %t: got %v", last, c.drained())
+		}
+	}
+}
+
 // The quantities in a document say nothing about units that are rendered from it.
 func TestGuardsOfRenderedQuantities(t *testing.T) {
 	op := &Operation{Work: &queue.Work{Format: document.ZPL, Edition: 4}, Drawing: &device.Drawing{}}

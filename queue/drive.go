@@ -99,6 +99,8 @@ type Work struct {
 	Omit int
 	// CountsLabels reports that the log knows how many labels each unit makes, and takes progress inside a unit.
 	CountsLabels bool
+	// LastLabel, with CountsLabels, reports that only one label of the next unit is not recorded as out.
+	LastLabel bool
 	// WindowEnd is the last unit that may share a window with the next one; 0: any. The labels of other formats would hide that
 	// the printer lacks a stored one.
 	WindowEnd int
@@ -239,6 +241,7 @@ func (s *State) Drive(id uint64) Drive {
 			}
 		}
 		w.Omit, w.CountsLabels = j.omitted(), s.version >= PaperVersion && j.countsLabels()
+		w.LastLabel = w.CountsLabels && j.piecesLeftInUnit() == 1
 		w.WindowEnd = int(j.pieces().windowEnd(j.Printed))
 		w.CanPlan, w.Foreign = j.canPlan(d), j.foreignTo(d)
 		drive.Others = (len(d.printer.devicesFor(j)) > 1 || !d.mayGet(j) || j.printer.host() != d.printer) && d.reserved == nil

@@ -19,6 +19,8 @@ type Drain struct {
 	StoppedAt uint32 `json:"stopped_at,omitempty"`
 	// Intact means that the printer still had single labels in its buffer, and has printed them without a fault or a command to drop them.
 	Intact bool `json:"intact,omitempty"`
+	// OneByOne means that the printer gets a file one label at a time, so the end of a batch need not be the end of its unit.
+	OneByOne bool `json:"one_by_one,omitempty"`
 	// Cleared is as in Sent. The device has seen that now, or a print head has saved it.
 	Cleared bool `json:"cleared,omitempty"`
 }

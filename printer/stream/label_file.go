@@ -3,9 +3,11 @@ package stream
 import (
 	"bytes"
 	"regexp"
+	"time"
 
 	"printq/internal/wait"
 	"printq/printer/document"
+	"printq/printer/internal/risk"
 )
 
 // On a serial line, a printer that restarts looks like one whose memory is full: it takes no data and answers no query.
@@ -29,6 +31,11 @@ const (
 type labelFile struct {
 	tracker *document.LabelTracker // follows the unit up to the label that is being sent
 	prints  int                    // the print commands before that label
+
+	busySince     time.Time
+	printing      timing // of that label or batch; its size is 0 unless awaitLabel is waiting for it
+	printedBefore timing // of the previous one
+	unsure        bool   // a label has counted as printed although the printer stopped right after it
 }
 
 var printCommand = regexp.MustCompile(`(?i)PRINT [\d ,]+[\r\n]$`)
@@ -62,9 +69,14 @@ func (f *labelFile) hasPrint() bool {
 	return certain && prints > f.prints
 }
 
+// sendsOneByOne reports whether a stateWatcher sends the labels of a file one at a time on this connection.
+func (d *Device) sendsOneByOne(c *connection) bool {
+	return c.hidesRestarts() && d.o.cancelCommand() != "" && d.window() == 1
+}
+
 // newLabelFile returns nil if labels are sent without waiting.
 func (s *sending) newLabelFile() *labelFile {
-	if !s.hidesRestarts() || !s.dropsLabels() || s.tracker == nil || !s.w.Job.KeepsTorn || s.d.window() != 1 {
+	if !s.d.sendsOneByOne(s.connection) || s.tracker == nil || !s.w.Job.KeepsTorn {
 		return nil
 	}
 	return &labelFile{tracker: document.NewLabelTracker(s.w.Job.Format)}
@@ -127,11 +139,18 @@ func (s *sending) interrupt(number int, ask func(*sending) error) error {
 	return err
 }
 
-// awaitLabel waits until the printer has printed the label or batch that was just written.
-func (p *stateWatcher) awaitLabel(s *sending) error {
+// askAnew sends a query, and forgets that earlier answers were idle.
+func (p *stateWatcher) askAnew(s *sending) error {
 	query := p.ask()
 	p.idle = idleness{}
-	if err := s.writeCommands(query); err != nil {
+	return s.writeCommands(query)
+}
+
+// awaitLabel waits until the printer has printed the label or batch that was just written.
+func (p *stateWatcher) awaitLabel(s *sending) error {
+	f := p.file
+	f.printing.size, _ = p.sentLabels()
+	if err := p.askAnew(s); err != nil {
 		return err
 	}
 	err := s.pollUntil(func() bool {
@@ -141,9 +160,16 @@ func (p *stateWatcher) awaitLabel(s *sending) error {
 		}
 		return p.rested(s) && !p.lost
 	})
-	if err == nil {
-		s.portWatch = portWatch{woke: s.portWatch.woke}
-		p.beginLabels()
+	if err != nil {
+		return err
 	}
-	return err
+	if f.unsure {
+		s.risk = risk.Unwatched
+	}
+	if s.risk == risk.None {
+		s.part = int(f.tracker.LineLabels)
+	}
+	f.printedBefore, f.printing, s.portWatch = f.printing, timing{}, portWatch{woke: s.portWatch.woke}
+	p.beginLabels()
+	return nil
 }

@@ -8,6 +8,7 @@ import (
 	"testing/synctest"
 	"time"
 
+	"printq/printer/device"
 	"printq/printer/document"
 	"printq/printer/internal/risk"
 )
@@ -95,15 +96,17 @@ func TestAccidentsInAFileOfLabels(t *testing.T) {
 		answers []string      // after that label: a state, or for how long the printer is silent before it is idle
 		doubt   bool
 	}{
-		"new roll":                   {answers: append(long(empty), busy)},
-		"new roll at a full printer": {answers: []string{"busy after 1m"}},
-		"pause":                      {answers: append([]string{busy}, long(paused)...)},
-		"restart hides the label":    {answers: []string{"3s"}, doubt: true},
-		"cleared at the panel":       {answers: append(long(empty), idle), doubt: true},
-		"restart in the transfer":    {stall: 2 * time.Second, doubt: true},
-		"restart while printing":     {answers: []string{busy, "2s"}, doubt: true},
-		"restart before any answer":  {answers: []string{"6s"}, doubt: true},
-		"restart erases the query":   {answers: []string{unread, idle}, doubt: true},
+		"new roll":                          {answers: append(long(empty), busy)},
+		"new roll at a full printer":        {answers: []string{"busy after 1m"}},
+		"pause":                             {answers: append([]string{busy}, long(paused)...)},
+		"restart before it shows the label": {answers: []string{idle, idle, "2s"}, doubt: true},
+		"roll ends inside the label":        {answers: slices.Concat(slices.Repeat([]string{busy}, 15), long(empty), []string{idle}), doubt: true},
+		"restart hides the label":           {answers: []string{"3s"}, doubt: true},
+		"cleared at the panel":              {answers: append(long(empty), idle), doubt: true},
+		"restart in the transfer":           {stall: 2 * time.Second, doubt: true},
+		"restart while printing":            {answers: []string{busy, "2s"}, doubt: true},
+		"restart before any answer":         {answers: []string{"6s"}, doubt: true},
+		"restart erases the query":          {answers: []string{unread, idle}, doubt: true},
 	} {
 		synctest.Test(t, func(t *testing.T) {
 			p := new(slowLabelPrinter)
@@ -129,7 +132,8 @@ func TestAccidentsInAFileOfLabels(t *testing.T) {
 			if c.stall > 0 {
 				want = 2 // the damaged label gets no print command
 			}
-			if sent, err := sendLongLabels(t, p.atPort(), 6, 0); sent.Unclear != c.doubt || p.labels.Load() != want {
+			sent, err := sendLongLabels(t, p.atPort(), 6, 0)
+			if sent.Unclear != c.doubt || p.labels.Load() != want || c.doubt && sent.Part != 2 {
 				t.Errorf("%s: got %d labels: %+v, %v", name, p.labels.Load(), sent, err)
 			}
 		})
@@ -155,7 +159,7 @@ func (p bufferedPort) Close() error {
 }
 
 func TestRestartBehindABuffer(t *testing.T) {
-	const short, medium = "CLS\r\nPRINT 1\r\n", "CLS\r\nREM a much larger label than the one before it\r\nPRINT 1\r\n"
+	const short = "CLS\r\nPRINT 1\r\n"
 	for name, c := range map[string]struct {
 		jobs   []string
 		before int32 // the labels before the stall
@@ -166,8 +170,8 @@ func TestRestartBehindABuffer(t *testing.T) {
 		"in a file":                {[]string{strings.Repeat(longLabel, 5)}, 2, 2 * time.Second, true, 2},
 		"in the third job":         {[]string{longLabel, longLabel, longLabel}, 2, 2 * time.Second, true, 2},
 		"short delay":              {[]string{strings.Repeat(longLabel, 3)}, 2, time.Second / 2, false, 3},
-		"much larger label":        {[]string{short + short + medium}, 2, 2 * time.Second, false, 3},
-		"first label":              {[]string{short}, 0, 6 * time.Second, true, 0},
+		"much larger label":        {[]string{short + short + longLabel}, 2, 2 * time.Second, false, 3},
+		"first label":              {[]string{short}, 0, 2 * time.Second, true, 0},
 		"first label at 9600 baud": {[]string{longLabel}, 0, 7 * time.Second, false, 1},
 	} {
 		synctest.Test(t, func(t *testing.T) {
@@ -196,6 +200,83 @@ func TestRestartBehindABuffer(t *testing.T) {
 			}
 			if got := p.labels.Load(); got != c.labels {
 				t.Errorf("%s: got %d labels", name, got)
+			}
+		})
+	}
+}
+
+func TestRollEndsRightAfterALabel(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		var printed time.Time
+		p := &slowLabelPrinter{afterLabel: func(int32) time.Duration {
+			printed = time.Now().Add(time.Second)
+			return time.Second
+		}}
+		p.state = func() string {
+			if since := time.Since(printed); p.labels.Load() == 3 && since >= 0 && since < time.Minute {
+				return "E@@A"
+			}
+			return ""
+		}
+		sent, err := sendLongLabels(t, p.atPort(), 6, 0)
+		if err != nil || p.labels.Load() != 6 || sent.Risk != risk.Unwatched {
+			t.Errorf("got %d labels: %+v, %v", p.labels.Load(), sent, err)
+		}
+	})
+}
+
+// A burstyPort accepts data in large blocks, and then nothing until the line has sent them.
+type burstyPort struct {
+	Conn
+	block int
+	pause time.Duration
+	taken int
+	until time.Time
+}
+
+func (p *burstyPort) Write(data []byte) (int, error) {
+	if time.Now().Before(p.until) {
+		time.Sleep(writeSlice)
+		return 0, nil
+	}
+	n, err := p.Conn.Write(data[:min(len(data), p.block-p.taken)])
+	if p.taken += n; p.taken == p.block {
+		p.taken, p.until = 0, time.Now().Add(p.pause)
+	}
+	return n, err
+}
+
+func TestSlowLineExplainsAPause(t *testing.T) {
+	const block, lineTime = 6720, 7 * time.Second // at 9600 baud
+	for pause, doubt := range map[time.Duration]bool{lineTime: false, lineTime + 2*time.Second: true} {
+		synctest.Test(t, func(t *testing.T) {
+			p := new(slowLabelPrinter)
+			p.hurries.Store(true)
+			d := p.atPort()
+			dial := d.dial
+			d.port = &port{line: serialLine{baud: 9600}}
+			d.dial = func(ctx context.Context) (Conn, error) {
+				conn, err := dial(ctx)
+				return &burstyPort{Conn: conn, block: block, pause: pause}, err
+			}
+			if sent, err := sendLongLabels(t, d, 1, 0); sent.Unclear != doubt || !doubt && sent.Risk != risk.None {
+				t.Errorf("after a pause of %v: got %+v, %v", pause, sent, err)
+			}
+		})
+	}
+}
+
+func TestInheritedLabelIsNotTheWholeFile(t *testing.T) {
+	for _, serial := range []bool{false, true} {
+		synctest.Test(t, func(t *testing.T) {
+			d := new(slowLabelPrinter).atPort()
+			c, err := d.connect(t.Context(), false)
+			must(t, err)
+			defer c.abort()
+			var state device.State
+			c.atPort, d.labels.drain.first = serial, 1
+			if must(t, c.monitor.open(t.Context(), device.Opening{}, &state)); state.Drain.OneByOne != serial {
+				t.Errorf("serial line %t: got %+v", serial, state.Drain)
 			}
 		})
 	}

@@ -1,7 +1,6 @@
 package stream
 
 import (
-	"cmp"
 	"time"
 
 	"printq/printer/document"
@@ -32,22 +31,29 @@ type portWatch struct {
 // pauses records the periods in which a port accepts no data. A slow port with a large buffer pauses regularly, so only a pause that
 // stands out suggests a restart.
 type pauses struct {
-	checked                  time.Time
-	arrived                  int64 // bytes
+	checked time.Time
+	arrived int64         // bytes that the port has accepted
+	elapsed time.Duration // the whole time so far in which this process was running
+	backlog time.Duration // how long the line still needs for the accepted bytes; a pause counts only after that
+
 	current, longest, second time.Duration
-	elapsed                  time.Duration // the whole time so far, in which this process was running
 }
 
-// note takes the number of bytes that have arrived, and whether more are waiting.
-func (p *pauses) note(arrived int64, waiting bool) {
+// note takes the number of bytes that have arrived, and whether more are waiting. byteTime is 0 if the line's speed is unknown.
+func (p *pauses) note(arrived int64, waiting bool, byteTime time.Duration) {
 	const maxStep = 3 * writeSlice // beyond that, this process has paused, and not the port
-	step := min(time.Since(cmp.Or(p.checked, time.Now())), maxStep)
+	if p.checked.IsZero() {
+		p.checked = time.Now()
+	}
+	since := time.Since(p.checked)
+	step := min(since, maxStep)
 	if p.elapsed += step; waiting && arrived <= p.arrived {
-		p.current += step
+		p.current += max(0, step-p.backlog)
 	} else {
 		p.current, p.longest, p.second = 0, max(p.longest, p.current), max(p.second, min(p.longest, p.current))
 	}
-	p.checked, p.arrived = time.Now(), arrived
+	p.backlog = max(0, p.backlog-since) + time.Duration(max(0, arrived-p.arrived))*byteTime
+	p.checked, p.arrived = time.Now(), max(arrived, p.arrived)
 }
 
 // pausedInTransfer reports whether the transfer of the first label had a pause that suggests a restart.
@@ -86,6 +92,7 @@ func (s *sending) findFirstLabel(p []byte) {
 		if x.first, x.start = document.NewLabelTracker(s.w.Job.Format), x.lastWrite; s.hidesRestarts() {
 			s.d.labels.portTransfer = time.Now()
 		}
+		x.pauses = pauses{arrived: x.start}
 	}
 	for ; len(p) > 0 && x.firstEnd == 0; p = p[1:] {
 		if _, _ = x.first.Write(p[:1]); x.first.HasLabel() {
@@ -110,10 +117,9 @@ func (s *sending) noteSilentPort() {
 	}
 	p, x, first := &s.progress, &s.portWatch, s.awaitsFirstLabel()
 	if s.hidesRestarts() {
-		s.noteShortSilence(first)
-	}
-	if x.stage == checkingTransfer && !s.backedUp() { // checkTransfer judges this silence
-		return
+		if s.noteShortSilence(first); s.lineExplainsSilence(first) {
+			return
+		}
 	}
 	arrived := s.acknowledged == s.begun || x.stage == labelArrived
 	if p.reason == timedOut && (p.inactive() >= stallTime || arrived && time.Since(p.advanced) >= stallTime) {
@@ -122,11 +128,28 @@ func (s *sending) noteSilentPort() {
 	}
 }
 
+// lineExplainsSilence reports whether the printer may still be receiving data from a buffer that the port does not show.
+func (s *sending) lineExplainsSilence(first bool) bool {
+	x := &s.portWatch
+	if first && s.backedUp() && s.d.byteTime() > 0 {
+		return x.pauses.current < restartTime
+	}
+	return x.pauses.backlog > writeSlice || x.stage == checkingTransfer && !s.backedUp() // checkTransfer judges that silence
+}
+
+// byteTime returns how long the serial line needs for a byte with its start and stop bits, or 0 if the URI has no baud.
+func (d *Device) byteTime() time.Duration {
+	if d.port == nil || d.port.line.baud == 0 {
+		return 0
+	}
+	return 10 * time.Second / time.Duration(d.port.line.baud)
+}
+
 // noteShortSilence notices a restart that takes less than stallTime. first is the result of awaitsFirstLabel.
 func (s *sending) noteShortSilence(first bool) {
 	x := &s.portWatch
 	onlyFirst := x.firstEnd == 0 || s.written-x.firstEnd < maxFraming // a transfer can stay pending while its first labels print
-	x.pauses.note(s.written-int64(s.progress.inFlight), first && onlyFirst && s.backedUp())
+	x.pauses.note(s.written-int64(s.progress.inFlight), first && onlyFirst && s.backedUp(), s.d.byteTime())
 	x.inTransfer = x.inTransfer || !first && x.pausedInTransfer()
 	if oneUnit := s.begun == s.w.From+1 && len(s.ahead) == 0; oneUnit && s.monitor.silentWithLabels() >= restartTime {
 		s.d.labels.seemedOff = true
@@ -136,14 +159,14 @@ func (s *sending) noteShortSilence(first bool) {
 func (basics) silentWithLabels() time.Duration { return 0 }
 
 func (l *labelPrinter) silentWithLabels() time.Duration {
-	if l.silentSince.IsZero() || !hasLabels(l.status) {
+	if l.silentSince.IsZero() || !hasLabels(l.status) && l.idle.answers == 0 {
 		return 0
 	}
 	return time.Since(l.silentSince)
 }
 
 func (p *stateWatcher) silentWithLabels() time.Duration {
-	if p.answered() || !p.status.Busy {
+	if p.answered() || !p.status.Busy && p.idle.answers == 0 {
 		return 0
 	}
 	return time.Since(p.silentSince)

@@ -12,8 +12,8 @@ import (
 
 const errLateAnswer = device.Lost("the printer stopped responding while it received a label, so it may have restarted")
 
-// slowestCommonBaud is assumed for a line whose URI has no baud.
-const slowestCommonBaud = 9600
+// slowByteTime is assumed for a line whose URI has no baud. It is that of 9600 baud, the slowest common speed.
+const slowByteTime = time.Second / 960
 
 // A timing is the time that a printer needed for a number of bytes or labels.
 type timing struct {
@@ -42,21 +42,16 @@ func (t *timing) note(now timing) (late bool) {
 
 // checkTransfer asks the printer before a print command. The printer has nothing to print, so only the line can delay its answer.
 func (p *stateWatcher) checkTransfer(s *sending) error {
-	x, last := &s.portWatch, &p.d.labels.lastTransfer
+	x := &s.portWatch
 	if x.first == nil { // the print command is the whole label
 		return nil
 	}
 	x.stage = checkingTransfer
-	asked := x.pauses.elapsed
 	if err := p.awaitAnswer(s); err != nil || !p.answered() {
 		return err
 	}
 	x.stage, p.printSent = sendingLabel, max(x.pauses.elapsed, 1)
-	now, late := timing{s.written - x.start, x.pauses.elapsed}, false
-	if !x.first.Stores {
-		late = !now.comparesWith(*last) && now.took-asked >= stallTime && now.exceeds(p.d.lineTiming(now.size))
-		late = last.note(now) || late
-	}
+	late := !x.first.Stores && p.d.noteTransfer(timing{s.written - x.start, x.pauses.elapsed})
 	if late || p.lost || x.pausedInTransfer() {
 		p.lost, p.wiped = true, true
 		return errLateAnswer
@@ -66,7 +61,7 @@ func (p *stateWatcher) checkTransfer(s *sending) error {
 
 // awaitAnswer asks until the printer answers, or its file of labels is no longer wanted.
 func (p *stateWatcher) awaitAnswer(s *sending) error {
-	err := s.writeCommands(p.ask())
+	err := p.askAnew(s)
 	for ; err == nil && !p.answered() && !s.cancelIsDue(); err = cmp.Or(err, s.check()) {
 		if p.pause(s.ctx); p.due() {
 			err = s.writeCommands(p.ask())
@@ -75,13 +70,14 @@ func (p *stateWatcher) awaitAnswer(s *sending) error {
 	return err
 }
 
-// lineTiming returns how long the serial line needs for some bytes, with a start, parity and stop bit for each.
-func (d *Device) lineTiming(bytes int64) timing {
-	baud := slowestCommonBaud
-	if d.port != nil {
-		baud = cmp.Or(d.port.line.baud, baud)
+// noteTransfer reports whether a transfer was much slower than the previous one, or than the line.
+// The line's speed does not count at a printer that has already been slower than the line.
+func (d *Device) noteTransfer(now timing) (late bool) {
+	slowerThanLine := func(t timing) bool {
+		return t.size > 0 && t.exceeds(timing{t.size, time.Duration(t.size) * cmp.Or(d.byteTime(), slowByteTime)})
 	}
-	return timing{bytes, time.Duration(bytes) * (11 * time.Second / time.Duration(baud))}
+	late = slowerThanLine(now) && !slowerThanLine(d.labels.lastTransfer)
+	return d.labels.lastTransfer.note(now) || late
 }
 
 // checkPrintingTime is for a printer that answers only when it has finished printing. It looks at the first answer after a print command.
@@ -96,4 +92,26 @@ func (p *stateWatcher) checkPrintingTime(s *sending) {
 	if p.printSent = 0; p.idle.answers > 0 && onlyPrinting && p.d.labels.lastPrinting.note(now) {
 		p.lost, p.wiped = true, true
 	}
+}
+
+// notePrinting measures the latest period in which the printer was busy. It must run before an answer is recorded.
+func (f *labelFile) notePrinting(wasBusy, busy bool) {
+	switch {
+	case busy && !wasBusy:
+		f.busySince = time.Now()
+	case !busy && wasBusy:
+		f.printing.took = time.Since(f.busySince)
+	}
+}
+
+// finishedBeforeStop reports whether a printer that has stopped was first busy for as long as with the previous label.
+// The roll has then ended right after this label, so the printer has nothing to print when it is refilled.
+func (f *labelFile) finishedBeforeStop() bool {
+	now, before := f.printing, f.printedBefore
+	if now.size == 0 || now.size != before.size || before.took == 0 {
+		return false
+	}
+	oneLabel := before.took / time.Duration(before.size)
+	slack := min(oneLabel/10+2*idleInterval, oneLabel/2) // the answers show the time only roughly
+	return now.took >= before.took-slack && now.took < before.took+restartTime/2
 }

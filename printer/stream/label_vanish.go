@@ -202,6 +202,9 @@ func (p *stateWatcher) vanished(now dialect.State) bool {
 	ran := (took - p.stood).Seconds() + showTime.Seconds() // it may finish a label while it says that it has stopped
 	early := before.Busy && took >= showTime && (labels > topPace*int64(1+took/maxInterval) || labels > 1 && inches > topSpeed*ran)
 	unfinished := labels > 1 || labels == 1 && (before.Fault.Reason != "" || !p.idle.busy) // a pause lets the current label finish
+	if f := p.file; before.Stopped() && unfinished && f != nil && f.finishedBeforeStop() {
+		unfinished, f.unsure = false, true
+	}
 	return p.d.labels.seemedOff || away && (before.Busy || before.Stopped()) || before.Stopped() && unfinished || early
 }
 

@@ -69,6 +69,7 @@ func (p *stateWatcher) open(ctx context.Context, o device.Opening, state *device
 	if state.Drain.First = uint32(p.d.labels.drain.first); !p.idle.busy || p.lost {
 		state.Drain.Last = state.Drain.First
 	}
+	state.Drain.OneByOne = state.Drain.First > 0 && p.d.sendsOneByOne(p.c)
 	if err := p.probe(ctx); err != nil || !p.d.o.asksQL() {
 		return err
 	}
@@ -85,6 +86,9 @@ func (p *stateWatcher) checkPrintable(ctx context.Context) error {
 }
 
 func (p *stateWatcher) receive(s dialect.State) {
+	if p.file != nil {
+		p.file.notePrinting(p.status.Busy, s.Busy)
+	}
 	if w := p.atQL; w != nil && w.begun > w.sent.Out {
 		p.loss = cmp.Or(p.loss, p.lossAtQL(s))
 		if s.Busy && p.started.IsZero() {
