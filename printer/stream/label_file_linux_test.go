@@ -1,6 +1,7 @@
 package stream
 
 import (
+	"bytes"
 	"context"
 	"slices"
 	"strings"
@@ -158,6 +159,53 @@ func (p bufferedPort) Close() error {
 	return p.Conn.Close()
 }
 
+func (p *slowLabelPrinter) behindBuffer() *Device {
+	d := p.atPort()
+	dial := d.dial
+	d.dial = func(ctx context.Context) (Conn, error) {
+		conn, err := dial(ctx)
+		port := bufferedPort{conn, make(chan []byte, 100)}
+		go func() {
+			for data := range port.queue {
+				if n := bytes.Count(data, []byte{0}); n == len(data) { // padding, at 9600 baud
+					time.Sleep(time.Duration(n) * slowByteTime)
+				} else {
+					conn.Write(data)
+				}
+			}
+		}()
+		return port, err
+	}
+	return d
+}
+
+func TestSlowLineIsLearned(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		d := new(slowLabelPrinter).behindBuffer()
+		d.port = &port{line: serialLine{baud: 230400}} // six times as fast as the printer reads
+		for i, doubt := range []bool{true, true, false, false} {
+			if sent, err := sendLongLabels(t, d, 2, 0); sent.Unclear != doubt {
+				t.Errorf("try %d: got %+v, %v", i+1, sent, err)
+			}
+		}
+	})
+}
+
+func TestPaddingBehindABuffer(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		d, w := new(slowLabelPrinter).behindBuffer(), documentWindow(document.TSPL, longLabel)
+		d.speaks, w.Waits = []string{"tspl"}, func(string, string) {}
+		w.Job.KeepsTorn, w.Job.Torn, w.Job.TornBytes = true, true, 30_000
+		_, err := d.Ready(t.Context(), w.Job)
+		must(t, err)
+		d.conn.atPort = true
+		began := time.Now()
+		if sent, err := d.Send(t.Context(), w); err != nil || time.Since(began) < 30_000*slowByteTime {
+			t.Errorf("after %v: got %+v, %v", time.Since(began), sent, err)
+		}
+	})
+}
+
 func TestRestartBehindABuffer(t *testing.T) {
 	const short = "CLS\r\nPRINT 1\r\n"
 	for name, c := range map[string]struct {
@@ -181,18 +229,7 @@ func TestRestartBehindABuffer(t *testing.T) {
 					time.Sleep(c.stall)
 				}
 			}
-			d := p.atPort()
-			dial := d.dial
-			d.dial = func(ctx context.Context) (Conn, error) {
-				conn, err := dial(ctx)
-				port := bufferedPort{conn, make(chan []byte, 100)}
-				go func() {
-					for data := range port.queue {
-						conn.Write(data)
-					}
-				}()
-				return port, err
-			}
+			d := p.behindBuffer()
 			for i, job := range c.jobs {
 				if sent, err := sendLabelFile(t, d, job, 0, false); sent.Unclear != (c.doubt && i == len(c.jobs)-1) || sent.Risk != risk.None {
 					t.Errorf("%s, job %d: got %+v, %v", name, i+1, sent, err)
@@ -248,7 +285,7 @@ func (p *burstyPort) Write(data []byte) (int, error) {
 
 func TestSlowLineExplainsAPause(t *testing.T) {
 	const block, lineTime = 6720, 7 * time.Second // at 9600 baud
-	for pause, doubt := range map[time.Duration]bool{lineTime: false, lineTime + 2*time.Second: true} {
+	for pause, doubt := range map[time.Duration]bool{lineTime: false, lineTime * 6 / 5: false, lineTime + 4*time.Second: true} {
 		synctest.Test(t, func(t *testing.T) {
 			p := new(slowLabelPrinter)
 			p.hurries.Store(true)

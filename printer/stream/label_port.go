@@ -25,7 +25,8 @@ type portWatch struct {
 	firstEnd         int64                  // where the first label ends, in bytes written; 0: it is not written yet
 	pauses           pauses                 // in the transfer of the first label
 
-	stage labelStage
+	padding timing // of the zeros before the label, which may still be in a buffer when the label begins
+	stage   labelStage
 }
 
 // pauses records the periods in which a port accepts no data. A slow port with a large buffer pauses regularly, so only a pause that
@@ -34,7 +35,8 @@ type pauses struct {
 	checked time.Time
 	arrived int64         // bytes that the port has accepted
 	elapsed time.Duration // the whole time so far in which this process was running
-	backlog time.Duration // how long the line still needs for the accepted bytes; a pause counts only after that
+	backlog time.Duration // how long the line still needs for the accepted bytes
+	excused time.Duration // how much more of the current pause the backlog explains
 
 	current, longest, second time.Duration
 }
@@ -47,12 +49,14 @@ func (p *pauses) note(arrived int64, waiting bool, byteTime time.Duration) {
 	}
 	since := time.Since(p.checked)
 	step := min(since, maxStep)
-	if p.elapsed += step; waiting && arrived <= p.arrived {
-		p.current += max(0, step-p.backlog)
+	p.elapsed, p.backlog = p.elapsed+step, max(0, p.backlog-since)
+	if waiting && arrived <= p.arrived {
+		p.current, p.excused = p.current+max(0, step-p.excused), max(0, p.excused-since)
 	} else {
 		p.current, p.longest, p.second = 0, max(p.longest, p.current), max(p.second, min(p.longest, p.current))
+		p.backlog += time.Duration(max(0, arrived-p.arrived)) * byteTime
+		p.excused = withOverhead(p.backlog)
 	}
-	p.backlog = max(0, p.backlog-since) + time.Duration(max(0, arrived-p.arrived))*byteTime
 	p.checked, p.arrived = time.Now(), max(arrived, p.arrived)
 }
 
@@ -89,10 +93,11 @@ func (s *sending) findFirstLabel(p []byte) {
 		return
 	}
 	if x.lastWrite = s.written - int64(len(p)); x.first == nil {
-		if x.first, x.start = document.NewLabelTracker(s.w.Job.Format), x.lastWrite; s.hidesRestarts() {
+		if x.first, x.start = document.NewLabelTracker(s.w.Job.Format), x.lastWrite-x.padding.size; s.hidesRestarts() {
 			s.d.labels.portTransfer = time.Now()
 		}
-		x.pauses = pauses{arrived: x.start}
+		backlog := max(0, time.Duration(x.padding.size)*s.d.byteTime()-x.padding.took)
+		x.pauses = pauses{arrived: x.lastWrite, elapsed: x.padding.took, backlog: backlog, excused: backlog}
 	}
 	for ; len(p) > 0 && x.firstEnd == 0; p = p[1:] {
 		if _, _ = x.first.Write(p[:1]); x.first.HasLabel() {
@@ -135,14 +140,6 @@ func (s *sending) lineExplainsSilence(first bool) bool {
 		return x.pauses.current < restartTime
 	}
 	return x.pauses.backlog > writeSlice || x.stage == checkingTransfer && !s.backedUp() // checkTransfer judges that silence
-}
-
-// byteTime returns how long the serial line needs for a byte with its start and stop bits, or 0 if the URI has no baud.
-func (d *Device) byteTime() time.Duration {
-	if d.port == nil || d.port.line.baud == 0 {
-		return 0
-	}
-	return 10 * time.Second / time.Duration(d.port.line.baud)
 }
 
 // noteShortSilence notices a restart that takes less than stallTime. first is the result of awaitsFirstLabel.

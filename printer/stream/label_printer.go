@@ -54,8 +54,7 @@ type labelState struct {
 	peeled        time.Time     // when ~HS last showed peel-off mode
 	seemedOff     bool          // since its last answer; see label_port.go
 	portTransfer  time.Time     // when the latest uncounted labels began to go to a serial or parallel port; zero: neverShown does not apply
-	lastTransfer  timing        // of the latest TSPL label at such a port; see label_timing.go
-	lastPrinting  timing        // of that label
+	timings       labelTimings  // of TSPL labels at such a port
 	cancelOwed    bool          // a reset has cut off canceled labels, and the printer may have some that it does not show yet
 	showsOneLabel bool          // its status has shown a single label while it printed
 	omitsCurrent  bool          // ~HS does not count the format that is printing among the buffered ones

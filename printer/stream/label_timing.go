@@ -21,23 +21,48 @@ type timing struct {
 	took time.Duration
 }
 
-// comparesWith reports whether an earlier timing predicts this one. The time for a small size says little about a large size.
-func (t timing) comparesWith(before timing) bool { return before.size > 0 && t.size <= 2*before.size }
-
-// exceeds reports whether t is so much longer than an earlier timing that a restart could fit in.
-func (t timing) exceeds(before timing) bool {
+// lateAfter reports whether t is much longer than an earlier timing predicts. The time for a small size says little about a large size.
+func (t timing) lateAfter(before timing) bool {
+	if before.size == 0 || t.size > 2*before.size {
+		return false
+	}
 	expected := time.Duration(float64(before.took) * max(1, float64(t.size)/float64(before.size)))
-	return t.took >= max(restartTime, expected+expected/10+time.Second)
+	return fitsRestart(t.took, expected+expected/10)
 }
 
-// note replaces the timing, and reports whether the new one suggests a restart. A restart clears the timing, so that a label
-// which is always slow causes only one doubt.
-func (t *timing) note(now timing) (late bool) {
-	if late = now.comparesWith(*t) && now.exceeds(*t); late {
-		now = timing{}
+// fitsRestart reports whether something took so much longer than expected that the printer could have restarted meanwhile.
+func fitsRestart(took, expected time.Duration) bool {
+	return took >= max(restartTime, expected+time.Second)
+}
+
+// withOverhead adds a margin for parity, a second stop bit and flow control to the time that a line needs.
+func withOverhead(t time.Duration) time.Duration { return t + t/4 }
+
+// labelTimings holds what a printer has needed for its latest labels.
+type labelTimings struct {
+	transfer, printing timing        // of the latest label; zero after a doubt
+	wasLate            bool          // the latest transfer caused a doubt
+	byteTime           time.Duration // as measured, once the line has proved slower than expected; otherwise 0
+}
+
+// noteTransfer records a transfer. If two in a row are late, the line is slow, and its measured speed counts from then on.
+// Otherwise, no label would ever get its print command.
+func (l *labelTimings) noteTransfer(now timing, late bool) {
+	if late && l.wasLate || !late && l.byteTime > 0 {
+		l.byteTime = now.took / time.Duration(now.size)
 	}
-	*t = now
-	return late
+	if l.transfer, l.wasLate = now, late; late {
+		l.transfer = timing{}
+	}
+}
+
+// byteTime returns how long the line needs for a byte with its start and stop bits, or 0 if that is not known.
+func (d *Device) byteTime() time.Duration {
+	var byBaud time.Duration
+	if d.port != nil && d.port.line.baud > 0 {
+		byBaud = 10 * time.Second / time.Duration(d.port.line.baud)
+	}
+	return max(byBaud, d.labels.timings.byteTime)
 }
 
 // checkTransfer asks the printer before a print command. The printer has nothing to print, so only the line can delay its answer.
@@ -51,8 +76,13 @@ func (p *stateWatcher) checkTransfer(s *sending) error {
 		return err
 	}
 	x.stage, p.printSent = sendingLabel, max(x.pauses.elapsed, 1)
-	late := !x.first.Stores && p.d.noteTransfer(timing{s.written - x.start, x.pauses.elapsed})
-	if late || p.lost || x.pausedInTransfer() {
+	timings, now := &p.d.labels.timings, timing{s.written - x.start, x.pauses.elapsed}
+	byLine := withOverhead(time.Duration(now.size) * cmp.Or(p.d.byteTime(), slowByteTime))
+	late := p.lost || x.pausedInTransfer() || !x.first.Stores && (now.lateAfter(timings.transfer) || fitsRestart(now.took, byLine))
+	if late || !x.first.Stores {
+		timings.noteTransfer(now, late)
+	}
+	if late {
 		p.lost, p.wiped = true, true
 		return errLateAnswer
 	}
@@ -70,16 +100,6 @@ func (p *stateWatcher) awaitAnswer(s *sending) error {
 	return err
 }
 
-// noteTransfer reports whether a transfer was much slower than the previous one, or than the line.
-// The line's speed does not count at a printer that has already been slower than the line.
-func (d *Device) noteTransfer(now timing) (late bool) {
-	slowerThanLine := func(t timing) bool {
-		return t.size > 0 && t.exceeds(timing{t.size, time.Duration(t.size) * cmp.Or(d.byteTime(), slowByteTime)})
-	}
-	late = slowerThanLine(now) && !slowerThanLine(d.labels.lastTransfer)
-	return d.labels.lastTransfer.note(now) || late
-}
-
 // checkPrintingTime is for a printer that answers only when it has finished printing. It looks at the first answer after a print command.
 func (p *stateWatcher) checkPrintingTime(s *sending) {
 	if p.printSent == 0 || !p.answered() {
@@ -89,9 +109,14 @@ func (p *stateWatcher) checkPrintingTime(s *sending) {
 	labels, _ := p.sentLabels()
 	now := timing{labels, x.pauses.elapsed - p.printSent}
 	onlyPrinting := s.written-x.firstEnd < maxFraming // more data would delay the answer too
-	if p.printSent = 0; p.idle.answers > 0 && onlyPrinting && p.d.labels.lastPrinting.note(now) {
-		p.lost, p.wiped = true, true
+	if p.printSent = 0; p.idle.answers == 0 || !onlyPrinting {
+		return
 	}
+	last := &p.d.labels.timings.printing
+	if now.lateAfter(*last) {
+		p.lost, p.wiped, now = true, true, timing{} // so that a label which always takes long causes only one doubt
+	}
+	*last = now
 }
 
 // notePrinting measures the latest period in which the printer was busy. It must run before an answer is recorded.

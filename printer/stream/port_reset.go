@@ -72,7 +72,12 @@ func (s *sending) sendZeros(number int) error {
 	forPage, _ := s.endTornPage(number)
 	zeros := make([]byte, max(forReceipt, forPage))
 	s.progress.resetBegan = time.Now()
-	defer func() { s.blocked, s.progress.resetBegan = false, time.Time{} }()
+	defer func(size int) {
+		if size > 0 {
+			s.portWatch.padding = timing{int64(size), time.Since(s.progress.resetBegan)}
+		}
+		s.blocked, s.progress.resetBegan = false, time.Time{}
+	}(len(zeros))
 	for s.blocked = len(zeros) > 0; s.blocked; s.blocked = len(zeros) > 0 || s.unsent() {
 		var n int
 		var err error
