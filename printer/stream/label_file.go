@@ -76,7 +76,7 @@ func (d *Device) sendsOneByOne(c *connection) bool {
 
 // newLabelFile returns nil if labels are sent without waiting.
 func (s *sending) newLabelFile() *labelFile {
-	if !s.d.sendsOneByOne(s.connection) || s.tracker == nil || !s.w.Job.KeepsTorn {
+	if !s.d.sendsOneByOne(s.connection) || s.tracker == nil || !s.w.Job.KeepsTorn || s.w.To > s.w.From+1 {
 		return nil
 	}
 	return &labelFile{tracker: document.NewLabelTracker(s.w.Job.Format)}
@@ -121,9 +121,31 @@ func (p *stateWatcher) writeLabel(s *sending, number int, data []byte, command i
 		if err := s.interrupt(number, p.checkTransfer); err != nil {
 			return err
 		}
-		data = data[command:]
+		rest := bytes.TrimLeft(data[command+bytes.IndexAny(data[command:], "\r\n"):], "\r\n")
+		if err := p.writePrint(s, number, data[command:len(data)-len(rest)]); err != nil {
+			return err
+		}
+		data = rest
 	}
 	return s.writeBlocking(number, data)
+}
+
+// writePrint writes a print command right behind a second query, and checks that the answer comes at once.
+// Otherwise the printer may have restarted since checkTransfer, and then prints a blank label.
+func (p *stateWatcher) writePrint(s *sending, number int, command []byte) error {
+	x, query := &s.portWatch, append(p.ask(), "\r\n"...) // the line end keeps the trackers in step
+	asked := x.pauses.elapsed
+	s.inserted += int64(len(query))
+	if err := s.writeBlocking(number, append(query, command...)); err != nil {
+		return err
+	}
+	if err := s.interrupt(number, p.awaitAnswer); err != nil {
+		return err
+	}
+	if p.printSent = max(x.pauses.elapsed, 1); x.pauses.elapsed-asked >= restartTime {
+		p.lost, p.wiped = true, true
+	}
+	return nil
 }
 
 // interrupt calls ask between two commands of a unit. If a file of labels is no longer wanted afterwards, the file ends there.

@@ -67,7 +67,7 @@ func TestOnlyASerialLineWaitsBetweenLabels(t *testing.T) {
 			if synctest.Wait(); err != nil || sent.Out != 1 || sent.Risk != risk.None || overlaps == c.waits {
 				t.Errorf("%s: got %+v, %v; labels overlap: %t", name, sent, err, overlaps)
 			}
-			got := strings.ReplaceAll(received.String(), "\x1b!S", "")
+			got := strings.NewReplacer("\x1b!S\r\n", "", "\x1b!S", "").Replace(received.String())
 			if got != doc || !c.waits && !strings.Contains(received.String(), doc) {
 				t.Errorf("%s: the document has changed", name)
 			}
@@ -317,4 +317,36 @@ func TestInheritedLabelIsNotTheWholeFile(t *testing.T) {
 			}
 		})
 	}
+}
+
+func TestProgressEndsWithItsCopy(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		d, w := new(slowLabelPrinter).atPort(), documentWindow(document.TSPL, strings.Repeat(longLabel, 3))
+		var got [][2]int
+		w.Job.KeepsTorn, w.Job.Copies = true, 2
+		w.Progress = func(s device.Sent) { got = slices.Compact(append(got, [2]int{s.Out, s.Part})) }
+		_, err := d.Ready(t.Context(), w.Job)
+		must(t, err)
+		defer d.abort()
+		d.conn.atPort = true
+		sent, err := d.Send(t.Context(), w)
+		if want := [][2]int{{0, 1}, {0, 2}, {1, 0}}; err != nil || sent.Part != 0 || !slices.Equal(got, want) {
+			t.Errorf("got %v copies and labels, want %v: %+v, %v", got, want, sent, err)
+		}
+	})
+}
+
+func TestRestartRightBeforeThePrintCommand(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		p, previous := new(slowLabelPrinter), ""
+		p.onLine = func(line string, _ bool) {
+			if p.labels.Load() == 2 && line == "\x1b!S" && strings.HasPrefix(previous, "REM") {
+				time.Sleep(2 * time.Second)
+			}
+			previous = line
+		}
+		if sent, err := sendLongLabels(t, p.behindBuffer(), 5, 0); !sent.Unclear || sent.Part != 2 || p.labels.Load() != 3 {
+			t.Errorf("got %d labels: %+v, %v", p.labels.Load(), sent, err)
+		}
+	})
 }

@@ -72,10 +72,13 @@ func (p *stateWatcher) checkTransfer(s *sending) error {
 		return nil
 	}
 	x.stage = checkingTransfer
+	if err := p.askAnew(s); err != nil {
+		return err
+	}
 	if err := p.awaitAnswer(s); err != nil || !p.answered() {
 		return err
 	}
-	x.stage, p.printSent = sendingLabel, max(x.pauses.elapsed, 1)
+	x.stage = sendingLabel
 	timings, now := &p.d.labels.timings, timing{s.written - x.start, x.pauses.elapsed}
 	byLine := withOverhead(time.Duration(now.size) * cmp.Or(p.d.byteTime(), slowByteTime))
 	late := p.lost || x.pausedInTransfer() || !x.first.Stores && (now.lateAfter(timings.transfer) || fitsRestart(now.took, byLine))
@@ -89,9 +92,8 @@ func (p *stateWatcher) checkTransfer(s *sending) error {
 	return nil
 }
 
-// awaitAnswer asks until the printer answers, or its file of labels is no longer wanted.
-func (p *stateWatcher) awaitAnswer(s *sending) error {
-	err := p.askAnew(s)
+// awaitAnswer repeats the latest query until the printer answers, or its file of labels is no longer wanted.
+func (p *stateWatcher) awaitAnswer(s *sending) (err error) {
 	for ; err == nil && !p.answered() && !s.cancelIsDue(); err = cmp.Or(err, s.check()) {
 		if p.pause(s.ctx); p.due() {
 			err = s.writeCommands(p.ask())

@@ -173,6 +173,7 @@ func (p *stateWatcher) rested(s *sending) bool { return p.idle.done() && p.reste
 
 func (p *stateWatcher) out(s *sending) int {
 	if p.rested(s) && !p.missesLabel() && !s.discarded && !s.partial && !p.lost && p.loss == nil {
+		s.part = 0 // it counts labels beyond the units that are out
 		return s.begun
 	}
 	return s.w.From
