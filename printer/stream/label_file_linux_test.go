@@ -350,3 +350,17 @@ func TestRestartRightBeforeThePrintCommand(t *testing.T) {
 		}
 	})
 }
+
+// Some ports ignore the baud rate. The time that the rate allows for a label must not excuse a silence after the label has arrived.
+func TestLineThatIsFasterThanItsBaud(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		d := (&slowLabelPrinter{afterLabel: func(int32) time.Duration {
+			time.Sleep(9 * time.Second)
+			return 0
+		}}).atPort()
+		d.port = &port{line: serialLine{baud: 1200}}
+		if sent, err := sendLongLabels(t, d, 1, 0); !sent.Unclear {
+			t.Errorf("got %+v, %v", sent, err)
+		}
+	})
+}

@@ -78,7 +78,7 @@ func (p *stateWatcher) checkTransfer(s *sending) error {
 	if err := p.awaitAnswer(s); err != nil || !p.answered() {
 		return err
 	}
-	x.stage = sendingLabel
+	x.stage, x.pauses.backlog = sendingLabel, 0 // the answer shows that the buffer is empty
 	timings, now := &p.d.labels.timings, timing{s.written - x.start, x.pauses.elapsed}
 	byLine := withOverhead(time.Duration(now.size) * cmp.Or(p.d.byteTime(), slowByteTime))
 	late := p.lost || x.pausedInTransfer() || !x.first.Stores && (now.lateAfter(timings.transfer) || fitsRestart(now.took, byLine))
