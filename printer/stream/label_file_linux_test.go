@@ -5,6 +5,7 @@ import (
 	"context"
 	"slices"
 	"strings"
+	"sync/atomic"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -285,7 +286,7 @@ func (p *burstyPort) Write(data []byte) (int, error) {
 
 func TestSlowLineExplainsAPause(t *testing.T) {
 	const block, lineTime = 6720, 7 * time.Second // at 9600 baud
-	for pause, doubt := range map[time.Duration]bool{lineTime: false, lineTime * 6 / 5: false, lineTime + 4*time.Second: true} {
+	for pause, doubt := range map[time.Duration]bool{lineTime: false, lineTime * 11 / 10: false, lineTime + 2*time.Second: true} {
 		synctest.Test(t, func(t *testing.T) {
 			p := new(slowLabelPrinter)
 			p.hurries.Store(true)
@@ -363,4 +364,72 @@ func TestLineThatIsFasterThanItsBaud(t *testing.T) {
 			t.Errorf("got %+v, %v", sent, err)
 		}
 	})
+}
+
+// A bufferedLine hides up to 20 KB, and accepts more data only when 4 KB are left, as a pseudo-terminal does.
+type bufferedLine struct {
+	Conn
+	hidden atomic.Int64
+	queue  chan []byte
+	full   bool
+}
+
+func (l *bufferedLine) SetWriteDeadline(time.Time) error { return nil }
+
+func (l *bufferedLine) Write(data []byte) (int, error) {
+	if l.full = l.full && l.hidden.Load() > 4000; l.full {
+		time.Sleep(writeSlice)
+		return 0, nil
+	}
+	n := min(len(data), 20_000-int(l.hidden.Load()))
+	l.full = l.hidden.Add(int64(n)) == 20_000
+	l.queue <- slices.Clone(data[:n])
+	return n, nil
+}
+
+func (l *bufferedLine) Close() error {
+	close(l.queue)
+	return l.Conn.Close()
+}
+
+// send passes the data on, and stops for the outage once the given number of bytes has been sent.
+func (l *bufferedLine) send(byteTime time.Duration, at int, outage time.Duration) {
+	for data := range l.queue {
+		for part := range slices.Chunk(data, 100) {
+			if at -= len(part); at <= 0 {
+				time.Sleep(outage)
+				outage = 0
+			}
+			time.Sleep(time.Duration(len(part)) * byteTime)
+			l.Conn.Write(part)
+			l.hidden.Add(-int64(len(part)))
+		}
+	}
+}
+
+func TestRestartInALongTransfer(t *testing.T) {
+	const byteTime = time.Second / 1920 // each label takes a minute
+	for _, c := range []struct {
+		at     int
+		outage time.Duration
+		slower time.Duration // than the baud rate, in percent
+	}{{0, 0, 0}, {0, 0, 2}, {5_000, 3 * time.Second, 0}, {60_000, 4 * time.Second, 0}, {118_000, 3 * time.Second, 0}, {180_000, 3 * time.Second, 2}} {
+		synctest.Test(t, func(t *testing.T) {
+			p := new(slowLabelPrinter)
+			p.hurries.Store(true)
+			d := p.atPort()
+			dial := d.dial
+			d.port = &port{line: serialLine{baud: 19200}}
+			d.dial = func(ctx context.Context) (Conn, error) {
+				conn, err := dial(ctx)
+				line := &bufferedLine{Conn: conn, queue: make(chan []byte, 100)}
+				go line.send(byteTime+byteTime*c.slower/100, c.at, c.outage)
+				return line, err
+			}
+			label := strings.Repeat("REM "+strings.Repeat("x", 194)+"\r\n", 600) + "PRINT 1\r\n"
+			if sent, err := sendLabelFile(t, d, label+label, 0, false); sent.Unclear != (c.outage > 0) || c.outage == 0 && sent.Risk != risk.None {
+				t.Errorf("%+v: got %d labels: %v", c, p.labels.Load(), err)
+			}
+		})
+	}
 }

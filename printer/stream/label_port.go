@@ -29,16 +29,26 @@ type portWatch struct {
 	stage   labelStage
 }
 
-// pauses records the periods in which a port accepts no data. A slow port with a large buffer pauses regularly, so only a pause that
-// stands out suggests a restart.
+// pauses records the periods in which a port accepts no data, although the line has had time to send all earlier data.
 type pauses struct {
 	checked time.Time
 	arrived int64         // bytes that the port has accepted
 	elapsed time.Duration // the whole time so far in which this process was running
 	backlog time.Duration // how long the line still needs for the accepted bytes
-	excused time.Duration // how much more of the current pause the backlog explains
 
 	current, longest, second time.Duration
+	sum                      time.Duration // of the earlier pauses that lasted for at least shortestPause
+}
+
+// shortestPause is longer than the gaps that a slightly slow line leaves between two blocks of data.
+const shortestPause = 500 * time.Millisecond
+
+// total returns the sum of all pauses that lasted for at least shortestPause.
+func (p *pauses) total() time.Duration {
+	if p.current < shortestPause {
+		return p.sum
+	}
+	return p.sum + p.current
 }
 
 // note takes the number of bytes that have arrived, and whether more are waiting. byteTime is 0 if the line's speed is unknown.
@@ -49,18 +59,18 @@ func (p *pauses) note(arrived int64, waiting bool, byteTime time.Duration) {
 	}
 	since := time.Since(p.checked)
 	step := min(since, maxStep)
-	p.elapsed, p.backlog = p.elapsed+step, max(0, p.backlog-since)
-	if waiting && arrived <= p.arrived {
-		p.current, p.excused = p.current+max(0, step-p.excused), max(0, p.excused-since)
+	if p.elapsed += step; waiting && arrived <= p.arrived {
+		p.current += max(0, step-p.backlog)
 	} else {
+		p.sum = p.total()
 		p.current, p.longest, p.second = 0, max(p.longest, p.current), max(p.second, min(p.longest, p.current))
-		p.backlog += time.Duration(max(0, arrived-p.arrived)) * byteTime
-		p.excused = withOverhead(p.backlog)
 	}
+	p.backlog = max(0, p.backlog-since) + time.Duration(max(0, arrived-p.arrived))*byteTime
 	p.checked, p.arrived = time.Now(), max(arrived, p.arrived)
 }
 
 // pausedInTransfer reports whether the transfer of the first label had a pause that suggests a restart.
+// A slow port with a large buffer may pause regularly, so the pause must stand out.
 func (x *portWatch) pausedInTransfer() bool {
 	p := &x.pauses
 	return p.longest >= restartTime && p.longest-p.second >= restartTime/2 && !x.first.Stores
@@ -97,7 +107,7 @@ func (s *sending) findFirstLabel(p []byte) {
 			s.d.labels.portTransfer = time.Now()
 		}
 		backlog := max(0, time.Duration(x.padding.size)*s.d.byteTime()-x.padding.took)
-		x.pauses = pauses{arrived: x.lastWrite, elapsed: x.padding.took, backlog: backlog, excused: backlog}
+		x.pauses = pauses{arrived: x.lastWrite, elapsed: x.padding.took, backlog: backlog}
 	}
 	for ; len(p) > 0 && x.firstEnd == 0; p = p[1:] {
 		if _, _ = x.first.Write(p[:1]); x.first.HasLabel() {
@@ -146,7 +156,8 @@ func (s *sending) lineExplainsSilence(first bool) bool {
 func (s *sending) noteShortSilence(first bool) {
 	x := &s.portWatch
 	onlyFirst := x.firstEnd == 0 || s.written-x.firstEnd < maxFraming // a transfer can stay pending while its first labels print
-	x.pauses.note(s.written-int64(s.progress.inFlight), first && onlyFirst && s.backedUp(), s.d.byteTime())
+	awaitsAnswer := x.stage == checkingTransfer && s.d.byteTime() > 0
+	x.pauses.note(s.written-int64(s.progress.inFlight), first && onlyFirst && s.backedUp() || awaitsAnswer, s.d.byteTime())
 	x.inTransfer = x.inTransfer || !first && x.pausedInTransfer()
 	if oneUnit := s.begun == s.w.From+1 && len(s.ahead) == 0; oneUnit && s.monitor.silentWithLabels() >= restartTime {
 		s.d.labels.seemedOff = true

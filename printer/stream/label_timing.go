@@ -12,8 +12,8 @@ import (
 
 const errLateAnswer = device.Lost("the printer stopped responding while it received a label, so it may have restarted")
 
-// slowByteTime is assumed for a line whose URI has no baud. It is that of 9600 baud, the slowest common speed.
-const slowByteTime = time.Second / 960
+// slowByteTime is assumed for a line whose speed is not known. It is that of 9600 baud with parity, the slowest common setting.
+const slowByteTime = 11 * time.Second / 9600
 
 // A timing is the time that a printer needed for a number of bytes or labels.
 type timing struct {
@@ -35,21 +35,25 @@ func fitsRestart(took, expected time.Duration) bool {
 	return took >= max(restartTime, expected+time.Second)
 }
 
-// withOverhead adds a margin for parity, a second stop bit and flow control to the time that a line needs.
-func withOverhead(t time.Duration) time.Duration { return t + t/4 }
+// measurableTime is how long a transfer must take to show the line's speed, and not mainly the printer's response time.
+const measurableTime = 2 * time.Second
 
 // labelTimings holds what a printer has needed for its latest labels.
 type labelTimings struct {
 	transfer, printing timing        // of the latest label; zero after a doubt
 	wasLate            bool          // the latest transfer caused a doubt
-	byteTime           time.Duration // as measured, once the line has proved slower than expected; otherwise 0
+	byteTime           time.Duration // as measured; 0: not yet
 }
 
-// noteTransfer records a transfer. If two in a row are late, the line is slow, and its measured speed counts from then on.
+// noteTransfer records a transfer, and measures the line's speed. If two transfers in a row are late, the line is taken to be that slow.
 // Otherwise, no label would ever get its print command.
 func (l *labelTimings) noteTransfer(now timing, late bool) {
-	if late && l.wasLate || !late && l.byteTime > 0 {
-		l.byteTime = now.took / time.Duration(now.size)
+	switch measured := now.took / time.Duration(now.size); {
+	case late && !l.wasLate:
+	case late, now.took >= measurableTime:
+		l.byteTime = measured
+	default:
+		l.byteTime = min(l.byteTime, measured)
 	}
 	if l.transfer, l.wasLate = now, late; late {
 		l.transfer = timing{}
@@ -80,8 +84,11 @@ func (p *stateWatcher) checkTransfer(s *sending) error {
 	}
 	x.stage, x.pauses.backlog = sendingLabel, 0 // the answer shows that the buffer is empty
 	timings, now := &p.d.labels.timings, timing{s.written - x.start, x.pauses.elapsed}
-	byLine := withOverhead(time.Duration(now.size) * cmp.Or(p.d.byteTime(), slowByteTime))
-	late := p.lost || x.pausedInTransfer() || !x.first.Stores && (now.lateAfter(timings.transfer) || fitsRestart(now.took, byLine))
+	delayed := x.pauses.total() >= restartTime
+	if p.d.byteTime() == 0 {
+		delayed = fitsRestart(now.took, time.Duration(now.size)*slowByteTime)
+	}
+	late := p.lost || x.pausedInTransfer() || !x.first.Stores && (delayed || now.lateAfter(timings.transfer))
 	if late || !x.first.Stores {
 		timings.noteTransfer(now, late)
 	}
