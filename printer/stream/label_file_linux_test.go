@@ -430,6 +430,7 @@ func TestRestartInALongTransfer(t *testing.T) {
 			if sent, err := sendLabelFile(t, d, label+label, 0, false); sent.Unclear != (c.outage > 0) || c.outage == 0 && sent.Risk != risk.None {
 				t.Errorf("%+v: got %d labels: %v", c, p.labels.Load(), err)
 			}
+			time.Sleep(time.Second) // the line sends its last queries
 		})
 	}
 }
