@@ -3,12 +3,12 @@ package emulator
 import (
 	"context"
 	"errors"
-	"math/rand/v2"
 	"net"
-	"strconv"
 	"sync"
 	"syscall"
 	"time"
+
+	"printq/internal/connect/freeport"
 )
 
 // A gate is a listener that can be closed and opened again at the same address while a server accepts from it.
@@ -24,6 +24,8 @@ type gate struct {
 	shut, closed bool // for now, and for good
 	closings     int  // how often it was closed
 	bufferSize   int  // size of the receive buffers; 0: the system's default
+
+	port *freeport.Reservation // nil if the caller has chosen the address
 }
 
 func newGate(ln net.Listener, own bool) *gate {
@@ -32,19 +34,21 @@ func newGate(ln net.Listener, own bool) *gate {
 	return g
 }
 
-// listen opens a gate at a free port of loopback. The port is below those of outgoing connections, so that none of them
-// takes it while the gate is closed.
-func listen(bufferSize int) (g *gate, err error) {
-	const low, high, tries = 20_000, 32_000, 100
-	for range tries {
-		var ln net.Listener
-		if ln, err = listenAt(net.JoinHostPort("127.0.0.1", strconv.Itoa(low+rand.IntN(high-low))), bufferSize); err == nil {
-			g = newGate(ln, true)
-			g.bufferSize = bufferSize
-			return g, nil
-		}
+// listen opens a gate at a free port of loopback. The port stays reserved until Close, so that nothing else
+// takes it while the printer is off.
+func listen(bufferSize int) (*gate, error) {
+	port, err := freeport.Reserve(1)
+	if err != nil {
+		return nil, err
 	}
-	return nil, err
+	ln, err := listenAt(port.Addrs[0], bufferSize)
+	if err != nil {
+		port.Release()
+		return nil, err
+	}
+	g := newGate(ln, true)
+	g.bufferSize, g.port = bufferSize, port
+	return g, nil
 }
 
 // listenAt listens at an address. Connections inherit the size of the receive buffer from the listener.
@@ -154,6 +158,9 @@ func (g *gate) Close() error {
 	defer g.mu.Unlock()
 	g.closed = true
 	g.cond.Broadcast()
+	if g.port != nil {
+		defer g.port.Release()
+	}
 	return g.inner.Close()
 }
 
