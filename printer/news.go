@@ -8,6 +8,7 @@ import (
 
 	"printq/internal/text/clip"
 	"printq/printer/device"
+	"printq/printer/internal/witness"
 	"printq/queue"
 )
 
@@ -49,7 +50,8 @@ func (f *newsFilter) isNews(now time.Time, interval time.Duration, logged, found
 }
 
 func sameState(a, b *queue.Condition) bool {
-	return a.Source == b.Source && slices.Equal(a.Reasons, b.Reasons)
+	otherJobs := a.Detail != b.Detail && slices.Contains(a.Reasons, witness.LateResetReason)
+	return a.Source == b.Source && slices.Equal(a.Reasons, b.Reasons) && !otherJobs
 }
 
 func sameSupply(a, b *queue.Supply) bool {

@@ -21,7 +21,7 @@ func (t *transition) noteStalledUnit(d *device) {
 }
 
 // warnOfReset warns a job whose printer has stopped reading a later copy of a long document. If the leader has failed since,
-// its system has reset the connection, and the leader could not report that.
+// its system resets the stalled connection after a few minutes, and nobody can report that.
 func (t *transition) warnOfReset(d *device, j *job) {
 	oneReceipt := isReceiptFormat(j.Format, t.version) && j.pieces().runs != nil && j.pieces().in(1) == 1
 	severalPages := j.Units == 1 && j.Pages != 1 && !j.Planned && !oneReceipt

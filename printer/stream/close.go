@@ -51,7 +51,7 @@ func (d *Device) closeAfter(c *connection, delivered func() bool) {
 		return
 	}
 	if over || delivered != nil || !c.unconfirmed && !c.unanswered && !c.unsent() {
-		c.end()
+		d.endClosed(c)
 		return
 	}
 	if !c.unsent() {
@@ -64,7 +64,7 @@ func (d *Device) closeAfter(c *connection, delivered func() bool) {
 			if c.awaitEnd(lingerLimit, d.exiting); c.holdsUnits() && d.socket && !c.asked && !d.o.noWaitEOF && !wait.Closed(d.exiting) && !c.seemsDelivered() {
 				d.undelivered.Store(c.job.attempt)
 			}
-			c.end()
+			d.endClosed(c)
 			d.draining.Store(false)
 			<-d.lingering
 		}()
@@ -89,6 +89,7 @@ func (s *sending) finishJob() {
 	if s.awaitsClose() {
 		s.d.finishJob(s.ctx, s.awaitDelivery)
 	} else {
+		s.watchForLateReset()
 		s.d.finishJob(s.ctx, nil)
 	}
 }

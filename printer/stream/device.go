@@ -96,6 +96,7 @@ type Device struct {
 	undelivered  atomic.Uint64 // see Undelivered
 	crashResets  bool          // the system resets the sockets of a process that dies
 	alwaysResets bool          // the printer has responded with a reset to the close of a connection without a job
+	lateResets   lateResets
 	padding      padding
 
 	term    uint64   // of the last Open

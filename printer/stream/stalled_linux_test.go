@@ -7,6 +7,7 @@ import (
 	"net/url"
 	"strings"
 	"testing"
+	"testing/iotest"
 	"time"
 
 	"printq/printer/device"
@@ -162,34 +163,111 @@ func servedSocket(t *testing.T, options url.Values, serve func(*net.TCPConn)) *D
 	return d
 }
 
+// The leader goes before it could notice the stall.
 func TestStalledDocumentIsNotLeftToTheSystem(t *testing.T) {
 	t.Parallel()
-	data := strings.Repeat(strings.Repeat("item\n", 1000)+"\x1dV\x00", 40)
-	w := documentWindow(document.ESCPOS, data)
-	ctx, exit := context.WithTimeout(t.Context(), time.Minute)
-	defer exit()
-	w.Waits = func(string, string) { exit() }
-	d, printer := readySocket(t, "escpos", w.Job)
-	must(t, printer.SetReadBuffer(32<<10))
-	sent, _ := d.Send(ctx, w)
-	if n, _ := io.Copy(io.Discard, printer); !sent.Unclear || n >= int64(len(data)) {
-		t.Errorf("the printer got %d of %d bytes: %+v", n, len(data), sent)
+	items, cut := strings.Repeat("item\n", 1000), "\x1dV\x00"
+	for name, c := range map[string]struct {
+		speaks, format, data string
+		before               int // copies
+		whole                bool
+	}{
+		"receipts":    {"escpos", document.ESCPOS, strings.Repeat(items+cut, 40), 0, false},
+		"second copy": {"escpos", document.ESCPOS, strings.Repeat(items+cut, 40), 1, false},
+		"one receipt": {"escpos", document.ESCPOS, strings.Repeat(items, 40) + cut, 0, true},
+		"labels":      {"tspl", document.TSPL, strings.Repeat(longLabel, 24), 0, false},
+		"one label":   {"tspl", document.TSPL, "BITMAP 0,0,100,2000,0," + strings.Repeat("U", 200_000) + "\r\nPRINT 1\r\n", 0, true},
+	} {
+		w := documentWindow(c.format, c.data)
+		w.Job.Pages, w.Job.Copies, w.Job.KeepsTorn, w.From, w.To = 0, c.before+1, true, c.before, c.before+1
+		d, printer := readySocket(t, c.speaks, w.Job)
+		must(t, printer.SetReadBuffer(32<<10))
+		ctx, exit := context.WithCancel(t.Context())
+		conn, left := d.conn.conn, make(chan int)
+		go func() {
+			b, _ := buffersOf(conn)
+			for ; b.window > 0 || b.unacknowledged == 0; b, _ = buffersOf(conn) {
+				time.Sleep(time.Millisecond)
+			}
+			exit()
+			left <- b.unacknowledged
+		}()
+		sent, _ := d.Send(ctx, w)
+		n, err := io.Copy(io.Discard, printer)
+		if buffered := <-left; !sent.Unclear || (n >= int64(len(c.data))) != c.whole || !c.whole && buffered > 1 {
+			t.Errorf("%s: the printer got %d of %d bytes, and the system held %d: %+v", name, n, len(c.data), buffered, sent)
+		}
+		if c.before > 0 && (err != nil || sent.Risk != risk.None) { // a reset would endanger the first copy
+			t.Errorf("%s: the printer got %v, after %+v", name, err, sent)
+		}
 	}
 }
 
-func TestStalledSecondCopyIsDropped(t *testing.T) {
+func TestPacedDocumentArrivesWhole(t *testing.T) {
 	t.Parallel()
-	data := strings.Repeat(strings.Repeat("item\n", 1000)+"\x1dV\x00", 40)
+	data := strings.Repeat(strings.Repeat("item\n", 1000)+"\x1dV\x00", 400)
 	w := documentWindow(document.ESCPOS, data)
-	w.Job.Copies, w.Job.KeepsTorn, w.From, w.To = 2, true, 1, 2
-	ctx, exit := context.WithTimeout(t.Context(), time.Minute)
-	defer exit()
-	ctx, w.Waits = witness.With(ctx, witness.Recorder{ExitResets: func(bool) { exit() }}), func(string, string) {}
+	w.Job.KeepsTorn = true
 	d, printer := readySocket(t, "escpos", w.Job)
-	must(t, printer.SetReadBuffer(32<<10))
-	sent, _ := d.Send(ctx, w)
-	if n, _ := io.Copy(io.Discard, printer); sent.Risk != risk.Reset || n >= int64(len(data)) {
-		t.Errorf("the printer got %d of %d bytes: %+v", n, len(data), sent)
+	received := make(chan []byte)
+	go func() {
+		all, _ := io.ReadAll(iotest.HalfReader(printer))
+		printer.Close()
+		received <- all
+	}()
+	if sent, err := d.Send(t.Context(), w); err != nil || sent.Out != 1 || !strings.Contains(string(<-received), data) {
+		t.Errorf("got %+v, %v", sent, err)
+	}
+}
+
+func TestResetAfterACompletedJobIsReported(t *testing.T) {
+	t.Parallel()
+	for name, c := range map[string]struct {
+		delay                        time.Duration
+		resets, always, never, warns bool
+	}{
+		"immediate":     {resets: true, warns: true},
+		"late":          {resets: true, warns: true, delay: 2 * linger},
+		"orderly":       {delay: 2 * linger},
+		"habitual":      {resets: true, always: true},
+		"waiteof=false": {resets: true, never: true},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			d := servedSocket(t, url.Values{"speaks": {"epl"}, "snmp": {"off"}}, func(printer *net.TCPConn) {
+				if n, _ := io.Copy(io.Discard, printer); n > 0 || c.always {
+					if time.Sleep(c.delay); c.resets {
+						printer.SetLinger(0)
+					}
+				}
+			})
+			d.o.noWaitEOF = c.never
+			logged := make(chan uint64, 2)
+			ctx := witness.With(t.Context(), witness.Recorder{LateReset: func(job uint64) { logged <- job }})
+			_, err := d.Open(ctx, device.Opening{})
+			must(t, err)
+			for _, id := range []uint64{7, 8} {
+				w := documentWindow(document.EPL, "N\nP1\n")
+				w.Job.ID, w.Job.KeepsTorn = id, true
+				_, err = d.Ready(ctx, w.Job)
+				must(t, err)
+				if sent, err := d.Send(ctx, w); err != nil || sent.Out != 1 {
+					t.Fatalf("got %+v, %v", sent, err)
+				}
+			}
+			for len(d.lingering) > 0 {
+				time.Sleep(time.Millisecond)
+			}
+			found, err := d.Poll(ctx)
+			must(t, err)
+			if strings.Contains(found.Detail, "jobs 7, 8:") != c.warns || (len(logged) == 2) != c.warns || (len(found.Reasons) > 0) != c.warns || queue.Blocked(found) {
+				t.Errorf("logged %d jobs, and found %v", len(logged), found)
+			}
+			d.lateResets.latest = d.lateResets.latest.Add(-lateResetTime)
+			if found, err = d.Poll(ctx); err != nil || len(found.Reasons) > 0 {
+				t.Errorf("later: found %v, %v", found, err)
+			}
+		})
 	}
 }
 

@@ -39,7 +39,7 @@ func (c *connection) losesPackets() bool {
 // dropped: a part of it prints nothing, and the next leader sends it again without asking.
 func (s *sending) guardDelivery() {
 	lossy := s.losesPackets()
-	resets := (s.partial || s.begun > s.acknowledged) && (lossy || s.d.countsLabels() && !s.unseen || s.stalledInDocument())
+	resets := (s.partial || s.begun > s.acknowledged) && (lossy || s.d.countsLabels() && !s.unseen)
 	if tcp, ok := s.conn.(interface{ SetLinger(int) error }); ok && resets != s.delivery.resets {
 		linger := -1
 		if s.delivery.resets = resets; resets {
@@ -53,16 +53,4 @@ func (s *sending) guardDelivery() {
 			witness.ExitResets(s.ctx, false)
 		}
 	}
-}
-
-// stalledInDocument reports whether a silent printer has stopped reading a unit that may have many pages. If this process
-// exits, the connection must then be reset, or the rest could print after a cancel. The printer may also drop earlier copies,
-// so a later copy is reset only from cluster version 14 on, whose doubts include them if the log shows the stall.
-func (s *sending) stalledInDocument() bool {
-	j, receipts := &s.w.Job, s.ending.Receipt
-	severalPages := j.Units == 1 && !s.oneSheet() || receipts != nil && receipts.Cuts() > 1
-	oneReceipt := receipts != nil && receipts.Known() && receipts.Receipts() <= 1
-	logged := s.progress.inactive() >= 2*stallTime // a leader that cannot commit the report has stepped down by then
-	mayReset := s.acknowledged == 0 || j.KeepsTorn && j.Units == 1 && !oneReceipt && logged
-	return severalPages && mayReset && !s.asked && !s.answers() && s.progress.reason == timedOut
 }

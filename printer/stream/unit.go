@@ -217,7 +217,7 @@ func (s *sending) writeBlocking(number int, p []byte) error {
 				return errStopped
 			}
 		}
-		n, err := s.write(p)
+		n, err := s.writePaced(number, p)
 		if n > 0 {
 			if number > 0 {
 				s.begun = number

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"log/slog"
 	"net/http"
 	"net/url"
 	"os"
@@ -26,6 +27,7 @@ type heads struct {
 	dir, version string
 	site         string // as another site, the computer has other devices, whose marks begin anew
 	opener       printer.Opener
+	logger       *slog.Logger            // may be nil
 	fail         context.CancelCauseFunc // stops the agent
 	requests     sync.WaitGroup
 	watching     sync.WaitGroup
@@ -152,7 +154,7 @@ func (h *heads) add(name, uri string) (*head.Server, error) {
 			return nil, fmt.Errorf("the agent has stores for %d printers, which is the limit: divide the site", maxHeads)
 		}
 	}
-	s, err := head.NewServer(name, head.Options{Dir: dir, Printer: stream, URI: uri, Open: h.open, Version: h.version})
+	s, err := head.NewServer(name, head.Options{Dir: dir, Printer: stream, URI: uri, Open: h.open, Version: h.version, Logger: h.logger})
 	if err != nil {
 		return nil, err
 	}

@@ -4,6 +4,7 @@ package witness
 
 import (
 	"context"
+	"log/slog"
 	"time"
 
 	"printq/queue"
@@ -15,11 +16,12 @@ const WatchTime = 2 * time.Second
 // AllowsCancel reports whether the Cancel key works at a label printer that has stopped for this reason.
 func AllowsCancel(reason string) bool { return reason == "paused" || queue.SpoilsLabel(reason) }
 
-// A Recorder receives the reports of a device. Stopped and Cleared are required, and ExitResets is optional.
+// A Recorder receives the reports of a device. Stopped and Cleared are required, and the others are optional.
 type Recorder struct {
 	Stopped    func(reason, detail string)
 	Cleared    func()
 	ExitResets func(bool)
+	LateReset  func(job uint64)
 }
 
 type key struct{}
@@ -45,5 +47,22 @@ func Cleared(ctx context.Context) {
 func ExitResets(ctx context.Context, resets bool) {
 	if r, ok := ctx.Value(key{}).(Recorder); ok && r.ExitResets != nil {
 		r.ExitResets(resets)
+	}
+}
+
+// LateResetReason is the printer's state reason after a call of LateReset. Its detail names the jobs.
+const LateResetReason = "other-warning"
+
+// LateReset reports that a printer without status has reset the connection of a completed job. It may be called after ctx has ended.
+func LateReset(ctx context.Context, job uint64) {
+	if r, ok := ctx.Value(key{}).(Recorder); ok && r.LateReset != nil {
+		r.LateReset(job)
+	}
+}
+
+// LogLateReset returns a function for Recorder.LateReset that logs a warning.
+func LogLateReset(logger *slog.Logger, device string) func(job uint64) {
+	return func(job uint64) {
+		logger.Warn("the printer reset the connection after a completed job, so the end of the job may be missing", "job", job, "device", device)
 	}
 }
