@@ -58,6 +58,8 @@ var decided = []string{
 	"./queue.Drive.TornBytes",
 	"./queue.Drive.MayLack",
 	"./printer/document.PageTracker",
+	"./printer/document.LabelTracker.Erases",
+	"./printer/head.Options.Logger",
 	"./integration/emulator.StarCut",
 	"./integration/emulator.StarMCPrint3",
 	"./integration/emulator.StarTSP143",

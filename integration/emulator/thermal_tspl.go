@@ -4,15 +4,20 @@ import (
 	"bytes"
 	"fmt"
 	"regexp"
+	"slices"
 	"strconv"
+	"strings"
 )
 
 // A tsplReader reads TSPL (TSC, TSPL/TSPL2 Programming Manual). The data of a label is everything since the last PRINT command.
 type tsplReader struct {
 	*thermal
 	label, line []byte
-	bitmap      int // bytes of an image that are still to read
+	bitmap      int      // bytes of an image that are still to read
+	files       []string // in RAM; only those of one byte are kept
 }
+
+var tsplTinyFile = regexp.MustCompile(`^DOWNLOAD "([^"]+)",1,.\r\n$`)
 
 var tsplBitmap = regexp.MustCompile(`^\s*BITMAP [^,]*,[^,]*, *(\d+), *(\d+),[^,]*,$`)
 
@@ -37,6 +42,15 @@ func (t *tsplReader) read(from *session, b byte) {
 			width, _ := strconv.Atoi(string(m[1]))
 			height, _ := strconv.Atoi(string(m[2]))
 			t.label, t.line, t.bitmap = append(t.label, t.line...), nil, width*height
+		}
+	case b == '\n' && tsplTinyFile.Match(t.line):
+		if name := string(tsplTinyFile.FindSubmatch(t.line)[1]); !slices.Contains(t.files, name) {
+			t.files = append(t.files, name)
+		}
+		t.line = nil
+	case b == '\n' && string(t.line) == "~!F\r\n":
+		if t.line = nil; !t.p.options.NoStatus {
+			from.sayLocked(strings.Join(append([]string{"0.TTF"}, t.files...), "\r") + "\r\x1a")
 		}
 	case b == '\n':
 		sets, copies := 0, 1

@@ -25,6 +25,7 @@ type lineSyntax struct {
 	// opaque commands make the number of labels unknown: programs, forms, and data of unknown size.
 	opaque *regexp.Regexp
 	flash  *regexp.Regexp // stores or deletes something in flash memory
+	erase  *regexp.Regexp // may remove other programs' files from RAM; nil: none does
 	// After a store command, the printer saves all lines up to endStore.
 	store    *regexp.Regexp
 	endStore string
@@ -63,6 +64,7 @@ var tsplLines = &lineSyntax{
 	rfid:   regexp.MustCompile(`(?i)^RFID`),
 	opaque: regexp.MustCompile(`(?i)^(?:PRINT|BITMAP|DOWNLOAD|RUN|FOR|WHILE|DO|IF|GOTO|GOSUB|SELFTEST)\b`),
 	flash:  regexp.MustCompile(`(?i)^(?:(?:DOWNLOAD|KILL) +[EF] *,|MOVE\s*$)`),
+	erase:  regexp.MustCompile(`(?i)^(?:KILL +(?:"\*(?:\.\*)?"|[A-Z]\w*\$)|MOVE\s*$|INITIALPRINTER|.*\x1b![CQR])`),
 }
 
 var anyPrint = regexp.MustCompile(`^(?:P *\d[\d ,]*\s*$|(?i:PRINT)\b)`)

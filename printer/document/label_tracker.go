@@ -18,6 +18,8 @@ type LabelTracker struct {
 	Feeds bool
 	// Stores means that a command writes to flash memory. The printer may read nothing for seconds meanwhile.
 	Stores bool
+	// Erases means that a command of TSPL empties the printer's RAM, or moves its files to flash memory.
+	Erases bool
 	// LineLabels, after Close, is the sum of the quantities in EPL or TSPL.
 	LineLabels int64
 	// LineInches, after Close, is the length of those of them whose size is given in TSPL.
@@ -50,7 +52,10 @@ func NewLabelTracker(format string) *LabelTracker {
 			t.Stores = t.Stores || zplStores(name, parameters)
 		}
 	}
-	t.lines.observe = func(line []byte) { t.Stores = t.Stores || t.lines.flash.Match(line) }
+	t.lines.observe = func(line []byte) {
+		t.Stores = t.Stores || t.lines.flash.Match(line)
+		t.Erases = t.Erases || t.lines.erase != nil && t.lines.erase.Match(line)
+	}
 	return t
 }
 

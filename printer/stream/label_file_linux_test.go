@@ -68,7 +68,7 @@ func TestOnlyASerialLineWaitsBetweenLabels(t *testing.T) {
 			if synctest.Wait(); err != nil || sent.Out != 1 || sent.Risk != risk.None || overlaps == c.waits {
 				t.Errorf("%s: got %+v, %v; labels overlap: %t", name, sent, err, overlaps)
 			}
-			got := strings.NewReplacer("\x1b!S\r\n", "", "\x1b!S", "").Replace(received.String())
+			got := strings.NewReplacer("\x1b!S\r\n", "", "\x1b!S", "").Replace(strings.Replace(received.String(), marker.Set+marker.Ask, "", 1))
 			if got != doc || !c.waits && !strings.Contains(received.String(), doc) {
 				t.Errorf("%s: the document has changed", name)
 			}

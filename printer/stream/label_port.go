@@ -76,7 +76,7 @@ func (x *portWatch) pausedInTransfer() bool {
 	return p.longest >= restartTime && p.longest-p.second >= restartTime/2 && !x.first.Stores
 }
 
-// hidesRestarts reports whether the connection is certain to survive a restart of the printer.
+// hidesRestarts reports whether the printer is at a serial or parallel port, which stays open while the printer restarts.
 func (c *connection) hidesRestarts() bool { return c.atPort && !c.atUSB }
 
 // hasLabelsAtPort reports whether labels are in a printer at a port that reports its state, but not a count.

@@ -55,6 +55,7 @@ type labelState struct {
 	seemedOff     bool          // since its last answer; see label_port.go
 	portTransfer  time.Time     // when the latest uncounted labels began to go to a serial or parallel port; zero: neverShown does not apply
 	timings       labelTimings  // of TSPL labels at such a port
+	marker        markerSupport // of a printer at such a port
 	cancelOwed    bool          // a reset has cut off canceled labels, and the printer may have some that it does not show yet
 	showsOneLabel bool          // its status has shown a single label while it printed
 	omitsCurrent  bool          // ~HS does not count the format that is printing among the buffered ones

@@ -21,7 +21,8 @@ import (
 type stateWatcher struct {
 	*stateQuery
 	idle      idleness
-	file      *labelFile    // nil unless the unit is sent one label at a time
+	file      *labelFile // nil unless the unit is sent one label at a time
+	marker    markerCheck
 	printSent time.Duration // the port's elapsed time at the last print command; 0 once the printer has answered after it
 	calledOff time.Time     // when Window.Discard was seen closed; zero: it was not
 
@@ -59,6 +60,9 @@ const finishTime = time.Second
 
 func (p *stateWatcher) read() error {
 	return p.dialect.Read(p.c, func(r dialect.Report) bool {
+		if r.Marked != nil {
+			return deliver(p.c, p.inbox, func() { p.receiveMarker(*r.Marked) })
+		}
 		return r.State == nil || deliver(p.c, p.inbox, func() { p.receive(*r.State) })
 	})
 }
@@ -114,7 +118,7 @@ func (p *stateWatcher) awaitReady(s *sending) error {
 			if err == nil {
 				p.d.noteEmpty()
 			}
-			p.file = s.newLabelFile()
+			p.file, p.marker = s.newLabelFile(), p.newMarkerCheck(s)
 			p.beginLabels()
 			if p.d.o.asksQL() {
 				p.atQL, p.started, s.ql = s, time.Time{}, &ql.Scanner{Loaded: p.d.o.override(p.status.QL).Roll}
@@ -130,6 +134,7 @@ func (p *stateWatcher) awaitReady(s *sending) error {
 // beginLabels is called when the printer has nothing left to print.
 func (p *stateWatcher) beginLabels() {
 	p.idle, p.lost, p.stood, p.printSent = idleness{}, false, 0, 0
+	p.marker.expectLabels()
 	if t := p.tracker(); t != nil {
 		p.began, p.labelsBefore, p.inchesBefore = time.Now(), t.LineLabels, t.LineInches
 	}
@@ -162,6 +167,7 @@ func (p *stateWatcher) afterUnit(s *sending, number int) (err error) {
 		}
 	}
 	p.idle = idleness{}
+	p.marker.expectLabels()
 	if err == nil && number == s.w.To {
 		err = s.writeCommands(p.ask())
 	}
@@ -169,7 +175,9 @@ func (p *stateWatcher) afterUnit(s *sending, number int) (err error) {
 }
 
 // rested reports whether the printer has printed all that it is going to.
-func (p *stateWatcher) rested(s *sending) bool { return p.idle.done() && p.restedAt(s, p.heard) }
+func (p *stateWatcher) rested(s *sending) bool {
+	return p.idle.done() && p.restedAt(s, p.heard) && !p.awaitsMarker()
+}
 
 func (p *stateWatcher) out(s *sending) int {
 	if p.rested(s) && !p.missesLabel() && !s.discarded && !s.partial && !p.lost && p.loss == nil {
@@ -201,6 +209,8 @@ func (p *stateWatcher) poll(s *sending) error {
 		return errStopped
 	case p.lost && p.idle.answers > 0:
 		return errVanished
+	case p.idle.done() && p.awaitsMarker():
+		return p.pollMarker(s)
 	case p.rested(s) && p.missesLabel():
 		return errNotSeen
 	case s.ql != nil && !p.pollQL(s):

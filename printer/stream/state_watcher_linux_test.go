@@ -29,6 +29,7 @@ type slowLabelPrinter struct {
 	onLine                           func(line string, busy bool)       // may be nil; called for each line and query
 	afterLabel                       func(n int32) (busy time.Duration) // may be nil
 	state                            func() string                      // may be nil; a result that is not empty replaces the usual answer
+	reply                            func(line string) string           // may be nil; returns what the printer says after a line
 }
 
 func (p *slowLabelPrinter) serve(conn net.Conn) {
@@ -60,6 +61,11 @@ func (p *slowLabelPrinter) serve(conn net.Conn) {
 			busyUntil = time.Now().Add(busy)
 		case !p.hurries.Load():
 			time.Sleep(time.Second / 20)
+		}
+		if p.reply != nil {
+			if answer := p.reply(line); answer != "" {
+				io.WriteString(conn, answer)
+			}
 		}
 		if p.onLine != nil {
 			p.onLine(line, time.Now().Before(busyUntil))

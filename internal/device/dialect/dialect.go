@@ -45,6 +45,8 @@ type Dialect struct {
 	// AskUptime and AskBootID ask for the signs of a restart; without them, SNMP is asked. A boot ID vanishes with the power.
 	AskUptime, AskBootID string
 	CreateBootID         func(value string) string
+	// Marker shows a restart during a job, where the connection does not.
+	Marker *Marker
 	// Cancel makes the printer drop what it has not printed. Farewell turns off the reports that jobs have asked for.
 	Cancel, Farewell string
 	// Pause stops the printer until somebody resumes it. Every dialect with Cancel needs it.
@@ -61,6 +63,14 @@ type Dialect struct {
 	Copies, Drawer bool
 	// NoFonts says that Job always needs Job.Rendered.
 	NoFonts bool
+}
+
+// A Marker is something that a printer keeps in its RAM, and so loses with the power. Its commands print nothing.
+type Marker struct {
+	// Set creates the marker. Ask is answered with Report.Marked once the printer has processed all earlier data.
+	Set, Ask string
+	// Unstore deletes a copy that a document has moved to flash memory, where it would survive a restart.
+	Unstore string
 }
 
 // MaxRealTime is the size of the largest document that is matched against Dialect.RealTime, in bytes.

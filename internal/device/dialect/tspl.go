@@ -14,12 +14,20 @@ var TSPL = &Dialect{
 	Name: "tspl", Printers: "a label printer by TSC, or one that says TSPL", Paper: labels, Maker: "TSC",
 	AskState: "\x1b!S", Query: "<ESC>!S", Read: readTSPL, Job: tsplJob, Copies: true,
 	Greeting: "~!T\r\n", Identity: tsplIdentity, Cancel: "\x1b!.", Pause: "\x1b!P",
+	Marker: &Marker{
+		Set: "\r\nDOWNLOAD \"" + tsplMarker + "\",1,1\r\n", Ask: "\r\n~!F\r\n", Unstore: "KILL F,\"" + tsplMarker + "\"\r\n",
+	},
 }
 
-// readTSPL skips everything but a status: STX, four bytes from 0x40 to 0x7F, and ETX.
+// tsplMarker is a file of one byte. DOWNLOAD stores it in DRAM, and ~!F lists it.
+const tsplMarker = "PRINTQ.MRK"
+
+// readTSPL reports a status, which is STX, four bytes from 0x40 to 0x7F, and ETX. It also reports a list of files, which ends with SUB.
 func readTSPL(from io.Reader, say func(Report) bool) error {
-	const stx, etx, xon, xoff, size = 0x02, 0x03, 0x11, 0x13, 5
+	const stx, etx, xon, xoff, sub, size = 0x02, 0x03, 0x11, 0x13, 0x1a, 5
 	var frame []byte // from STX on
+	var text string  // the last bytes outside of frames
+	var marked bool  // the current list has named the marker
 	return Each(bufio.NewReader(from).ReadByte, func(b byte) bool {
 		switch {
 		case b == xon, b == xoff:
@@ -31,8 +39,13 @@ func readTSPL(from io.Reader, say func(Report) bool) error {
 			return say(Report{State: state})
 		case b&0xc0 == 0x40 && len(frame) > 0 && len(frame) < size:
 			frame = append(frame, b)
+		case b == sub:
+			report := Report{Marked: new(marked)}
+			frame, text, marked = frame[:0], "", false
+			return say(report)
 		default:
-			frame = frame[:0]
+			frame, text = frame[:0], text[max(0, len(text)-len(tsplMarker)):]+string(b)
+			marked = marked || strings.HasSuffix(text, tsplMarker)
 		}
 		return true
 	})
