@@ -8,7 +8,8 @@ import (
 )
 
 // A TSPL printer that restarts in the middle of a label still obeys the print command, so it prints a blank label and looks busy
-// as usual. If an adapter buffers the data, the port shows no pause either. Only a late answer reveals such a restart.
+// as usual. If an adapter buffers the data, the port shows no pause either. A late answer reveals such a restart before the print
+// command is sent, and also at a printer that does not support the marker of label_marker.go.
 
 const errLateAnswer = device.Lost("the printer stopped responding while it received a label, so it may have restarted")
 
@@ -45,8 +46,8 @@ type labelTimings struct {
 	byteTime           time.Duration // as measured; 0: not yet
 }
 
-// noteTransfer records a transfer, and measures the line's speed. If two transfers in a row are late, the line is taken to be that slow.
-// Otherwise, no label would ever get its print command.
+// noteTransfer records a transfer, and measures the line's speed. After two late transfers in a row, it accepts their speed.
+// Without that rule, a line that is slower than its baud rate would never print a label.
 func (l *labelTimings) noteTransfer(now timing, late bool) {
 	switch measured := now.took / time.Duration(now.size); {
 	case late && !l.wasLate:
@@ -99,7 +100,7 @@ func (p *stateWatcher) checkTransfer(s *sending) error {
 	return nil
 }
 
-// awaitAnswer repeats the latest query until the printer answers, or its file of labels is no longer wanted.
+// awaitAnswer repeats the status query until the printer answers or the job is stopped.
 func (p *stateWatcher) awaitAnswer(s *sending) (err error) {
 	for ; err == nil && !p.answered() && !s.cancelIsDue(); err = cmp.Or(err, s.check()) {
 		if p.pause(s.ctx); p.due() {

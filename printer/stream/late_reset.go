@@ -76,11 +76,10 @@ func (r *lateResets) warn(c *queue.Condition) {
 	if time.Since(r.latest) >= lateResetTime || queue.Blocked(c) {
 		return
 	}
-	jobs := "job"
-	if len(r.jobs) > 1 {
-		jobs = "jobs"
+	var jobs []string
+	for _, id := range slices.Sorted(slices.Values(r.jobs)) {
+		jobs = append(jobs, fmt.Sprint("job ", id))
 	}
-	ids := strings.ReplaceAll(strings.Trim(fmt.Sprint(slices.Sorted(slices.Values(r.jobs))), "[]"), " ", ", ")
 	c.Reasons = slices.Insert(c.Reasons, 0, witness.LateResetReason)
-	c.Detail = fmt.Sprintf("check the printout of %s %s: the printer reset the connection, so the end may be missing", jobs, ids)
+	c.Detail = fmt.Sprintf("check the printout of %s: the printer reset the connection, so the end may be missing", strings.Join(jobs, ", "))
 }

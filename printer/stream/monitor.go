@@ -104,8 +104,8 @@ type monitor interface {
 	counter() uint64
 	// waitingFor returns why the printer does not print, or a warning, as in progress.cause.
 	waitingFor() (reason, detail string)
-	// silentWithLabels returns for how long a label printer has left a query unanswered. It returns 0 unless the printer was last seen
-	// printing, or has answered since the label and may not have shown it yet.
+	// silentWithLabels returns how long a label printer has not answered a query. It returns 0 unless the printer was printing
+	// at its last answer, or was about to start.
 	silentWithLabels() time.Duration
 	// isFull reports whether the printer takes no more data. Many printers give no other sign of being out of paper.
 	isFull(*sending) bool

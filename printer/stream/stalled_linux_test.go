@@ -260,7 +260,7 @@ func TestResetAfterACompletedJobIsReported(t *testing.T) {
 			}
 			found, err := d.Poll(ctx)
 			must(t, err)
-			if strings.Contains(found.Detail, "jobs 7, 8:") != c.warns || (len(logged) == 2) != c.warns || (len(found.Reasons) > 0) != c.warns || queue.Blocked(found) {
+			if strings.Contains(found.Detail, "job 7, job 8:") != c.warns || (len(logged) == 2) != c.warns || (len(found.Reasons) > 0) != c.warns || queue.Blocked(found) {
 				t.Errorf("logged %d jobs, and found %v", len(logged), found)
 			}
 			d.lateResets.latest = d.lateResets.latest.Add(-lateResetTime)

@@ -73,6 +73,7 @@ func (p *stateWatcher) open(ctx context.Context, o device.Opening, state *device
 	if state.Drain.First = uint32(p.d.labels.drain.first); !p.idle.busy || p.lost {
 		state.Drain.Last = state.Drain.First
 	}
+	p.d.labels.marker.tries = 0 // it may be another printer
 	state.Drain.OneByOne = state.Drain.First > 0 && p.d.sendsOneByOne(p.c)
 	if err := p.probe(ctx); err != nil || !p.d.o.asksQL() {
 		return err
