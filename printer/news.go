@@ -8,7 +8,6 @@ import (
 
 	"printq/internal/text/clip"
 	"printq/printer/device"
-	"printq/printer/internal/witness"
 	"printq/queue"
 )
 
@@ -50,8 +49,7 @@ func (f *newsFilter) isNews(now time.Time, interval time.Duration, logged, found
 }
 
 func sameState(a, b *queue.Condition) bool {
-	otherJobs := a.Detail != b.Detail && slices.Contains(a.Reasons, witness.LateResetReason)
-	return a.Source == b.Source && slices.Equal(a.Reasons, b.Reasons) && !otherJobs
+	return a.Source == b.Source && slices.Equal(a.Reasons, b.Reasons)
 }
 
 func sameSupply(a, b *queue.Supply) bool {

@@ -142,17 +142,6 @@ func TestOnlyNewsIsRecorded(t *testing.T) {
 	})
 }
 
-func TestWarningAboutAnotherJobIsNews(t *testing.T) {
-	about := func(reason, detail string) *queue.Condition {
-		return &queue.Condition{Reasons: []string{reason}, Detail: detail}
-	}
-	for reason, want := range map[string]bool{"other-warning": true, "toner-low-warning": false} {
-		if got := new(newsFilter).isNews(time.Now(), pollEvery, about(reason, "job 7"), about(reason, "jobs 7, 9")); got != want {
-			t.Errorf("%s: got %t", reason, got)
-		}
-	}
-}
-
 func TestFlappingIsDamped(t *testing.T) {
 	watch(t, 1, queue.FleetVersion, func(l *fakeLog, p *panel) {
 		l.after(time.Second)

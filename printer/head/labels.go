@@ -1,10 +1,8 @@
 package head
 
 import (
-	"cmp"
 	"context"
 	"encoding/json"
-	"log/slog"
 	"net/http"
 	"time"
 
@@ -100,7 +98,6 @@ func (s *Server) witnessing(ctx context.Context) context.Context {
 			s.noteCleared()
 		},
 		ExitResets: s.noteExitResets,
-		LateReset:  witness.LogLateReset(cmp.Or(s.options.Logger, slog.New(slog.DiscardHandler)), s.options.URI),
 	})
 }
 

@@ -6,7 +6,6 @@ import (
 	"crypto/rand"
 	"errors"
 	"fmt"
-	"log/slog"
 	"math"
 	"os"
 	"path/filepath"
@@ -36,8 +35,6 @@ type Options struct {
 	Open func(uri string) (device.Stream, error)
 	// Version of the program, for Status.
 	Version string
-	// Logger receives warnings that no response can carry. Nil means none.
-	Logger *slog.Logger
 
 	// After is like time.After, but returns a function that stops the timer. Nil means the real clock. For tests.
 	After func(time.Duration) (<-chan time.Time, func())

@@ -79,6 +79,8 @@ type monitor interface {
 	stopInside(*sending) error
 	// poll is called again and again while the units of a window are sent but not out.
 	poll(*sending) error
+	// watchLine looks for signs of a restart, before the units that are out are reported.
+	watchLine(*sending)
 	// shortfall returns an error if the rest of the window will not come out.
 	shortfall() error
 	// canceledAtPanel is called after a device.Lost, and reports whether the Cancel key of a label printer is the likely cause.

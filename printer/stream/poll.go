@@ -21,14 +21,6 @@ var _ device.Poller = (*Device)(nil)
 // that it speaks ZPL. Any other gets no byte, because it might print it: its SNMP agent is asked, or else whether it accepts
 // a connection.
 func (d *Device) Poll(ctx context.Context) (*queue.Condition, error) {
-	c, err := d.poll(ctx)
-	if err == nil {
-		d.lateResets.warn(c)
-	}
-	return c, err
-}
-
-func (d *Device) poll(ctx context.Context) (*queue.Condition, error) {
 	switch {
 	case !d.socket:
 		return nil, errors.ErrUnsupported

@@ -67,6 +67,9 @@ type receiptPrinter struct {
 	// atZero means that a Star's counter is zero, and raising that the query with raiseID was not answered yet.
 	atZero, raising bool
 
+	pauses         pauses // in the transfer of the last unit; see receipt_line.go
+	automaticFault bool   // the last automatic status since that unit began was a fault
+
 	realTimes, inOrders int      // answers of these kinds
 	texts               []string // the first two answers to GS I
 
@@ -103,6 +106,7 @@ func (p *receiptPrinter) receive(a escpos.Answer) {
 		}
 	case escpos.Automatic:
 		p.status = dialect.ReceiptState(a.Status)
+		p.automaticFault = p.status.Stopped()
 	case escpos.RealTime:
 		p.realTimes++
 		if p.answered() { // the document has asked
@@ -175,6 +179,7 @@ func (p *receiptPrinter) checkPrintable(ctx context.Context) error {
 // goes after the first used bytes of the unit, which would turn it off again.
 func (p *receiptPrinter) beforeUnit(head []byte) (commands []byte, used int) {
 	p.star, p.faulted, p.writing = star.Scanner{}, false, true
+	p.pauses, p.automaticFault = pauses{}, false
 	if p.unitStart, p.restarted = p.c.written, false; !p.confirms() {
 		if p.paced = p.inOrders > 0; p.paced {
 			p.d.receipts.ignoredID = time.Time{}

@@ -169,6 +169,7 @@ func (s *sending) check() error {
 	s.noteSleep()
 	s.monitor.receiveAll()
 	writeErr := s.updateAcknowledged()
+	s.monitor.watchLine(s)
 	s.report()
 	s.progress.reportWaiting()
 	s.guardDelivery()

@@ -44,6 +44,9 @@ func windowsWarnings(devices []string, onWindows func(site string) bool) (warnin
 			warn("windows-usb", "printq uses USB on Windows, which is experimental: test the printer with printq printer check")
 		}
 		switch answersPJL := uri.Get(device, "pjl") == "on"; {
+		case uri.Get(device, "status") == "escpos" && winpath.IsPort(path) && !winpath.IsUSB(path):
+			warn("power-on-notice", "turn on the printer's power-on notice, which is memory switch 1-1 on an Epson. "+
+				"Without it, the printer may confirm a receipt during which it has lost power")
 		case uri.Has(device, "status"):
 		case winpath.IsPort(path) && !answersPJL:
 			warn("windows-only-sent", "jobs are only sent, and may complete although the printer is off or out of paper. "+useStatus)

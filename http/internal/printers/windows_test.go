@@ -21,7 +21,7 @@ func TestWarningsAtWindowsSites(t *testing.T) {
 		"file:/dev/usb/lp0?site=pi":                "",
 		"file:/COM3":                               "",
 		"file:COM3?site=absent":                    "windows-only-sent",
-		"file:/COM3?site=till&status=escpos":       "",
+		"file:/COM3?site=till&status=escpos":       "power-on-notice",
 		"file:/usb/04b8-0202?site=till":            "windows-usb windows-only-sent",
 		"file:/usb/04b8-0202?site=till&status=zpl": "windows-usb",
 	} {

@@ -130,7 +130,6 @@ func New(o Options) (*Agent, error) {
 		return nil, err
 	}
 	a.heads = newHeads(filepath.Join(o.Dir, "heads"), a.enrolment.Site, a.policy, o.Version)
-	a.heads.logger = o.Logger
 	a.detection = (&detect.Detector{Policy: a.policy, Ports: detect.Standard, AtSite: true}).AgentHandler()
 	return a, nil
 }

@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"log/slog"
 	"net/http"
 	"net/url"
 	"os"
@@ -27,7 +26,6 @@ type heads struct {
 	dir, version string
 	site         string // as another site, the computer has other devices, whose marks begin anew
 	opener       printer.Opener
-	logger       *slog.Logger            // may be nil
 	fail         context.CancelCauseFunc // stops the agent
 	requests     sync.WaitGroup
 	watching     sync.WaitGroup
@@ -154,7 +152,7 @@ func (h *heads) add(name, uri string) (*head.Server, error) {
 			return nil, fmt.Errorf("the agent has stores for %d printers, which is the limit: divide the site", maxHeads)
 		}
 	}
-	s, err := head.NewServer(name, head.Options{Dir: dir, Printer: stream, URI: uri, Open: h.open, Version: h.version, Logger: h.logger})
+	s, err := head.NewServer(name, head.Options{Dir: dir, Printer: stream, URI: uri, Open: h.open, Version: h.version})
 	if err != nil {
 		return nil, err
 	}

@@ -112,7 +112,7 @@ func (f *headFlags) run(ctx context.Context, stderr io.Writer) error {
 	if err != nil {
 		return err
 	}
-	server, err := head.NewServer(identity, head.Options{Dir: f.data, Printer: stream, URI: f.device, Secret: secret, Version: f.version, Logger: logger})
+	server, err := head.NewServer(identity, head.Options{Dir: f.data, Printer: stream, URI: f.device, Secret: secret, Version: f.version})
 	if err != nil {
 		return err
 	}
