@@ -252,9 +252,7 @@ func (l *loop) start(w *worker, op *Operation) {
 			l.step(w)
 		})
 	}
-	recorder := witness.Recorder{
-		Stopped: op.waits, Cleared: func() { l.awaitCleared(ctx, w, op.ID) }, LateReset: witness.LogLateReset(l.options.Logger, uri),
-	}
+	recorder := witness.Recorder{Stopped: op.waits, Cleared: func() { l.awaitCleared(ctx, w, op.ID) }, LateReset: l.lateResetsOf(w)}
 	awaitPoll, older, notItsTurn := w.poll.interrupt(), l.olderFiles(w, op), l.checkTurn(w, op)
 	l.running.Go(func() {
 		awaitPoll()

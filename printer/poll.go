@@ -10,6 +10,7 @@ import (
 
 	"printq/internal/wait"
 	"printq/printer/device"
+	"printq/printer/internal/witness"
 	"printq/queue"
 	"printq/queue/queuepb"
 )
@@ -100,7 +101,7 @@ func (l *loop) startPolls() {
 }
 
 func (l *loop) startPoll(w *worker, p device.Poller) {
-	ctx, cancel := context.WithCancel(l.ctx)
+	ctx, cancel := context.WithCancel(witness.With(l.ctx, witness.Recorder{LateReset: l.lateResetsOf(w)}))
 	own, term, lane := &poll{cancel, make(chan struct{})}, l.term, w.core.lane()
 	w.poll = own
 	l.polls[lane]++
@@ -161,6 +162,20 @@ func (l *loop) polled(w *worker, found *queue.Condition, err error) {
 // observe proposes a condition. If that gets lost, the next poll finds the same difference.
 func (l *loop) observe(w *worker, c *queue.Condition) {
 	l.log.Decide(l.term, &queuepb.Command{Term: l.term, Body: &queuepb.Command_Observe{Observe: &queuepb.Observe{Device: w.core.drive.Device, Condition: c}}})
+}
+
+// lateResetsOf returns the witness.Recorder.LateReset of a device, which may be called from any goroutine.
+// A device reports such resets only for jobs of cluster version 14, which can record them.
+func (l *loop) lateResetsOf(w *worker) func(job uint64) {
+	id, printer := w.core.drive.Device, w.core.drive.Printer
+	return func(job uint64) {
+		l.post(func(l *loop) {
+			l.options.Logger.Warn("the printer reset the connection after a job, so the end of the job may be missing", "printer", printer, "job", job)
+			if l.term != 0 {
+				l.log.Decide(l.term, &queuepb.Command{Term: l.term, Body: &queuepb.Command_Observe{Observe: &queuepb.Observe{Device: id, ResetJob: job}}})
+			}
+		})
+	}
 }
 
 // updatePolling starts anew after a change of the URI, and withdraws a condition that nobody keeps up to date.

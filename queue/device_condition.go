@@ -42,6 +42,9 @@ func (t *transition) observe(m *queuepb.Observe) error {
 	switch {
 	case d == nil:
 		return refuse("no-device", m.Device)
+	case m.ResetJob != 0:
+		t.noteLateReset(d, m.ResetJob)
+		return nil
 	case !withinLimits(m.Condition):
 		return refuse("report-too-long")
 	}

@@ -144,6 +144,9 @@ func (l *loader) device(key, value []byte) error {
 		return fmt.Errorf("%w: device %d belongs to printer %q, which does not exist", errRecords, d.Id, d.Printer)
 	}
 	l.addDevice(d)
+	for _, r := range d.LateResets {
+		l.latestReset = max(l.latestReset, r.Time)
+	}
 	if d.AwaitsPart != 0 {
 		l.awaiting[d.Id] = d
 	}

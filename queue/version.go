@@ -175,6 +175,7 @@ var since = map[protoreflect.FullName]uint32{
 	"printq.queue.v1.Submit.retried_within": OwnerVersion,
 
 	"printq.queue.v1.ResumePrinter.restarted": OwnerVersion,
+	"printq.queue.v1.Observe.reset_job":       OwnerVersion,
 
 	"printq.queue.v1.Done.check": OwnerVersion,
 	"printq.queue.v1.Done.torn":  OwnerVersion,

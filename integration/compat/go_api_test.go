@@ -59,7 +59,7 @@ var decided = []string{
 	"./queue.Drive.MayLack",
 	"./printer/document.PageTracker",
 	"./printer/document.LabelTracker.Erases",
-	"./printer/head.Options.Logger",
+	"./queue.(*State).ResetAlarms",
 	"./integration/emulator.StarCut",
 	"./integration/emulator.StarMCPrint3",
 	"./integration/emulator.StarTSP143",

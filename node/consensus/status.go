@@ -79,8 +79,9 @@ func (c *Core) Cluster() ClusterStatus {
 	s := ClusterStatus{
 		Cluster: c.queue.Cluster(), ID: c.id, Leader: c.leader, Term: c.term, Applied: c.applied.Index, Commit: commit,
 		Version: c.queue.Version(), VersionHeld: c.queue.VersionHeld(), Pinned: c.queue.Pinned(), Backup: c.queue.LastBackup(),
-		Seq: c.queue.Seq(), Chain: hex.EncodeToString(chain[:]), Alarms: c.Alarms(), KeyReach: c.queue.Stats().KeyReach,
-		Log: c.queue.LogSettings(), OthersLeader: c.othersLeader(), Tolerates: c.tolerates(), BrokenLinks: c.brokenLinks(),
+		Seq: c.queue.Seq(), Chain: hex.EncodeToString(chain[:]), Alarms: append(c.Alarms(), c.queue.ResetAlarms(c.membersTime())...),
+		KeyReach: c.queue.Stats().KeyReach,
+		Log:      c.queue.LogSettings(), OthersLeader: c.othersLeader(), Tolerates: c.tolerates(), BrokenLinks: c.brokenLinks(),
 		OldestWaiting: c.queue.OldestWaiting(), ClockCorrection: c.clock.correction,
 	}
 	for _, m := range c.queue.Members() {

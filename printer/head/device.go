@@ -35,7 +35,8 @@ type Device struct {
 	client *http.Client
 	site   *Site // nil: the head is dialed
 
-	wasGone atomic.Bool // a request has got no response since the last Open
+	wasGone  atomic.Bool // a request has got no response since the last Open
+	mayReset atomic.Bool // its printer is on the network, and confirms nothing
 
 	mu       sync.Mutex  // guards all below
 	expected string      // the identity that the next TLS handshake must find; empty: any
@@ -43,6 +44,7 @@ type Device struct {
 	confirms bool        // as the last Open has returned it
 	waiting  string      // the header of the last unit if the head has said that it waits, so that it may have its bytes
 	labels   labelReport // of the last response
+	resets   []uint64    // the jobs of resetsHeader that were passed on
 	intake   intake      // of the last response
 	answered time.Time   // when the last unit was acknowledged
 	reading  reading     // of the head's stopwatch
@@ -155,6 +157,7 @@ func (d *Device) Open(ctx context.Context, o device.Opening) (device.State, erro
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	d.confirms = state.Confirms
+	d.mayReset.Store(s.Address != "" && !state.Confirms)
 	return state, nil
 }
 
@@ -240,6 +243,7 @@ func (d *Device) do(r *http.Request, answer any) error {
 	defer resp.Body.Close()
 	d.readIntake(resp.Header)
 	d.readLabels(resp.Header)
+	d.readResets(r.Context(), resp.Header)
 	d.readStopwatch(resp.Header)
 	switch status := resp.StatusCode; {
 	case status == http.StatusNoContent && answer == nil:

@@ -98,6 +98,7 @@ func (s *Server) witnessing(ctx context.Context) context.Context {
 			s.noteCleared()
 		},
 		ExitResets: s.noteExitResets,
+		LateReset:  s.noteLateReset,
 	})
 }
 

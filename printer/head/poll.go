@@ -37,7 +37,10 @@ func polledOf(c *queue.Condition, err error) *polled {
 
 // Poll implements device.Poller for the printers of a site. They are asked by the agent, and a broken line says nothing about them.
 func (d *Device) Poll(ctx context.Context) (*queue.Condition, error) {
-	if d.site == nil {
+	if d.site == nil && d.mayReset.Load() { // the response names late resets, but the printer is not asked
+		_ = d.ping(ctx)
+		return nil, device.ErrUsed
+	} else if d.site == nil {
 		return nil, errors.ErrUnsupported
 	}
 	var p polled

@@ -27,6 +27,7 @@ func (s *Server) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	if !errors.Is(err, errForbidden) {
 		s.reportIntake(w.Header()) // first, so that the labels cover its units
 		s.reportLabels(w.Header())
+		s.reportResets(w.Header())
 		s.stopwatch.read().put(w.Header(), stopwatchHeader)
 	}
 	respond(w, answer, err)

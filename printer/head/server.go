@@ -75,6 +75,7 @@ type Server struct {
 	loan           *loan        // of the task if that is a check
 	reason, detail string       // what the printer waits for
 	labels         labelReport  // of the latest unit
+	resets         []uint64     // see resetsHeader
 	claimed        bool         // a token was opened since the head started
 	draining       bool         // Drain was called
 	failed         error        // the store's error: nothing prints any more

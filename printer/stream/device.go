@@ -93,11 +93,11 @@ type Device struct {
 	exiting   chan struct{} // closed by EndLingering
 	draining  atomic.Bool   // one of them is to a port, which two connections cannot share
 
-	undelivered  atomic.Uint64 // see Undelivered
-	crashResets  bool          // the system resets the sockets of a process that dies
-	alwaysResets bool          // the printer has responded with a reset to the close of a connection without a job
-	lateResets   lateResets
-	padding      padding
+	undelivered   atomic.Uint64 // see Undelivered
+	crashResets   bool          // the system resets the sockets of a process that dies
+	alwaysResets  bool          // the printer has responded with a reset to the close of a connection without a job
+	closesInOrder atomic.Bool   // the printer has closed a connection without a reset
+	padding       padding
 
 	term    uint64   // of the last Open
 	speaks  []string // names of languages; none: not known

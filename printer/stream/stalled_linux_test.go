@@ -258,14 +258,8 @@ func TestResetAfterACompletedJobIsReported(t *testing.T) {
 			for len(d.lingering) > 0 {
 				time.Sleep(time.Millisecond)
 			}
-			found, err := d.Poll(ctx)
-			must(t, err)
-			if strings.Contains(found.Detail, "job 7, job 8:") != c.warns || (len(logged) == 2) != c.warns || (len(found.Reasons) > 0) != c.warns || queue.Blocked(found) {
-				t.Errorf("logged %d jobs, and found %v", len(logged), found)
-			}
-			d.lateResets.latest = d.lateResets.latest.Add(-lateResetTime)
-			if found, err = d.Poll(ctx); err != nil || len(found.Reasons) > 0 {
-				t.Errorf("later: found %v, %v", found, err)
+			if (len(logged) == 2) != c.warns || !c.warns && len(logged) > 0 || c.warns && <-logged+<-logged != 7+8 {
+				t.Errorf("%d jobs were reported", len(logged))
 			}
 		})
 	}

@@ -178,9 +178,11 @@ func (x *Supply) GetLevel() int32 {
 
 // Observe records the condition of a device, or that it is not polled any more.
 type Observe struct {
-	state         protoimpl.MessageState `protogen:"open.v1"`
-	Device        uint64                 `protobuf:"varint,1,opt,name=device,proto3" json:"device,omitempty"`
-	Condition     *Condition             `protobuf:"bytes,2,opt,name=condition,proto3" json:"condition,omitempty"`
+	state     protoimpl.MessageState `protogen:"open.v1"`
+	Device    uint64                 `protobuf:"varint,1,opt,name=device,proto3" json:"device,omitempty"`
+	Condition *Condition             `protobuf:"bytes,2,opt,name=condition,proto3" json:"condition,omitempty"`
+	// If set, the condition does not change. Instead, the printer has reset the connection after it received this job.
+	ResetJob      uint64 `protobuf:"varint,3,opt,name=reset_job,json=resetJob,proto3" json:"reset_job,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -229,6 +231,67 @@ func (x *Observe) GetCondition() *Condition {
 	return nil
 }
 
+func (x *Observe) GetResetJob() uint64 {
+	if x != nil {
+		return x.ResetJob
+	}
+	return 0
+}
+
+// A LateReset is a connection that a printer without status has reset after it received a whole job.
+type LateReset struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	Job   uint64                 `protobuf:"varint,1,opt,name=job,proto3" json:"job,omitempty"`
+	// When it was recorded, in Unix nanoseconds.
+	Time          int64 `protobuf:"varint,2,opt,name=time,proto3" json:"time,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *LateReset) Reset() {
+	*x = LateReset{}
+	mi := &file_condition_proto_msgTypes[3]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *LateReset) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*LateReset) ProtoMessage() {}
+
+func (x *LateReset) ProtoReflect() protoreflect.Message {
+	mi := &file_condition_proto_msgTypes[3]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use LateReset.ProtoReflect.Descriptor instead.
+func (*LateReset) Descriptor() ([]byte, []int) {
+	return file_condition_proto_rawDescGZIP(), []int{3}
+}
+
+func (x *LateReset) GetJob() uint64 {
+	if x != nil {
+		return x.Job
+	}
+	return 0
+}
+
+func (x *LateReset) GetTime() int64 {
+	if x != nil {
+		return x.Time
+	}
+	return 0
+}
+
 var File_condition_proto protoreflect.FileDescriptor
 
 const file_condition_proto_rawDesc = "" +
@@ -244,10 +307,14 @@ const file_condition_proto_rawDesc = "" +
 	"\x04name\x18\x01 \x01(\tR\x04name\x12\x12\n" +
 	"\x04type\x18\x02 \x01(\tR\x04type\x12\x14\n" +
 	"\x05color\x18\x03 \x01(\tR\x05color\x12\x14\n" +
-	"\x05level\x18\x04 \x01(\x11R\x05level\"[\n" +
+	"\x05level\x18\x04 \x01(\x11R\x05level\"x\n" +
 	"\aObserve\x12\x16\n" +
 	"\x06device\x18\x01 \x01(\x04R\x06device\x128\n" +
-	"\tcondition\x18\x02 \x01(\v2\x1a.printq.queue.v1.ConditionR\tconditionB\x16Z\x14printq/queue/queuepbb\x06proto3"
+	"\tcondition\x18\x02 \x01(\v2\x1a.printq.queue.v1.ConditionR\tcondition\x12\x1b\n" +
+	"\treset_job\x18\x03 \x01(\x04R\bresetJob\"1\n" +
+	"\tLateReset\x12\x10\n" +
+	"\x03job\x18\x01 \x01(\x04R\x03job\x12\x12\n" +
+	"\x04time\x18\x02 \x01(\x03R\x04timeB\x16Z\x14printq/queue/queuepbb\x06proto3"
 
 var (
 	file_condition_proto_rawDescOnce sync.Once
@@ -261,11 +328,12 @@ func file_condition_proto_rawDescGZIP() []byte {
 	return file_condition_proto_rawDescData
 }
 
-var file_condition_proto_msgTypes = make([]protoimpl.MessageInfo, 3)
+var file_condition_proto_msgTypes = make([]protoimpl.MessageInfo, 4)
 var file_condition_proto_goTypes = []any{
 	(*Condition)(nil), // 0: printq.queue.v1.Condition
 	(*Supply)(nil),    // 1: printq.queue.v1.Supply
 	(*Observe)(nil),   // 2: printq.queue.v1.Observe
+	(*LateReset)(nil), // 3: printq.queue.v1.LateReset
 }
 var file_condition_proto_depIdxs = []int32{
 	1, // 0: printq.queue.v1.Condition.supplies:type_name -> printq.queue.v1.Supply
@@ -288,7 +356,7 @@ func file_condition_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_condition_proto_rawDesc), len(file_condition_proto_rawDesc)),
 			NumEnums:      0,
-			NumMessages:   3,
+			NumMessages:   4,
 			NumExtensions: 0,
 			NumServices:   0,
 		},

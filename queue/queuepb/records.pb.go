@@ -2685,7 +2685,9 @@ type Device struct {
 	// A Report has said that labels of the latest window have vanished. Unset before cluster version 14.
 	Cleared bool `protobuf:"varint,209,opt,name=cleared,proto3" json:"cleared,omitempty"`
 	// The last check that ran to its end. It outlasts a change of options, since a check recommends them.
-	LastCheck     *CheckResult `protobuf:"bytes,230,opt,name=last_check,json=lastCheck,proto3" json:"last_check,omitempty"`
+	LastCheck *CheckResult `protobuf:"bytes,230,opt,name=last_check,json=lastCheck,proto3" json:"last_check,omitempty"`
+	// The latest of them, the oldest first. Unset before cluster version 14.
+	LateResets    []*LateReset `protobuf:"bytes,234,rep,name=late_resets,json=lateResets,proto3" json:"late_resets,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -3227,6 +3229,13 @@ func (x *Device) GetCleared() bool {
 func (x *Device) GetLastCheck() *CheckResult {
 	if x != nil {
 		return x.LastCheck
+	}
+	return nil
+}
+
+func (x *Device) GetLateResets() []*LateReset {
+	if x != nil {
+		return x.LateResets
 	}
 	return nil
 }
@@ -4661,7 +4670,7 @@ const file_records_proto_rawDesc = "" +
 	"\x05roles\x18\x04 \x03(\tR\x05roles\x12\x18\n" +
 	"\aexpires\x18\x05 \x01(\x03R\aexpires\x12\x0e\n" +
 	"\x02by\x18\x06 \x01(\tR\x02by\x12\x12\n" +
-	"\x04made\x18\a \x01(\x03R\x04made\"\xc2\x11\n" +
+	"\x04made\x18\a \x01(\x03R\x04made\"\x80\x12\n" +
 	"\x06Device\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\x04R\x02id\x12\x10\n" +
 	"\x03uri\x18\x02 \x01(\tR\x03uri\x12\x18\n" +
@@ -4748,7 +4757,9 @@ const file_records_proto_rawDesc = "" +
 	"\tneighbors\x18\xd0\x01 \x03(\x04R\tneighbors\x12\x19\n" +
 	"\acleared\x18\xd1\x01 \x01(\bR\acleared\x12<\n" +
 	"\n" +
-	"last_check\x18\xe6\x01 \x01(\v2\x1c.printq.queue.v1.CheckResultR\tlastCheck\"\x8b\x02\n" +
+	"last_check\x18\xe6\x01 \x01(\v2\x1c.printq.queue.v1.CheckResultR\tlastCheck\x12<\n" +
+	"\vlate_resets\x18\xea\x01 \x03(\v2\x1a.printq.queue.v1.LateResetR\n" +
+	"lateResets\"\x8b\x02\n" +
 	"\bJobAhead\x12\x10\n" +
 	"\x03job\x18\x01 \x01(\x04R\x03job\x12\x18\n" +
 	"\aattempt\x18\x02 \x01(\x04R\aattempt\x124\n" +
@@ -4917,7 +4928,8 @@ var file_records_proto_goTypes = []any{
 	(*LabelBatch)(nil),         // 40: printq.queue.v1.LabelBatch
 	(*Mark)(nil),               // 41: printq.queue.v1.Mark
 	(*CheckResult)(nil),        // 42: printq.queue.v1.CheckResult
-	(*ClockJump)(nil),          // 43: printq.queue.v1.ClockJump
+	(*LateReset)(nil),          // 43: printq.queue.v1.LateReset
+	(*ClockJump)(nil),          // 44: printq.queue.v1.ClockJump
 }
 var file_records_proto_depIdxs = []int32{
 	3,  // 0: printq.queue.v1.Doubt.earlier:type_name -> printq.queue.v1.PieceRange
@@ -4952,17 +4964,18 @@ var file_records_proto_depIdxs = []int32{
 	22, // 29: printq.queue.v1.Device.abandoned:type_name -> printq.queue.v1.AbandonedJob
 	21, // 30: printq.queue.v1.Device.ahead:type_name -> printq.queue.v1.JobAhead
 	42, // 31: printq.queue.v1.Device.last_check:type_name -> printq.queue.v1.CheckResult
-	33, // 32: printq.queue.v1.JobAhead.announced:type_name -> printq.queue.v1.Token
-	40, // 33: printq.queue.v1.JobAhead.batch:type_name -> printq.queue.v1.LabelBatch
-	0,  // 34: printq.queue.v1.Upload.chunks:type_name -> printq.queue.v1.Extent
-	28, // 35: printq.queue.v1.Session.answers:type_name -> printq.queue.v1.SessionAnswer
-	24, // 36: printq.queue.v1.Meta.gaps:type_name -> printq.queue.v1.Gap
-	43, // 37: printq.queue.v1.Meta.clock_jump:type_name -> printq.queue.v1.ClockJump
-	38, // [38:38] is the sub-list for method output_type
-	38, // [38:38] is the sub-list for method input_type
-	38, // [38:38] is the sub-list for extension type_name
-	38, // [38:38] is the sub-list for extension extendee
-	0,  // [0:38] is the sub-list for field type_name
+	43, // 32: printq.queue.v1.Device.late_resets:type_name -> printq.queue.v1.LateReset
+	33, // 33: printq.queue.v1.JobAhead.announced:type_name -> printq.queue.v1.Token
+	40, // 34: printq.queue.v1.JobAhead.batch:type_name -> printq.queue.v1.LabelBatch
+	0,  // 35: printq.queue.v1.Upload.chunks:type_name -> printq.queue.v1.Extent
+	28, // 36: printq.queue.v1.Session.answers:type_name -> printq.queue.v1.SessionAnswer
+	24, // 37: printq.queue.v1.Meta.gaps:type_name -> printq.queue.v1.Gap
+	44, // 38: printq.queue.v1.Meta.clock_jump:type_name -> printq.queue.v1.ClockJump
+	39, // [39:39] is the sub-list for method output_type
+	39, // [39:39] is the sub-list for method input_type
+	39, // [39:39] is the sub-list for extension type_name
+	39, // [39:39] is the sub-list for extension extendee
+	0,  // [0:39] is the sub-list for field type_name
 }
 
 func init() { file_records_proto_init() }

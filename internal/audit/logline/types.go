@@ -12,7 +12,7 @@ import (
 var Types = strings.Fields(`
 	attach authority-renewed backup-begun backup-saved cancel check checked checkpoint claim
 	clock-confirmed clock-known clock-set-back clock-unknown close closed condition create default-set
-	document-read done doubt expire group-role-given group-role-taken hold intent job-reordered job-restored job-set leader-pinned
+	document-read done doubt expire group-role-given group-role-taken hold intent job-reordered job-restored job-set late-reset leader-pinned
 	leader-unpinned log-set member-invited member-joined member-left member-promoted member-removed member-set move network-allowed
 	network-ended new-jobs-held new-jobs-released part parts-set person-added person-blocked person-changed person-disabled
 	person-signed-out person-unblocked plan plan-dropped printed printer-accepting printer-adopted printer-described printer-paused

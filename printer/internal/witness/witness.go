@@ -4,7 +4,6 @@ package witness
 
 import (
 	"context"
-	"log/slog"
 	"time"
 
 	"printq/queue"
@@ -16,7 +15,7 @@ const WatchTime = 2 * time.Second
 // AllowsCancel reports whether the Cancel key works at a label printer that has stopped for this reason.
 func AllowsCancel(reason string) bool { return reason == "paused" || queue.SpoilsLabel(reason) }
 
-// A Recorder receives the reports of a device. Stopped and Cleared are required, and the others are optional.
+// A Recorder receives the reports of a device. Each function may be nil.
 type Recorder struct {
 	Stopped    func(reason, detail string)
 	Cleared    func()
@@ -31,14 +30,14 @@ func With(ctx context.Context, r Recorder) context.Context { return context.With
 
 // Stopped reports why a printer has stopped, while Open continues to watch it.
 func Stopped(ctx context.Context, reason, detail string) {
-	if r, ok := ctx.Value(key{}).(Recorder); ok {
+	if r, ok := ctx.Value(key{}).(Recorder); ok && r.Stopped != nil {
 		r.Stopped(reason, detail)
 	}
 }
 
 // Cleared reports that labels have left the printer's buffer without being seen to print. It waits briefly until that is durable.
 func Cleared(ctx context.Context) {
-	if r, ok := ctx.Value(key{}).(Recorder); ok {
+	if r, ok := ctx.Value(key{}).(Recorder); ok && r.Cleared != nil {
 		r.Cleared()
 	}
 }
@@ -50,19 +49,12 @@ func ExitResets(ctx context.Context, resets bool) {
 	}
 }
 
-// LateResetReason is the printer's state reason after a call of LateReset. Its detail names the jobs.
-const LateResetReason = "other-warning"
-
 // LateReset reports that a printer without status has reset the connection of a completed job. It may be called after ctx has ended.
-func LateReset(ctx context.Context, job uint64) {
-	if r, ok := ctx.Value(key{}).(Recorder); ok && r.LateReset != nil {
+// The result is false if ctx has no recorder for it.
+func LateReset(ctx context.Context, job uint64) bool {
+	r, _ := ctx.Value(key{}).(Recorder)
+	if r.LateReset != nil {
 		r.LateReset(job)
 	}
-}
-
-// LogLateReset returns a function for Recorder.LateReset that logs a warning.
-func LogLateReset(logger *slog.Logger, device string) func(job uint64) {
-	return func(job uint64) {
-		logger.Warn("the printer reset the connection after a completed job, so the end of the job may be missing", "job", job, "device", device)
-	}
+	return r.LateReset != nil
 }

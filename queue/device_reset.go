@@ -1,0 +1,71 @@
+package queue
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"printq/queue/queuepb"
+)
+
+// A job for a network printer without status completes when the printer has received it. If the printer then resets the
+// connection, it may have dropped the end of the job. The record of an ended job never changes, so the device remembers the reset.
+// The job is shown with a warning, and an alarm asks somebody to check the printout.
+
+const (
+	// maxLateResets is how many resets a device remembers. It is more than the connections that a driver keeps open for it.
+	maxLateResets = 40
+	// resetAlarmTime is how long a reset causes an alarm.
+	resetAlarmTime = time.Hour
+)
+
+// noteLateReset ignores a job that it already knows, because an agent reports its resets to each new leader.
+func (t *transition) noteLateReset(d *device, job uint64) {
+	if d.wasResetAfter(job) {
+		return
+	}
+	d.LateResets = append(d.LateResets[max(0, len(d.LateResets)+1-maxLateResets):], &queuepb.LateReset{Job: job, Time: t.time})
+	t.latestReset = max(t.latestReset, t.time)
+	t.deviceChanged(d)
+	t.begin("late-reset", d.printer.Name, job)
+	t.num("device", d.Id)
+	t.end()
+}
+
+func (d *device) wasResetAfter(job uint64) bool {
+	return slices.ContainsFunc(d.LateResets, func(r *queuepb.LateReset) bool { return r.Job == job })
+}
+
+// addResetWarning adds the warning to the copy of a job's record, if its last device has reset the connection.
+func (s *State) addResetWarning(j *Job) {
+	if len(j.Attempts) == 0 {
+		return
+	}
+	if d := s.devices[j.Attempts[len(j.Attempts)-1].Device]; d != nil && d.wasResetAfter(j.Id) {
+		j.Warnings = append(j.Warnings, &queuepb.Warning{Code: WarningConnectionLost, Message: "the printer reset the connection after it " +
+			"had received the job, so it may have lost power: check that the printout is complete"})
+	}
+}
+
+// ResetAlarms returns a sentence for each device that has reset the connection of a completed job within the last hour.
+func (s *State) ResetAlarms(now time.Time) (alarms []string) {
+	since := now.Add(-resetAlarmTime).UnixNano()
+	if s.latestReset <= since {
+		return nil
+	}
+	for _, d := range s.devices {
+		var jobs []string
+		for _, r := range d.LateResets {
+			if r.Time > since {
+				jobs = append(jobs, fmt.Sprint("job ", r.Job))
+			}
+		}
+		if len(jobs) > 0 {
+			alarms = append(alarms, fmt.Sprintf("printer %s reset its connection, and may have lost pages: check the printout of %s",
+				d.printer.Name, strings.Join(jobs, ", ")))
+		}
+	}
+	slices.Sort(alarms)
+	return alarms
+}
