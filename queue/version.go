@@ -59,7 +59,7 @@ const (
 	PaperVersion = 13
 	// OwnerVersion lets in_doubt=reprint use all its tries before it asks a person (R27). It added the warning, or the question,
 	// after a hold or move at a printer that confirms nothing (R29). It also lets a device have the options jobs=N, rewrite and waiteof.
-	// A job's last usage line has its idempotency key, and a device keeps the result of its last check.
+	// A job's last usage line has its idempotency key, and a device keeps the result of its last check and its late resets.
 	OwnerVersion = 14
 )
 

@@ -2686,7 +2686,7 @@ type Device struct {
 	Cleared bool `protobuf:"varint,209,opt,name=cleared,proto3" json:"cleared,omitempty"`
 	// The last check that ran to its end. It outlasts a change of options, since a check recommends them.
 	LastCheck *CheckResult `protobuf:"bytes,230,opt,name=last_check,json=lastCheck,proto3" json:"last_check,omitempty"`
-	// The latest of them, the oldest first. Unset before cluster version 14.
+	// The latest resets after completed jobs, the oldest first. Unset before cluster version 14.
 	LateResets    []*LateReset `protobuf:"bytes,234,rep,name=late_resets,json=lateResets,proto3" json:"late_resets,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
