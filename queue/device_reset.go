@@ -1,6 +1,7 @@
 package queue
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -44,7 +45,8 @@ func (s *State) addResetWarning(j *Job) {
 	}
 	if d := s.devices[j.Attempts[len(j.Attempts)-1].Device]; d != nil && d.wasResetAfter(j.Id) {
 		j.Warnings = append(j.Warnings, &queuepb.Warning{Code: WarningConnectionLost, Message: "the printer reset the connection after it " +
-			"had received the job, so it may have lost power: check that the printout is complete"})
+			"had received the job, so it may have lost power: check that the printout is complete " +
+			"(if this happens after every job, add waiteof=false to the device URI)"})
 	}
 }
 
@@ -54,9 +56,10 @@ func (s *State) ResetAlarms(now time.Time) (alarms []string) {
 	if s.latestReset <= since {
 		return nil
 	}
+	byJob := func(a, b *queuepb.LateReset) int { return cmp.Compare(a.Job, b.Job) }
 	for _, d := range s.devices {
 		var jobs []string
-		for _, r := range d.LateResets {
+		for _, r := range slices.SortedFunc(slices.Values(d.LateResets), byJob) {
 			if r.Time > since {
 				jobs = append(jobs, fmt.Sprint("job ", r.Job))
 			}

@@ -51,7 +51,7 @@ func (d *Device) closeAfter(c *connection, delivered func() bool) {
 		return
 	}
 	if over || delivered != nil || !c.unconfirmed && !c.unanswered && !c.unsent() {
-		d.endClosed(c)
+		d.endClosed(c, false)
 		return
 	}
 	if !c.unsent() {
@@ -64,7 +64,7 @@ func (d *Device) closeAfter(c *connection, delivered func() bool) {
 			if c.awaitEnd(lingerLimit, d.exiting); c.holdsUnits() && d.socket && !c.asked && !d.o.noWaitEOF && !wait.Closed(d.exiting) && !c.seemsDelivered() {
 				d.undelivered.Store(c.job.attempt)
 			}
-			d.endClosed(c)
+			d.endClosed(c, true)
 			d.draining.Store(false)
 			<-d.lingering
 		}()

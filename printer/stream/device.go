@@ -96,7 +96,7 @@ type Device struct {
 	undelivered   atomic.Uint64 // see Undelivered
 	crashResets   bool          // the system resets the sockets of a process that dies
 	alwaysResets  bool          // the printer has responded with a reset to the close of a connection without a job
-	closesInOrder atomic.Bool   // the printer has closed a connection without a reset
+	resetsAtClose atomic.Bool   // like alwaysResets, but for connections whose close printq does not wait for
 	padding       padding
 
 	term    uint64   // of the last Open

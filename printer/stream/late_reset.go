@@ -13,13 +13,17 @@ func (s *sending) watchForLateReset() {
 	}
 }
 
-// endClosed ends a connection of which printq has closed its side, and notes how the printer has ended it.
-// Some printers end every connection with a reset, so a reset counts only after the printer has once closed in order.
-func (d *Device) endClosed(c *connection) {
-	if c.closedInOrder() {
-		d.closesInOrder.Store(true)
-	} else if c.onReset != nil && c.wasReset() && d.closesInOrder.Load() {
+// endClosed ends a connection of which printq has closed its side, and notes how the printer has ended it. late means that the
+// printer has kept it open for a while. Some printers answer every close with a reset at once, also if there was no job.
+func (d *Device) endClosed(c *connection, late bool) {
+	switch {
+	case c.closedInOrder():
+		d.resetsAtClose.Store(false)
+	case !c.wasReset():
+	case c.onReset != nil && (late || !d.resetsAtClose.Load()):
 		c.onReset()
+	case !c.unconfirmed && !late:
+		d.resetsAtClose.Store(true)
 	}
 	c.end()
 }

@@ -225,20 +225,25 @@ func TestResetAfterACompletedJobIsReported(t *testing.T) {
 	for name, c := range map[string]struct {
 		delay                        time.Duration
 		resets, always, never, warns bool
+		busy                         bool // it does not read the first connection in time, as after a failover
 	}{
-		"immediate":     {resets: true, warns: true},
-		"late":          {resets: true, warns: true, delay: 2 * linger},
-		"orderly":       {delay: 2 * linger},
-		"habitual":      {resets: true, always: true},
-		"waiteof=false": {resets: true, never: true},
+		"immediate":        {resets: true, warns: true},
+		"late":             {resets: true, warns: true, delay: 2 * linger},
+		"after a failover": {resets: true, warns: true, busy: true, delay: 2 * linger},
+		"after a refusal":  {resets: true, warns: true, always: true, delay: 2 * linger},
+		"orderly":          {delay: 2 * linger},
+		"habitual":         {resets: true, always: true},
+		"waiteof=false":    {resets: true, never: true},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			d := servedSocket(t, url.Values{"speaks": {"epl"}, "snmp": {"off"}}, func(printer *net.TCPConn) {
-				if n, _ := io.Copy(io.Discard, printer); n > 0 || c.always {
-					if time.Sleep(c.delay); c.resets {
-						printer.SetLinger(0)
-					}
+				n, _ := io.Copy(io.Discard, printer)
+				if n > 0 || c.busy {
+					time.Sleep(c.delay)
+				}
+				if n > 0 && c.resets || c.always {
+					printer.SetLinger(0)
 				}
 			})
 			d.o.noWaitEOF = c.never

@@ -85,7 +85,7 @@ func (s *status) serverAlarms() (list []string) {
 }
 
 // namesItsSubject matches the alarms that all members repeat about one of them. Naming those, too, would seem to blame them.
-var namesItsSubject = regexp.MustCompile(`^(member \d+ (is unfit|stays leader|leads,|has the wrong time)|the clock of member)`)
+var namesItsSubject = regexp.MustCompile(`^(member \d+ (is unfit|stays leader|leads,|has the wrong time)|the clock of member|printer \S+ reset its)`)
 
 // ownAlarms returns what the members say about themselves. They take turns, so that one with many alarms hides no other.
 func (s *status) ownAlarms(merge bool) (list []string) {
