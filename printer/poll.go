@@ -165,16 +165,13 @@ func (l *loop) observe(w *worker, c *queue.Condition) {
 }
 
 // lateResetsOf returns the witness.Recorder.LateReset of a device, which may be called from any goroutine.
-// A device reports such resets only for jobs of cluster version 14, which can record them.
 func (l *loop) lateResetsOf(w *worker) func(job uint64) {
-	id, printer := w.core.drive.Device, w.core.drive.Printer
+	id, printer, o := w.core.drive.Device, w.core.drive.Printer, &l.options
 	return func(job uint64) {
-		l.post(func(l *loop) {
-			l.options.Logger.Warn("the printer reset the connection after a job, so the end of the job may be missing", "printer", printer, "job", job)
-			if l.term != 0 {
-				l.log.Decide(l.term, &queuepb.Command{Term: l.term, Body: &queuepb.Command_Observe{Observe: &queuepb.Observe{Device: id, ResetJob: job}}})
-			}
-		})
+		o.Logger.Warn("the printer reset the connection after a job, so the end of the job may be missing", "printer", printer, "job", job)
+		if o.RecordReset != nil {
+			o.RecordReset(id, job)
+		}
 	}
 }
 

@@ -119,6 +119,7 @@ var decided = []string{
 	"./node/consensus.MemberStatus.Behind",
 	"./printer.(*Driver).RunEmpty",
 	"./printer.Result.Settings",
+	"./printer.Options.RecordReset",
 	"./printer/device.Drain.Cleared",
 	"./printer/device.Drain.Intact",
 	"./printer/device.Drain.OneByOne",

@@ -18,7 +18,7 @@ import (
 // A printer without status loses power after it has received a whole job. The warning must outlast the leader.
 func TestResetAfterACompletedJob(t *testing.T) {
 	t.Parallel()
-	for _, way := range []string{"member", "site", "print agent"} {
+	for _, way := range []string{"member", "former leader", "site", "print agent"} {
 		t.Run(way, func(t *testing.T) {
 			t.Parallel()
 			ctx := harness.Within(t, 2*time.Minute)
@@ -50,6 +50,9 @@ func TestResetAfterACompletedJob(t *testing.T) {
 			p.Make(ctx, c)
 			p.Submit(ctx, c, 1)
 			job, err := c.WaitJob(ctx, p.Jobs[0], harness.Ended)
+			if way == "former leader" {
+				c.Transfer(ctx, c.Others(c.Leader(ctx))[0])
+			}
 			if close(powerCut); err != nil || job.State != "completed" || len(job.Warnings) > 0 {
 				t.Fatalf("got %+v, %v", job, err)
 			}

@@ -64,7 +64,7 @@ func (d *Device) closeAfter(c *connection, delivered func() bool) {
 			if c.awaitEnd(lingerLimit, d.exiting); c.holdsUnits() && d.socket && !c.asked && !d.o.noWaitEOF && !wait.Closed(d.exiting) && !c.seemsDelivered() {
 				d.undelivered.Store(c.job.attempt)
 			}
-			d.endClosed(c, true)
+			d.endLingered(c)
 			d.draining.Store(false)
 			<-d.lingering
 		}()

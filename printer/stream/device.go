@@ -90,12 +90,14 @@ type Device struct {
 	resolved string        // where the last connection led
 
 	lingering chan struct{} // has an element for each connection that is closing in the background
+	watching  chan struct{} // likewise, for those that endLingered keeps open
 	exiting   chan struct{} // closed by EndLingering
 	draining  atomic.Bool   // one of them is to a port, which two connections cannot share
 
 	undelivered   atomic.Uint64 // see Undelivered
 	crashResets   bool          // the system resets the sockets of a process that dies
 	alwaysResets  bool          // the printer has responded with a reset to the close of a connection without a job
+	closes        atomic.Bool   // the printer has closed a connection in order
 	resetsAtClose atomic.Bool   // like alwaysResets, but for connections whose close printq does not wait for
 	padding       padding
 
@@ -128,7 +130,7 @@ func New(name string, dial Dial, o Options) *Device {
 	o.Probe = cmp.Or(o.Probe, 3*time.Second)
 	return &Device{
 		name: name, dial: dial, o: o, crashResets: unsent.CrashResets,
-		lingering: make(chan struct{}, maxLingering), exiting: make(chan struct{}),
+		lingering: make(chan struct{}, maxLingering), watching: make(chan struct{}, maxLingering), exiting: make(chan struct{}),
 	}
 }
 

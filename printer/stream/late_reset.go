@@ -1,9 +1,16 @@
 package stream
 
-import "printq/printer/internal/witness"
+import (
+	"time"
+
+	"printq/printer/internal/witness"
+)
 
 // Unless it waits for the close (waiteof), a job for a printer without status completes when the printer has received it.
 // If the printer then resets the connection, it may have dropped the end of the job, so the reset is reported afterwards.
+
+// resetWatchTime limits the wait for the end of a job's connection, if the printer is known to close connections.
+const resetWatchTime = 24 * time.Hour
 
 // watchForLateReset is called before the connection of a job is closed without waiting.
 func (s *sending) watchForLateReset() {
@@ -19,6 +26,7 @@ func (d *Device) endClosed(c *connection, late bool) {
 	switch {
 	case c.closedInOrder():
 		d.resetsAtClose.Store(false)
+		d.closes.Store(true)
 	case !c.wasReset():
 	case c.onReset != nil && (late || !d.resetsAtClose.Load()):
 		c.onReset()
@@ -26,4 +34,29 @@ func (d *Device) endClosed(c *connection, late bool) {
 		d.resetsAtClose.Store(true)
 	}
 	c.end()
+}
+
+// endLingered is like endClosed, for a connection that has stayed open in the background. If a printer that normally closes its
+// connections has not closed this one, it still has the job, for example because it is out of paper. The watch then continues,
+// but no longer counts as lingering, which would suspend polling.
+func (d *Device) endLingered(c *connection) {
+	if c.onReset == nil || c.readError() != nil || !d.closes.Load() {
+		d.endClosed(c, true)
+		return
+	}
+	select {
+	case d.watching <- struct{}{}:
+		c.endTurn()
+		go func() {
+			select {
+			case <-c.ended:
+			case <-d.exiting:
+			case <-time.After(resetWatchTime):
+			}
+			d.endClosed(c, true)
+			<-d.watching
+		}()
+	default:
+		c.end()
+	}
 }

@@ -270,6 +270,25 @@ func TestResetAfterACompletedJobIsReported(t *testing.T) {
 	}
 }
 
+// The printer is out of paper for longer than a connection lingers, and is then turned off.
+func TestResetIsWatchedForAfterLingering(t *testing.T) {
+	t.Parallel()
+	for _, closes := range []bool{false, true} {
+		d, printer := readySocket(t, "epl", documentWindow(document.EPL, "N\nP1\n").Job)
+		c, reported := d.conn, false
+		c.onReset = func() { reported = true }
+		d.closes.Store(closes)
+		d.endLingered(c)
+		printer.SetLinger(0)
+		for printer.Close(); len(d.watching) > 0; {
+			time.Sleep(time.Millisecond)
+		}
+		if <-c.quit; reported != closes {
+			t.Errorf("the printer closes connections: %t; reported: %t", closes, reported)
+		}
+	}
+}
+
 func TestLongResetHasAReasonAndCanBeStopped(t *testing.T) {
 	t.Parallel()
 	w := documentWindow(document.ESCPOS, "item\n")

@@ -182,6 +182,7 @@ type Observe struct {
 	Device    uint64                 `protobuf:"varint,1,opt,name=device,proto3" json:"device,omitempty"`
 	Condition *Condition             `protobuf:"bytes,2,opt,name=condition,proto3" json:"condition,omitempty"`
 	// If set, the condition does not change. Instead, the printer has reset the connection after it received this job.
+	// Any member may propose that, with the current term.
 	ResetJob      uint64 `protobuf:"varint,3,opt,name=reset_job,json=resetJob,proto3" json:"reset_job,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache

@@ -7,14 +7,17 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"time"
 
 	"printq/cmd/printq/internal/proxy"
 	"printq/internal/device/checksession"
 	"printq/internal/sitehub"
+	"printq/internal/wait"
 	"printq/node"
 	"printq/node/peer"
 	"printq/printer"
 	"printq/queue"
+	"printq/queue/queuepb"
 )
 
 // newNode makes the replicated queue and its connections to the other members.
@@ -60,8 +63,26 @@ func (m *Member) newDriver() error {
 		Member: m.ID, Open: deviceOpener(m.opener), Renderer: m.renderer, Dir: pages, Logger: m.logger,
 		Unwritable: m.node.SetPagesUnwritable, NoRenderer: m.node.SetNoRenderer,
 		Poll: m.Poll, Version: func() uint32 { return m.node.Cluster().Version }, Check: checks.Run, Sites: m.sites,
+		RecordReset: func(device, job uint64) { go m.recordReset(device, job) },
 	})
 	return nil
+}
+
+// recordReset proposes a late reset to the current leader, which may be another member. The log ignores a repeated one.
+func (m *Member) recordReset(device, job uint64) {
+	ctx, cancel := context.WithTimeout(context.Background(), time.Minute)
+	defer cancel()
+	for {
+		observe := &queuepb.Command_Observe{Observe: &queuepb.Observe{Device: device, ResetJob: job}}
+		_, err := m.node.Propose(ctx, &queuepb.Command{Term: m.node.Cluster().Term, Body: observe}, nil)
+		if err == nil || errors.Is(err, node.ErrStopping) {
+			return
+		}
+		if wait.Sleep(ctx, 5*time.Second) != nil {
+			m.logger.Warn("a printer's reset could not be recorded", "job", job, "err", err)
+			return
+		}
+	}
 }
 
 // A probingDriver lets the node find out which devices this member reaches.
