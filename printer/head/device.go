@@ -38,17 +38,17 @@ type Device struct {
 	wasGone  atomic.Bool // a request has got no response since the last Open
 	mayReset atomic.Bool // its printer is on the network, and confirms nothing
 
-	mu       sync.Mutex  // guards all below
-	expected string      // the identity that the next TLS handshake must find; empty: any
-	identity string      // of the head that the last TLS handshake reached
-	confirms bool        // as the last Open has returned it
-	waiting  string      // the header of the last unit if the head has said that it waits, so that it may have its bytes
-	labels   labelReport // of the last response
-	resets   []uint64    // the jobs of resetsHeader that were passed on
-	intake   intake      // of the last response
-	answered time.Time   // when the last unit was acknowledged
-	reading  reading     // of the head's stopwatch
-	readAt   time.Time   // when that arrived; zero: never
+	mu       sync.Mutex        // guards all below
+	expected string            // the identity that the next TLS handshake must find; empty: any
+	identity string            // of the head that the last TLS handshake reached
+	confirms bool              // as the last Open has returned it
+	waiting  string            // the header of the last unit if the head has said that it waits, so that it may have its bytes
+	labels   labelReport       // of the last response
+	resets   [maxResets]uint64 // the jobs of resetsHeader that were passed on; an array keeps Device comparable
+	intake   intake            // of the last response
+	answered time.Time         // when the last unit was acknowledged
+	reading  reading           // of the head's stopwatch
+	readAt   time.Time         // when that arrived; zero: never
 }
 
 var _ device.Fenced = (*Device)(nil)

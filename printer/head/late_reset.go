@@ -42,7 +42,11 @@ func (d *Device) readResets(ctx context.Context, h http.Header) {
 	}
 	d.mu.Lock()
 	defer d.mu.Unlock()
-	d.resets = slices.DeleteFunc(jobs, func(job uint64) bool {
-		return job == 0 || !slices.Contains(d.resets, job) && !witness.LateReset(ctx, job)
-	})
+	var passed [maxResets]uint64
+	for i, job := range jobs {
+		if job != 0 && (slices.Contains(d.resets[:], job) || witness.LateReset(ctx, job)) {
+			passed[i] = job
+		}
+	}
+	d.resets = passed
 }
