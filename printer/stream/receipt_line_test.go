@@ -1,6 +1,7 @@
 package stream
 
 import (
+	"context"
 	"strings"
 	"testing"
 	"time"
@@ -25,10 +26,13 @@ func TestSignsOfARestartWithoutANotice(t *testing.T) {
 	} {
 		p := &fakeReceiptPrinter{small: true, runsOut: c.empty}
 		withReceiptPrinter(t, p, "status=escpos", func(t *testing.T, d *Device) {
+			d.dial = func(ctx context.Context) (Conn, error) {
+				conn, err := p.dial(ctx)
+				return &stallingPort{Conn: conn, pause: c.silent}, err
+			}
 			w, _ := receipts(t, d, 1, strings.Replace(imageReceipt, "\xff", "#", 1))
 			d.port = &port{line: serialLine{baud: 230400}}
 			d.conn.atPort, d.conn.atUSB = true, c.usb
-			d.conn.conn = &stallingPort{Conn: d.conn.conn, pause: c.silent}
 			if c.empty {
 				time.AfterFunc(20*time.Second, func() {
 					p.set(func() {
