@@ -194,7 +194,8 @@ func TestStalledDocumentIsNotLeftToTheSystem(t *testing.T) {
 		}()
 		sent, _ := d.Send(ctx, w)
 		n, err := io.Copy(io.Discard, printer)
-		if buffered := <-left; !sent.Unclear || (n >= int64(len(c.data))) != c.whole || !c.whole && buffered > 1 {
+		// The printer's buffer shrinks after it has offered 64 KiB, so a part of that window can stay unacknowledged.
+		if buffered := <-left; !sent.Unclear || (n >= int64(len(c.data))) != c.whole || !c.whole && buffered > 64<<10 {
 			t.Errorf("%s: the printer got %d of %d bytes, and the system held %d: %+v", name, n, len(c.data), buffered, sent)
 		}
 		if c.before > 0 && (err != nil || sent.Risk != risk.None) { // a reset would endanger the first copy
