@@ -13,7 +13,7 @@ import (
 // Every response names the latest such jobs, so that the driver learns of them with its next job or poll.
 
 const (
-	// resetsHeader has their IDs as a JSON array. It is left out if there are none.
+	// resetsHeader lists the IDs of those jobs as a JSON array. It is left out if there are none.
 	resetsHeader = "Printq-Resets"
 	// maxResets is less than the log remembers for a device, so the log recognizes a job that a later leader reports again.
 	maxResets = 32
@@ -34,7 +34,7 @@ func (s *Server) reportResets(h http.Header) {
 	}
 }
 
-// readResets passes on the jobs that it has not passed on before.
+// readResets reports each job in the response's resetsHeader to the driver, once.
 func (d *Device) readResets(ctx context.Context, h http.Header) {
 	var jobs []uint64
 	if text := h.Get(resetsHeader); text == "" || json.Unmarshal([]byte(text), &jobs) != nil || len(jobs) > maxResets {

@@ -45,7 +45,7 @@ type Dialect struct {
 	// AskUptime and AskBootID ask for the signs of a restart; without them, SNMP is asked. A boot ID vanishes with the power.
 	AskUptime, AskBootID string
 	CreateBootID         func(value string) string
-	// Marker shows a restart during a job, where the connection does not.
+	// Marker detects a restart of the printer on a connection that stays open meanwhile.
 	Marker *Marker
 	// Cancel makes the printer drop what it has not printed. Farewell turns off the reports that jobs have asked for.
 	Cancel, Farewell string
