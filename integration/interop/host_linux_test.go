@@ -127,6 +127,16 @@ func (h *host) start(name string, args ...string) *harness.Process {
 // run runs a program, which must succeed, and returns its output.
 func (h *host) run(ctx context.Context, name string, args ...string) string {
 	h.t.Helper()
+	output, err := h.output(ctx, name, args...)
+	if err != nil {
+		h.t.Fatalf("%s %q: %v\n%s", name, args, err, output)
+	}
+	return output
+}
+
+// output is like run for a program that may fail.
+func (h *host) output(ctx context.Context, name string, args ...string) (string, error) {
+	h.t.Helper()
 	var output strings.Builder
 	cmd := h.command(name, args...)
 	cmd.Stdout, cmd.Stderr = &output, &output
@@ -137,10 +147,7 @@ func (h *host) run(ctx context.Context, name string, args ...string) string {
 	}
 	defer p.Kill()
 	harness.Until(ctx, h.t, name+" exits", func() bool { return !p.Running() })
-	if p.Err != nil {
-		h.t.Fatalf("%s %q: %v\n%s", name, args, p.Err, &output)
-	}
-	return output.String()
+	return output.String(), p.Err
 }
 
 // serve starts a server, and waits until it listens at an address.

@@ -88,10 +88,19 @@ func (s samba) example(ctx context.Context, d desk) {
 	s.call(ctx, d, "//127.0.0.1/office-duplex", "--command", "print "+documentFile)
 }
 
-// spooler sends a command of rpcclient to Samba's spooler service.
-func (s samba) spooler(ctx context.Context, d desk, command string) string {
+// spooler sends a command of rpcclient to Samba's spooler service. Samba starts that service on demand, which can take longer than
+// the ten seconds that rpcclient waits.
+func (s samba) spooler(ctx context.Context, d desk, command string) (output string) {
 	d.t.Helper()
-	return d.run(ctx, "rpcclient", "--configfile", s.config, sambaUser, "127.0.0.1", "--command", command)
+	var err error
+	harness.Until(ctx, d.t, "Samba's spooler service answers", func() bool {
+		output, err = d.output(ctx, "rpcclient", "--configfile", s.config, sambaUser, "127.0.0.1", "--command", command)
+		return err == nil || !strings.Contains(output, "NT_STATUS_IO_TIMEOUT")
+	})
+	if err != nil {
+		d.t.Fatalf("rpcclient %q: %v\n%s", command, err, output)
+	}
+	return output
 }
 
 // paused looks for PRINTER_STATUS_PAUSED, which Windows would show.
