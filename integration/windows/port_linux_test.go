@@ -175,7 +175,7 @@ func TestCancelAtAStalledCOMPort(t *testing.T) {
 	c := checkout{harness.StartSingle(ctx, t), newSerialLine(t)}
 	siteagent.New(c.Cluster, till, "shop", "--device-net", "127.0.0.1", "--device-path", "com40:").Enroll(ctx)
 	till.Plug("COM40", c.line.path)
-	c.mustAddPrinter(ctx, "till", "file:COM40?status=escpos")
+	c.mustAddPrinter(ctx, "till", "file:COM40?status=escpos&flow=rtscts")
 	c.line.limit.Store(5000)
 	s := c.sell(ctx, "till", 8)
 	c.awaitReason(ctx, s, "taken no data")

@@ -2,29 +2,73 @@ package stream
 
 import (
 	"cmp"
+	"strings"
+	"time"
 
 	"printq/internal/device/dialect"
+	"printq/internal/device/escpos"
 	"printq/printer/internal/risk"
 )
 
-// A serial or parallel port stays open while its printer restarts, and the printer then confirms what was left of the receipt.
-// Only the power-on notice proves such a restart, and it is off by default. Two weaker signs remain:
-//
-//   - The printer neither accepts data nor answers for restartTime, although it has reported no fault.
-//   - It confirms the receipt, although its last automatic status was a fault. A restart turns automatic status off.
-//
-// A slow printer can show the first sign too, so the job is not put in doubt. It is only sent, and gets a warning.
+// A serial or parallel port stays open while its printer restarts, and an ESC/POS printer then confirms what was left of the receipt.
+// Only the power-on notice proves such a restart, and it is off by default. So a receipt is only sent if a restart could have gone
+// unnoticed. It is not put in doubt, because a healthy printer can behave in the same way.
+
+// A lineWatch holds what could hide or suggest a restart since the last unit began.
+type lineWatch struct {
+	began          time.Time
+	silence        time.Duration // the longest time between two answers, starting with the last answer before the unit
+	pauses         pauses        // in the transfer
+	automaticFault bool          // the last automatic status was a fault
+}
 
 func (basics) watchLine(*sending) {}
 
 func (p *receiptPrinter) watchLine(s *sending) {
-	if !s.hidesRestarts() || !p.confirms() || p.dialect == dialect.Star || s.begun <= s.sent.Out { // a Star's counter shows a restart
+	if !p.needsNotice() || s.begun <= s.sent.Out {
 		return
 	}
 	waiting := (s.backedUp() || !p.answered()) && !p.status.Stopped()
-	p.pauses.note(s.written-int64(s.progress.inFlight)-p.unitStart, waiting, cmp.Or(s.d.byteTime(), slowByteTime))
-	confirmed := !p.writing && p.id == ""
-	if max(p.pauses.longest, p.pauses.current) >= restartTime || confirmed && p.automaticFault {
+	p.line.pauses.note(s.written-int64(s.progress.inFlight)-p.unitStart, waiting, cmp.Or(s.d.byteTime(), slowByteTime))
+	switch {
+	case p.suggestsRestart(s):
 		s.noPaper, s.risk = true, risk.Unwatched
+	case p.hidesRestart():
+		s.noPaper = true
 	}
+}
+
+// needsNotice reports whether only the power-on notice can prove a restart. At a Star printer, the counter proves it.
+func (p *receiptPrinter) needsNotice() bool {
+	return p.c.hidesRestarts() && p.confirms() && p.dialect != dialect.Star
+}
+
+// suggestsRestart reports whether something unusual has happened that deserves a warning.
+func (p *receiptPrinter) suggestsRestart(s *sending) bool {
+	l := &p.line
+	stalled := max(l.pauses.longest, l.pauses.current) >= restartTime // although the printer has reported no fault
+	faultNeverEnded := l.automaticFault && !p.writing && p.id == ""   // a restart turns automatic status off
+	slept := s.pulse.Woke().After(l.began)                            // a sleeping computer misses the notice
+	return stalled || faultNeverEnded || slept
+}
+
+// hidesRestart reports whether the printer was silent for long enough to restart, and would have shown no sign of it. Silence is normal
+// during a transfer. With a hardware handshake, a restart stalls the transfer, unless a fault has already stalled it.
+func (p *receiptPrinter) hidesRestart() bool {
+	return !p.sendsNotice && p.line.silence >= restartTime && (p.c.noHandshake || p.faulted)
+}
+
+// noteAnswer measures the silence before an answer. A zero byte does not count, because a line that loses power can produce one.
+func (p *receiptPrinter) noteAnswer(a escpos.Answer) {
+	if a.Kind != escpos.InOrder {
+		p.line.silence, p.heard = max(p.line.silence, time.Since(p.heard)), time.Now()
+	}
+}
+
+// noticeQuery returns the query for the setting of the power-on notice, or nothing. Other makers give the same switch another meaning.
+func (p *receiptPrinter) noticeQuery() string {
+	if p.needsNotice() && strings.HasPrefix(p.d.receipts.model.name, "EPSON ") {
+		return escpos.AskFirstSwitch
+	}
+	return ""
 }

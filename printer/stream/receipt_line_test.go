@@ -4,9 +4,12 @@ import (
 	"context"
 	"strings"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"printq/internal/device/escpos"
+	"printq/internal/wait"
+	"printq/printer/device"
 	"printq/printer/internal/risk"
 )
 
@@ -16,13 +19,14 @@ func TestSignsOfARestartWithoutANotice(t *testing.T) {
 		silent          time.Duration // without a fault
 		empty, restarts bool
 		usb, confirmed  bool
+		warns           bool
 	}{
 		"healthy":                {confirmed: true},
 		"short pause":            {silent: time.Second, confirmed: true},
-		"long pause":             {silent: 3 * time.Second},
+		"long pause":             {silent: 3 * time.Second, warns: true},
 		"long pause on USB":      {silent: 3 * time.Second, usb: true, confirmed: true},
-		"new roll":               {empty: true, confirmed: true},
-		"new roll after restart": {empty: true, restarts: true},
+		"new roll":               {empty: true}, // it could have restarted meanwhile
+		"new roll after restart": {empty: true, restarts: true, warns: true},
 	} {
 		p := &fakeReceiptPrinter{small: true, runsOut: c.empty}
 		withReceiptPrinter(t, p, "status=escpos", func(t *testing.T, d *Device) {
@@ -43,9 +47,99 @@ func TestSignsOfARestartWithoutANotice(t *testing.T) {
 				})
 			}
 			sent, err := d.Send(t.Context(), w)
-			if err != nil || sent.Out != 1 || sent.NoPaper == c.confirmed || (sent.Risk == risk.None) != c.confirmed {
+			if err != nil || sent.Out != 1 || sent.NoPaper == c.confirmed || (sent.Risk != risk.None) != c.warns {
 				t.Errorf("%s: got %+v, %v", name, sent, err)
 			}
 		})
 	}
+}
+
+// A steadyLine sends 960 bytes a second, as at 9600 baud. It calls before with each part that it is about to send.
+type steadyLine struct {
+	Conn
+	before func(part []byte) (lost bool)
+}
+
+func (l steadyLine) Write(b []byte) (int, error) {
+	b = b[:min(len(b), 48)]
+	if time.Sleep(time.Duration(len(b)) * time.Second / 960); l.before(b) {
+		return len(b), nil
+	}
+	return l.Conn.Write(b)
+}
+
+func (steadyLine) Unacknowledged() (int, error) { return 0, nil }
+
+func TestReceiptThatCouldHideARestart(t *testing.T) {
+	const epson, on, off = "EPSON TM-T20", "00000001", "10000010"
+	long := escpos.Reset + strings.Repeat("t", 1000) + strings.Repeat("~", 2000) + strings.Repeat("t", 1000) + escpos.Cut
+	for name, c := range map[string]struct {
+		model, switch1, data         string
+		handshake, restarts, runsOut bool
+		noise, confirmed, warns      bool
+		sleep                        time.Duration
+	}{
+		"restart":                     {model: epson, switch1: off, data: long, restarts: true},
+		"restart with noise":          {model: epson, switch1: off, data: long, restarts: true, noise: true},
+		"restart of an old model":     {model: epson, data: long, restarts: true},
+		"restart of another make":     {model: "CITIZEN CT-S310", switch1: on, data: long, restarts: true},
+		"short receipt":               {model: epson, switch1: off, data: receipt, confirmed: true},
+		"notice":                      {model: epson, switch1: on, data: long, confirmed: true},
+		"handshake":                   {model: epson, switch1: off, data: long, handshake: true, confirmed: true},
+		"handshake and a new roll":    {model: epson, switch1: off, data: imageReceipt, handshake: true, runsOut: true},
+		"notice and a new roll":       {model: epson, switch1: on, data: imageReceipt, handshake: true, runsOut: true, confirmed: true},
+		"notice and a sleeping agent": {model: epson, switch1: on, data: long, sleep: time.Minute, warns: true},
+	} {
+		p := &fakeReceiptPrinter{model: c.model, switch1: c.switch1, runsOut: c.runsOut}
+		withReceiptPrinter(t, p, "status=escpos", func(t *testing.T, d *Device) {
+			sleep := c.sleep
+			d.port = &port{line: serialLine{baud: 9600}}
+			d.dial = func(ctx context.Context) (Conn, error) {
+				conn, err := p.dial(ctx)
+				return steadyLine{conn, func(part []byte) bool {
+					if sleep > 0 && part[0] == '~' {
+						time.Sleep(sleep)
+						sleep = 0
+					}
+					off := c.restarts && part[0] == '~'
+					if off && c.noise {
+						p.answers <- "\x00"
+					}
+					return off
+				}}, err
+			}
+			if _, err := d.Open(t.Context(), device.Opening{}); err != nil {
+				t.Fatal(err)
+			}
+			w, _ := receipts(t, d, 1, c.data)
+			d.conn.atPort, d.conn.noHandshake = true, !c.handshake
+			if err := d.conn.monitor.checkPrintable(t.Context()); err != nil { // again, now that it is at a port
+				t.Fatal(err)
+			}
+			if c.runsOut {
+				time.AfterFunc(time.Minute, func() {
+					p.set(func() { p.status = escpos.Status{}; p.answers <- "\x10\x00\x00\x00" })
+				})
+			}
+			sent, err := sendMaybeAsleep(t, d, w, c.sleep > 0)
+			if err != nil || sent.Out != 1 || sent.NoPaper == c.confirmed || (sent.Risk != risk.None) != c.warns {
+				t.Errorf("%s: got %+v, %v", name, sent, err)
+			}
+			if synctest.Wait(); strings.Contains(p.got, escpos.AskFirstSwitch) != (c.model == epson) {
+				t.Errorf("%s: only an Epson should be asked for its memory switch", name)
+			}
+		})
+	}
+}
+
+// sendMaybeAsleep is Send. With sleeps, its pulse has no goroutine, so a long write looks like a sleep of the computer.
+func sendMaybeAsleep(t *testing.T, d *Device, w device.Window, sleeps bool) (device.Sent, error) {
+	if !sleeps {
+		return d.Send(t.Context(), w)
+	}
+	asleep, cancel := context.WithCancel(t.Context())
+	cancel()
+	s := &sending{ctx: t.Context(), d: d, w: &w, connection: d.conn, pulse: wait.StartPulse(asleep, stallTime)}
+	s.progress.begin(s)
+	return s.finish(s.run())
 }

@@ -67,8 +67,10 @@ type receiptPrinter struct {
 	// atZero means that a Star's counter is zero, and raising that the query with raiseID was not answered yet.
 	atZero, raising bool
 
-	pauses         pauses // in the transfer of the last unit; see receipt_line.go
-	automaticFault bool   // the last automatic status since that unit began was a fault
+	line        lineWatch
+	heard       time.Time // when the printer last answered
+	switchOn    bool      // in the last answer about a memory switch, which may be to a query in a document
+	sendsNotice bool      // the printer has said before this job that its power-on notice is on
 
 	realTimes, inOrders int      // answers of these kinds
 	texts               []string // the first two answers to GS I
@@ -86,7 +88,9 @@ func (p *receiptPrinter) read() error {
 }
 
 func (p *receiptPrinter) receive(a escpos.Answer) {
-	switch a.Kind {
+	switch p.noteAnswer(a); a.Kind {
+	case escpos.Switch:
+		p.switchOn = a.Byte&escpos.PowerOnNotice != 0
 	case escpos.PowerOn:
 		p.restarted = !p.star.Clears
 	case escpos.Processed:
@@ -106,7 +110,7 @@ func (p *receiptPrinter) receive(a escpos.Answer) {
 		}
 	case escpos.Automatic:
 		p.status = dialect.ReceiptState(a.Status)
-		p.automaticFault = p.status.Stopped()
+		p.line.automaticFault = p.status.Stopped()
 	case escpos.RealTime:
 		p.realTimes++
 		if p.answered() { // the document has asked
@@ -159,6 +163,9 @@ func (p *receiptPrinter) open(ctx context.Context, o device.Opening, state *devi
 	if state.Confirms = p.confirms(); state.Confirms {
 		state.About = "a receipt printer that tells its state: a receipt is out when the printer confirms it (" + p.commands.Query + ")"
 	}
+	if p.needsNotice() && p.c.noHandshake {
+		state.About += "; a long receipt is only sent, unless the port has flow=rtscts or the printer is an Epson with its power-on notice turned on"
+	}
 	if err := p.probe(ctx); err != nil || !o.InFlight {
 		return err
 	}
@@ -179,7 +186,7 @@ func (p *receiptPrinter) checkPrintable(ctx context.Context) error {
 // goes after the first used bytes of the unit, which would turn it off again.
 func (p *receiptPrinter) beforeUnit(head []byte) (commands []byte, used int) {
 	p.star, p.faulted, p.writing = star.Scanner{}, false, true
-	p.pauses, p.automaticFault = pauses{}, false
+	p.line = lineWatch{began: time.Now()}
 	if p.unitStart, p.restarted = p.c.written, false; !p.confirms() {
 		if p.paced = p.inOrders > 0; p.paced {
 			p.d.receipts.ignoredID = time.Time{}

@@ -27,6 +27,7 @@ type fakeReceiptPrinter struct {
 	mu      sync.Mutex
 	status  escpos.Status
 	model   string // after its maker and a space
+	switch1 string // the bits of its first memory switch; empty: it ignores GS ( E
 	old     bool   // ignores GS ( H
 	mute    bool   // ignores GS r
 	deaf    bool   // does not answer DLE EOT inside an image
@@ -114,7 +115,7 @@ func (p *fakeReceiptPrinter) take(data string) {
 	}
 }
 
-var fakeCommands = map[string]int{"\x1b@": 2, "\x1b!S": 3, "\x1b=": 3, "\x1bJ": 3, "\x10\x04": 3, "\x1da": 3, "\x1dr": 3, "\x1dI": 3, "\x1dV": 4, "\x1bp": 5, "\x1dv0": 8, "\x1d(H": 11}
+var fakeCommands = map[string]int{"\x1b@": 2, "\x1b!S": 3, "\x1b=": 3, "\x1bJ": 3, "\x10\x04": 3, "\x1da": 3, "\x1dr": 3, "\x1dI": 3, "\x1dV": 4, "\x1bp": 5, "\x1dv0": 8, "\x1d(E": 7, "\x1d(H": 11}
 
 // print obeys the buffer. On the paper, an image is # and a cut is |.
 func (p *fakeReceiptPrinter) print() {
@@ -142,6 +143,8 @@ func (p *fakeReceiptPrinter) print() {
 			p.answers <- "_" + strings.Fields(p.model)[c[2]-'B'] + "\x00"
 		case c == "\x1dIC":
 			p.answers <- "_TM-T20\x00"
+		case c == escpos.AskFirstSwitch && p.switch1 != "":
+			p.answers <- "7!" + p.switch1 + "\x00"
 		case name == "\x1dV":
 			p.paper += "|"
 		case name == "\x1dv0":

@@ -59,7 +59,7 @@ func (p *receiptPrinter) checkConfirms(ctx context.Context) error {
 		before := p.inOrders
 		err := p.askNewID(ctx)
 		if err == nil {
-			d.receipts.retest = 0
+			d.receipts.retest, p.sendsNotice = 0, p.noticeQuery() != "" && p.switchOn
 		}
 		if !errors.Is(err, errNoAnswer) {
 			return p.explain(err)
@@ -75,9 +75,9 @@ func (p *receiptPrinter) checkConfirms(ctx context.Context) error {
 // askNewID sends GS ( H and GS r, and waits for both answers. The printer may still have receipts of an interrupted job, each with
 // its own GS r. Their answers look like ours, so the wait continues for as long as they keep coming.
 func (p *receiptPrinter) askNewID(ctx context.Context) error {
-	p.id, p.inOrder = p.commands.NewID(), false
+	p.id, p.inOrder, p.switchOn = p.commands.NewID(), false, false
 	answered := func() bool { return p.id == "" && p.inOrder }
-	question := []byte(p.commands.AskProcessed(p.id) + p.commands.AskInOrder)
+	question := []byte(p.noticeQuery() + p.commands.AskProcessed(p.id) + p.commands.AskInOrder)
 	for begun := time.Now(); time.Since(begun) < maxConfirmTime; question = nil {
 		before := p.inOrders
 		if err := p.exchange(ctx, question, func() bool { return answered() || p.inOrders > before }); err != nil || answered() {

@@ -13,3 +13,5 @@ func (l serialLine) configure(*os.File) error {
 	}
 	return nil
 }
+
+func lacksHandshake(*os.File) bool { return false }

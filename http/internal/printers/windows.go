@@ -46,7 +46,7 @@ func windowsWarnings(devices []string, onWindows func(site string) bool) (warnin
 		switch answersPJL := uri.Get(device, "pjl") == "on"; {
 		case uri.Get(device, "status") == "escpos" && winpath.IsPort(path) && !winpath.IsUSB(path):
 			warn("power-on-notice", "turn on the printer's power-on notice, which is memory switch 1-1 on an Epson. "+
-				"Without it, the printer may confirm a receipt during which it has lost power")
+				"Without it, printq cannot always tell whether the printer has restarted, so a long receipt may be only sent")
 		case uri.Has(device, "status"):
 		case winpath.IsPort(path) && !answersPJL:
 			warn("windows-only-sent", "jobs are only sent, and may complete although the printer is off or out of paper. "+useStatus)

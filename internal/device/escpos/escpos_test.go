@@ -25,6 +25,10 @@ func TestReader(t *testing.T) {
 		"_7\"a2 ~\x00":             {id}, // after a torn block
 		"7\"a2\x00":                nil,
 		"7\"a2 ~":                  nil,
+		"7!11000000\x00":           {{Kind: Switch, Byte: 0xc0}}, // Epson's example
+		"7!00000001\x00":           {{Kind: Switch, Byte: PowerOnNotice}},
+		"7!0000001\x00":            nil,
+		"7!00000021\x00":           nil,
 		"_\x12":                    {well},
 		"\x10\x00\x12":             {well}, // after a torn automatic status
 		"\x03\x12":                 {{Kind: InOrder, Byte: 3}, well},

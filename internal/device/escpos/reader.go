@@ -3,6 +3,8 @@ package escpos
 import (
 	"bufio"
 	"io"
+	"regexp"
+	"strconv"
 )
 
 // A Kind says which command an Answer belongs to.
@@ -17,7 +19,14 @@ const (
 	PowerOn                     // the notice after a restart, if memory switch 1-1 is on
 	Text                        // to GS I
 	WholeStatus                 // of a Star printer, which sends the same block on request and automatically
+	Switch                      // to GS ( E, function 4; it does not say which memory switch was read
 )
+
+// AskFirstSwitch is GS ( E, function 4, for memory switch 1. It is answered with a Switch in its turn, and changes nothing.
+const AskFirstSwitch = "\x1d(E\x02\x00\x04\x01"
+
+// PowerOnNotice is the bit of memory switch 1 that makes an Epson send a PowerOn answer.
+const PowerOnNotice = 1
 
 // AskModel is GS I for the maker and the model. Each is answered with a Text, in its turn.
 const AskModel = "\x1dIB\x1dIC"
@@ -25,7 +34,7 @@ const AskModel = "\x1dIB\x1dIC"
 // An Answer is something that the printer has sent.
 type Answer struct {
 	Kind   Kind
-	Byte   byte   // of RealTime and InOrder
+	Byte   byte   // of RealTime, InOrder and Switch
 	Status Status // of Automatic and WholeStatus
 	ID     string // of Processed and Text
 }
@@ -86,7 +95,10 @@ func (r *Reader) automatic(first byte) (a Answer, err error) {
 // maxBlock limits what a stray byte that looks like a header can hide.
 const maxBlock = 256
 
-// block reads from a header to NUL. It returns no answer unless that is a process ID, a text or the power-on notice.
+// switchAnswer has the bits of a memory switch from 8 to 1.
+var switchAnswer = regexp.MustCompile(`^\x37\x21[01]{8}$`)
+
+// block reads from a header to NUL. It returns no answer unless that is a process ID, a text, a memory switch or the power-on notice.
 func (r *Reader) block(header byte) (Answer, error) {
 	const prefix = "\x37\x22"
 	for data := []byte{header}; len(data) < maxBlock; {
@@ -98,6 +110,9 @@ func (r *Reader) block(header byte) (Answer, error) {
 			return Answer{Kind: Processed, ID: string(data[start+len(prefix):])}, nil
 		case b == 0 && string(data) == "\x3b\x31":
 			return Answer{Kind: PowerOn}, nil
+		case b == 0 && switchAnswer.Match(data):
+			bits, _ := strconv.ParseUint(string(data[2:]), 2, 8)
+			return Answer{Kind: Switch, Byte: byte(bits)}, nil
 		case b == 0 && header == '_':
 			return Answer{Kind: Text, ID: string(data[1:])}, nil
 		case b == 0:
