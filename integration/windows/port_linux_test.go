@@ -80,13 +80,8 @@ func (c checkout) awaitReason(ctx context.Context, s sale, reason string) {
 // wantReceipt waits until a receipt is confirmed as the nth on the roll, and the port is free for other programs.
 func (c checkout) wantReceipt(ctx context.Context, s sale, n int) {
 	c.T.Helper()
-	c.wantReceiptAs(ctx, s, n, "confirmed")
-}
-
-func (c checkout) wantReceiptAs(ctx context.Context, s sale, n int, output string) {
-	c.T.Helper()
 	job, roll := c.await(ctx, s, harness.Ended), c.line.Pages()
-	if job.Output != output || len(roll) != n || !bytes.Equal(roll[n-1].Data, s.receipt) {
+	if job.Output != "confirmed" || len(roll) != n || !bytes.Equal(roll[n-1].Data, s.receipt) {
 		c.T.Fatalf("want this job as receipt %d, got %d receipts: %+v", n, len(roll), job)
 	}
 	harness.Until(ctx, c.T, "the port is released", c.line.released)
@@ -133,7 +128,7 @@ func TestCOMPort(t *testing.T) {
 		t.Errorf("baud or flow is wrong: %+v, %v", line, err)
 	}
 	c.line.limit.Store(noLimit)
-	c.wantReceiptAs(ctx, s, 3, "sent") // a restart would cause the same silence
+	c.wantReceipt(ctx, s, 3)
 
 	t.Log("unplugged")
 	unplug()
@@ -175,7 +170,7 @@ func TestCancelAtAStalledCOMPort(t *testing.T) {
 	c := checkout{harness.StartSingle(ctx, t), newSerialLine(t)}
 	siteagent.New(c.Cluster, till, "shop", "--device-net", "127.0.0.1", "--device-path", "com40:").Enroll(ctx)
 	till.Plug("COM40", c.line.path)
-	c.mustAddPrinter(ctx, "till", "file:COM40?status=escpos&flow=rtscts")
+	c.mustAddPrinter(ctx, "till", "file:COM40?status=escpos")
 	c.line.limit.Store(5000)
 	s := c.sell(ctx, "till", 8)
 	c.awaitReason(ctx, s, "taken no data")

@@ -61,7 +61,7 @@ func (d *Device) closeAfter(c *connection, delivered func() bool) {
 	case d.lingering <- struct{}{}:
 		d.draining.Store(!ok)
 		go func() {
-			if c.awaitEnd(lingerLimit, d.exiting); c.holdsUnits() && d.socket && !c.asked && !d.o.noWaitEOF && !wait.Closed(d.exiting) && !c.seemsDelivered() {
+			if c.awaitEnd(lingerLimit, d.exiting); c.holdsUnits() && d.socket && !c.asked && !d.o.noWaitEOF && !wait.Closed(d.exiting) && !d.seemsDelivered(c) {
 				d.undelivered.Store(c.job.attempt)
 			}
 			d.endLingered(c)
@@ -98,16 +98,16 @@ func (s *sending) finishJob() {
 func (s *sending) awaitDelivery() bool {
 	s.reportReason(queue.Delivering, "")
 	defer s.reportReason("", "")
-	if s.awaitEnd(lingerLimit, s.ctx.Done()); !s.seemsDelivered() && !s.wasReset() && !s.awaitClose() {
+	if s.awaitEnd(lingerLimit, s.ctx.Done()); !s.d.seemsDelivered(s.connection) && !s.wasReset() && !s.awaitClose() {
 		return false
 	}
 	s.d.alwaysResets = s.d.alwaysResets && !s.closedInOrder()
-	return s.seemsDelivered()
+	return s.d.seemsDelivered(s.connection)
 }
 
 // awaitClose raises an alarm until the printer ends the connection. It returns false if the job is stopped first.
 func (s *sending) awaitClose() bool {
-	s.reportReason(timedOut, "the printer has not closed the connection, so it may not have read the job (if it never does, add waiteof=false to its URI)")
+	s.reportReason(timedOut, "the printer has not closed the connection, so it may be out of paper, and may not have read the job (if it never closes, add waiteof=false to its URI)")
 	defer s.reportReason("", "")
 	select {
 	case <-s.ended:
@@ -125,11 +125,13 @@ func (s *sending) reportReason(reason, detail string) {
 }
 
 // seemsDelivered reports whether the printer has closed the connection in order, or is known to have received everything.
-func (c *connection) seemsDelivered() bool {
+// The latter is not enough if printq waits for the close and the printer has closed other connections: it still has the job.
+func (d *Device) seemsDelivered(c *connection) bool {
 	if wait.Closed(c.ended) {
 		return !c.wasReset()
 	}
-	return !hidesLastBytes(c.conn) && !c.unsent()
+	closeIsDue := d.waitsForEOF() && d.closes.Load()
+	return !closeIsDue && !hidesLastBytes(c.conn) && !c.unsent()
 }
 
 // Lingering reports whether a socket is open in the background, and the printer is expected to close it.

@@ -163,7 +163,7 @@ func TestCompletedJobIsNotExposedToACrash(t *testing.T) {
 	}{
 		"slow printer":      {"true", 0, 20 * time.Second, 20 * time.Second},
 		"busy at the start": {"true", time.Minute, 20 * time.Second, 20 * time.Second},
-		"out of paper":      {"true", 0, time.Hour, lingerSilent},
+		"out of paper":      {"true", 0, time.Hour, time.Hour},
 		"never closes":      {"true", time.Hour, time.Hour, lingerSilent},
 		"told not to wait":  {"false", time.Hour, time.Hour, linger},
 	} {

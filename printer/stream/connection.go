@@ -32,8 +32,6 @@ type connection struct {
 	atPort    bool   // conn is a USB, serial or parallel port
 	atUSB     bool   // conn is a USB printer port
 
-	noHandshake bool // conn is a serial line that keeps sending while the printer is off
-
 	monitor  monitor
 	laser    laser         // the monitor, if the printer answers PJL; else nil
 	listener *silence      // the reader of PJL; nil with the option status
@@ -69,7 +67,7 @@ func (d *Device) newConnection(conn Conn) *connection {
 	c := &connection{
 		conn: resumable(conn), closing: make(chan struct{}), news: make(chan struct{}, 1),
 		ended: make(chan struct{}), quit: make(chan struct{}), lastWrite: time.Now(), endTurn: func() {},
-		atPort: d.isPort(conn), atUSB: d.isUSB(conn), noHandshake: d.lacksHandshake(conn),
+		atPort: d.isPort(conn), atUSB: d.isUSB(conn),
 	}
 	c.monitor, c.asked = d.newMonitor(c), d.o.dialect() != nil
 	if w, ok := conn.(interface{ WriteOnly() bool }); ok && w.WriteOnly() {

@@ -53,19 +53,6 @@ func dialFile(t *testing.T, path, query string) (*file, error) {
 	return conn.(*file), nil
 }
 
-func TestHandshakeOfASerialPort(t *testing.T) {
-	_, host := terminal(t)
-	for _, c := range []struct {
-		query string
-		lacks bool
-	}{{"", true}, {"flow=rtscts", false}, {"", false}, {"flow=xonxoff", true}, {"flow=none", true}} { // the port keeps its setting
-		f, err := dialFile(t, host.Name(), c.query)
-		if must(t, err); new(Device).newConnection(f).noHandshake != c.lacks {
-			t.Errorf("%q: want noHandshake to be %v", c.query, c.lacks)
-		}
-	}
-}
-
 func TestSerialPortPassesEveryByte(t *testing.T) {
 	printer, host := terminal(t)
 	f, err := dialFile(t, host.Name(), "pjl=on&flow=none")

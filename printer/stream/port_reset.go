@@ -39,12 +39,6 @@ func (d *Device) isUSB(conn Conn) bool {
 	return ok && f.isUSB() || d.sharesPort() && winpath.IsUSB(d.port.path)
 }
 
-// lacksHandshake reports whether conn is a serial line that is not known to have hardware flow control.
-func (d *Device) lacksHandshake(conn Conn) bool {
-	f, ok := conn.(*file)
-	return ok && lacksHandshake(f.File) || d.sharesPort() && !d.isUSB(conn) && d.port.line.flow != flowHardware
-}
-
 // checkReset returns an error if only a person can clear the rest of an earlier job from the printer.
 func (d *Device) checkReset(c *connection, j device.Job) error {
 	if !d.needsReset(c, j) || len(d.speaks) > 0 || j.TornFormat == "" || j.TornFormat == language.QL { // a driver resets a QL itself

@@ -13,5 +13,3 @@ func (l serialLine) configure(*os.File) error {
 	}
 	return nil
 }
-
-func lacksHandshake(*os.File) bool { return false }

@@ -34,16 +34,6 @@ func (l serialLine) configure(f *os.File) error {
 	})
 }
 
-// lacksHandshake reports whether f is a terminal without hardware flow control.
-func lacksHandshake(f *os.File) (lacks bool) {
-	_ = control(f, func(fd int) error { // it fails for other files
-		t, err := unix.IoctlGetTermios(fd, getTermios)
-		lacks = err == nil && t.Cflag&unix.CRTSCTS == 0
-		return err
-	})
-	return lacks
-}
-
 // setFlow never sets IXOFF: the system would put its own XOFF into the middle of a picture.
 func setFlow(t *unix.Termios, flow flowControl) {
 	t.Iflag &^= unix.IXON | unix.IXOFF
