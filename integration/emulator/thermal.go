@@ -25,6 +25,9 @@ type Thermal struct {
 	Old bool
 	// PrintsQueries prints those queries as text. With Options.NoStatus, it also prints DLE EOT.
 	PrintsQueries bool
+	// PowerOnNotice answers GS I as an Epson TM-T20, and GS ( E with the power-on notice turned on. The notice itself is never sent,
+	// because a power cut ends the emulator's connections.
+	PowerOnNotice bool
 	// ConfirmsEarly answers GS ( H on arrival, even without paper.
 	ConfirmsEarly bool
 	// SkipsEmptyFeed does not treat ESC J 0 and ESC d 0 as print data unless they follow text, so GS ( H after them does not wait for the paper.

@@ -25,6 +25,9 @@ const (
 	processID = "\x1d(H\x06\x00\x30\x30" // GS ( H, function 48
 )
 
+// epsonAnswers has the answers to GS I for the maker and the model, and to GS ( E for memory switch 1.
+var epsonAnswers = map[string]string{"\x1dIB": "_EPSON\x00", "\x1dIC": "_TM-T20\x00", "\x1d(E\x02\x00\x04\x01": "\x37\x2100000001\x00"}
+
 func (e *escposReader) read(from *session, b byte) {
 	// A real-time command is carried out wherever its bytes stand. Within an image, they are also part of the image.
 	if string(e.last[:]) == dleEOT && 1 <= b && b <= 4 && !e.p.options.NoStatus {
@@ -112,6 +115,8 @@ func (e *escposReader) obey(from *session, c string) {
 	case is("\x1dr"):
 		e.endPage()
 		e.inTurn(func() { e.p.afterPaper(func() { e.say(from, "\x00") }) }) // in its turn, the printer has paper
+	case o.PowerOnNotice && epsonAnswers[c] != "":
+		e.inTurn(func() { e.say(from, epsonAnswers[c]) })
 	case is("\x1da"):
 		e.inTurn(func() { e.automatic, e.reported = c[2] != 0, ""; e.changed() })
 	default:

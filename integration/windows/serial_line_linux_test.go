@@ -31,7 +31,9 @@ const noLimit = 1 << 40
 // newSerialLine returns a line to a receipt printer.
 func newSerialLine(t *testing.T) *serialLine {
 	t.Helper()
-	return newSerialLineTo(t, emulator.EpsonTMT88V)
+	model := emulator.EpsonTMT88V
+	model.Thermal.PowerOnNotice = true
+	return newSerialLineTo(t, model)
 }
 
 func newSerialLineTo(t *testing.T, model emulator.Options) *serialLine {

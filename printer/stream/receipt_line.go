@@ -12,7 +12,8 @@ import (
 
 // A serial or parallel port stays open while its printer restarts, and an ESC/POS printer then confirms what was left of the receipt.
 // Only the power-on notice proves such a restart, and it is off by default. So a receipt is only sent if a restart could have gone
-// unnoticed. It is not put in doubt, because a healthy printer can behave in the same way.
+// unnoticed. It is not put in doubt, because a healthy printer can behave in the same way. Hardware flow control does not
+// help: an adapter's buffer can hide the stall that a restart causes.
 
 // A lineWatch holds what could hide or suggest a restart since the last unit began.
 type lineWatch struct {
@@ -31,9 +32,12 @@ func (p *receiptPrinter) watchLine(s *sending) {
 	waiting := (s.backedUp() || !p.answered()) && !p.status.Stopped()
 	p.line.pauses.note(s.written-int64(s.progress.inFlight)-p.unitStart, waiting, cmp.Or(s.d.byteTime(), slowByteTime))
 	switch {
-	case p.suggestsRestart(s):
+	case s.pulse.Woke().After(p.line.began): // a sleeping computer misses the notice
 		s.noPaper, s.risk = true, risk.Unwatched
-	case p.hidesRestart():
+	case p.sendsNotice:
+	case p.suggestsRestart():
+		s.noPaper, s.risk = true, risk.Unwatched
+	case p.line.silence >= restartTime: // normal during a transfer, but long enough to hide a restart
 		s.noPaper = true
 	}
 }
@@ -44,18 +48,11 @@ func (p *receiptPrinter) needsNotice() bool {
 }
 
 // suggestsRestart reports whether something unusual has happened that deserves a warning.
-func (p *receiptPrinter) suggestsRestart(s *sending) bool {
+func (p *receiptPrinter) suggestsRestart() bool {
 	l := &p.line
 	stalled := max(l.pauses.longest, l.pauses.current) >= restartTime // although the printer has reported no fault
 	faultNeverEnded := l.automaticFault && !p.writing && p.id == ""   // a restart turns automatic status off
-	slept := s.pulse.Woke().After(l.began)                            // a sleeping computer misses the notice
-	return stalled || faultNeverEnded || slept
-}
-
-// hidesRestart reports whether the printer was silent for long enough to restart, and would have shown no sign of it. Silence is normal
-// during a transfer. With a hardware handshake, a restart stalls the transfer, unless a fault has already stalled it.
-func (p *receiptPrinter) hidesRestart() bool {
-	return !p.sendsNotice && p.line.silence >= restartTime && (p.c.noHandshake || p.faulted)
+	return stalled || faultNeverEnded
 }
 
 // noteAnswer measures the silence before an answer. A zero byte does not count, because a line that loses power can produce one.

@@ -68,26 +68,25 @@ func (l steadyLine) Write(b []byte) (int, error) {
 	return l.Conn.Write(b)
 }
 
-func (steadyLine) Unacknowledged() (int, error) { return 0, nil }
-
 func TestReceiptThatCouldHideARestart(t *testing.T) {
 	const epson, on, off = "EPSON TM-T20", "00000001", "10000010"
 	long := escpos.Reset + strings.Repeat("t", 1000) + strings.Repeat("~", 2000) + strings.Repeat("t", 1000) + escpos.Cut
 	for name, c := range map[string]struct {
-		model, switch1, data         string
-		handshake, restarts, runsOut bool
-		noise, confirmed, warns      bool
-		sleep                        time.Duration
+		model, switch1, data     string
+		restarts, noise, runsOut bool
+		stall, sleep             time.Duration
+		confirmed, warns         bool
 	}{
 		"restart":                     {model: epson, switch1: off, data: long, restarts: true},
 		"restart with noise":          {model: epson, switch1: off, data: long, restarts: true, noise: true},
 		"restart of an old model":     {model: epson, data: long, restarts: true},
 		"restart of another make":     {model: "CITIZEN CT-S310", switch1: on, data: long, restarts: true},
+		"stall that a buffer hides":   {model: epson, switch1: off, data: escpos.Reset + strings.Repeat("t", 900) + "#t" + escpos.Cut, stall: time.Second},
 		"short receipt":               {model: epson, switch1: off, data: receipt, confirmed: true},
+		"new roll":                    {model: epson, switch1: off, data: imageReceipt, runsOut: true},
 		"notice":                      {model: epson, switch1: on, data: long, confirmed: true},
-		"handshake":                   {model: epson, switch1: off, data: long, handshake: true, confirmed: true},
-		"handshake and a new roll":    {model: epson, switch1: off, data: imageReceipt, handshake: true, runsOut: true},
-		"notice and a new roll":       {model: epson, switch1: on, data: imageReceipt, handshake: true, runsOut: true, confirmed: true},
+		"notice and a slow printer":   {model: epson, switch1: on, data: "#" + long, stall: 4 * time.Second, confirmed: true},
+		"notice and a new roll":       {model: epson, switch1: on, data: imageReceipt, runsOut: true, confirmed: true},
 		"notice and a sleeping agent": {model: epson, switch1: on, data: long, sleep: time.Minute, warns: true},
 	} {
 		p := &fakeReceiptPrinter{model: c.model, switch1: c.switch1, runsOut: c.runsOut}
@@ -96,7 +95,7 @@ func TestReceiptThatCouldHideARestart(t *testing.T) {
 			d.port = &port{line: serialLine{baud: 9600}}
 			d.dial = func(ctx context.Context) (Conn, error) {
 				conn, err := p.dial(ctx)
-				return steadyLine{conn, func(part []byte) bool {
+				return &stallingPort{pause: c.stall, Conn: steadyLine{conn, func(part []byte) bool {
 					if sleep > 0 && part[0] == '~' {
 						time.Sleep(sleep)
 						sleep = 0
@@ -106,13 +105,13 @@ func TestReceiptThatCouldHideARestart(t *testing.T) {
 						p.answers <- "\x00"
 					}
 					return off
-				}}, err
+				}}}, err
 			}
 			if _, err := d.Open(t.Context(), device.Opening{}); err != nil {
 				t.Fatal(err)
 			}
 			w, _ := receipts(t, d, 1, c.data)
-			d.conn.atPort, d.conn.noHandshake = true, !c.handshake
+			d.conn.atPort = true
 			if err := d.conn.monitor.checkPrintable(t.Context()); err != nil { // again, now that it is at a port
 				t.Fatal(err)
 			}

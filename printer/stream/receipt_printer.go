@@ -163,8 +163,8 @@ func (p *receiptPrinter) open(ctx context.Context, o device.Opening, state *devi
 	if state.Confirms = p.confirms(); state.Confirms {
 		state.About = "a receipt printer that tells its state: a receipt is out when the printer confirms it (" + p.commands.Query + ")"
 	}
-	if p.needsNotice() && p.c.noHandshake {
-		state.About += "; a long receipt is only sent, unless the port has flow=rtscts or the printer is an Epson with its power-on notice turned on"
+	if p.needsNotice() {
+		state.About += "; a long receipt is only sent, unless the printer is an Epson with its power-on notice turned on"
 	}
 	if err := p.probe(ctx); err != nil || !o.InFlight {
 		return err

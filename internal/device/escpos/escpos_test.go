@@ -27,6 +27,8 @@ func TestReader(t *testing.T) {
 		"7\"a2 ~":                  nil,
 		"7!11000000\x00":           {{Kind: Switch, Byte: 0xc0}}, // Epson's example
 		"7!00000001\x00":           {{Kind: Switch, Byte: PowerOnNotice}},
+		"_;1\x00":                  {{Kind: PowerOn}}, // after noise
+		"7\"ab;1\x00":              {{Kind: Processed, ID: "ab;1"}},
 		"7!0000001\x00":            nil,
 		"7!00000021\x00":           nil,
 		"_\x12":                    {well},

@@ -2,6 +2,7 @@ package escpos
 
 import (
 	"bufio"
+	"bytes"
 	"io"
 	"regexp"
 	"strconv"
@@ -108,7 +109,7 @@ func (r *Reader) block(header byte) (Answer, error) {
 			return Answer{}, err
 		case b == 0 && start >= 0 && string(data[start:start+len(prefix)]) == prefix:
 			return Answer{Kind: Processed, ID: string(data[start+len(prefix):])}, nil
-		case b == 0 && string(data) == "\x3b\x31":
+		case b == 0 && bytes.HasSuffix(data, []byte("\x3b\x31")): // a restart can leave a torn block or noise before it
 			return Answer{Kind: PowerOn}, nil
 		case b == 0 && switchAnswer.Match(data):
 			bits, _ := strconv.ParseUint(string(data[2:]), 2, 8)
