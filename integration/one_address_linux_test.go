@@ -130,9 +130,9 @@ func (s *rack) printThroughFaults() {
 			s.members[victim].Kill() // the worst end of a cut: the raw jobs that wait in it are lost
 			s.heal(victim)
 		}
-		c.faults = append(c.faults, fault{kind, began, time.Now()})
 		s.start(victim)
 		s.awaitReady(victim)
+		c.faults = append(c.faults, fault{kind, began, time.Now()}) // a load balancer notices the kill only at its next health checks
 		c.awaitProgress()
 	}
 	c.stop()
