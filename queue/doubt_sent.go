@@ -10,9 +10,8 @@ import (
 
 // noteStalledUnit records whether a network printer without status has stopped reading. An agent keeps its own record.
 func (t *transition) noteStalledUnit(d *device) {
-	silentSocket := d.class() == Blind && FeedbackOf(&d.Device) == NoFeedback && d.hasScheme("socket")
 	switch {
-	case t.version < OwnerVersion, !silentSocket, tokenOf(d.Announced) != d.token(): // a later claim has another connection
+	case t.version < OwnerVersion, !d.isSilentSocket(), tokenOf(d.Announced) != d.token(): // a later claim has another connection
 	case d.Reason == "timed-out":
 		d.StalledUnit = d.Intended
 	case d.Reason == "":
@@ -20,15 +19,31 @@ func (t *transition) noteStalledUnit(d *device) {
 	}
 }
 
-// warnOfReset warns a job whose printer has stopped reading a later copy of a long document. If the leader has failed since,
-// its system resets the stalled connection after a few minutes, and nobody can report that.
+// warnOfReset warns a job in doubt if its connection may be reset without anybody to report that, as after a failover.
 func (t *transition) warnOfReset(d *device, j *job) {
 	oneReceipt := isReceiptFormat(j.Format, t.version) && j.pieces().runs != nil && j.pieces().in(1) == 1
 	severalPages := j.Units == 1 && j.Pages != 1 && !j.Planned && !oneReceipt
-	if d.StalledUnit > j.Printed && severalPages && t.leavesUnconfirmed(d, j) && !hasWarning(&j.Job, WarningDropped) {
+	switch {
+	case !t.leavesUnconfirmed(d, j) || hasWarning(&j.Job, WarningDropped):
+	case d.StalledUnit > j.Printed && severalPages: // the old leader's system resets a stalled connection after a few minutes
 		t.addWarning(d, j, WarningDropped, "the connection ended in the middle of a copy, and the printer may have dropped "+
 			"what it had received: check that the earlier copies are complete")
+	case d.Intended == j.total() && d.waitsForClose():
+		t.addWarning(d, j, WarningDropped, "printq did not see the printer close the connection, so the printer may not have read "+
+			"the job: check that all of it has printed")
 	}
+}
+
+// waitsForClose reports whether the leader completes a job only when a network printer without status has closed the connection.
+func (d *device) waitsForClose() bool {
+	_, query, _ := strings.Cut(d.Uri, "?")
+	waitEOF := strings.ToLower(lastOption(query, "waiteof"))
+	return d.isSilentSocket() && (waitEOF == "true" || waitEOF == "on")
+}
+
+// isSilentSocket reports whether the leader itself sends to a network printer without status.
+func (d *device) isSilentSocket() bool {
+	return d.class() == Blind && FeedbackOf(&d.Device) == NoFeedback && d.hasScheme("socket")
 }
 
 // doubtsSent reports whether a new doubt includes the sent units, because it follows a forced stop or a warning of missing paper.

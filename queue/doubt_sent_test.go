@@ -56,6 +56,24 @@ func TestDoubtIncludesWhatAResetMayDrop(t *testing.T) {
 	}
 }
 
+func TestFailoverDuringTheWaitForTheClose(t *testing.T) {
+	for _, c := range []struct {
+		options          string
+		sending, atLeast uint32
+	}{{"?waiteof=true", 5, 0}, {"?waiteof=ON", 5, 0}, {"?waiteof=true", 3, 2}, {"?waiteof=false", 5, 4}, {"", 5, 4}} {
+		w := newWorld(t)
+		w.must(setPrinter("p", &queuepb.PrinterSettings{Devices: []string{"socket://printer" + c.options}}))
+		w.answersAgain(1)
+		id := w.send(submit("p", 5, 1))
+		w.sends(1, c.sending)
+		w.answersAgain(1)
+		j := &w.jobs[id].Job
+		if g := ProgressOf(j); g.AtLeast != c.atLeast || g.AtMost != c.sending || hasWarning(j, WarningDropped) != (c.atLeast == 0) {
+			t.Errorf("%+v: %s are in doubt, with the warnings %v", c, g.InDoubt(), j.Warnings)
+		}
+	}
+}
+
 func TestLongestCommandBoundsTheReset(t *testing.T) {
 	for _, format := range []string{formatReceipt, formatZPL} {
 		w := newWorld(t)
