@@ -20,6 +20,7 @@ type Pulse struct {
 	monotonic, wall time.Time  // of the last beat
 	woke            time.Time
 	paused          time.Duration // the sum of all pauses
+	longest         time.Duration // between two beats
 	slept           time.Duration // the last result of suspended
 }
 
@@ -52,9 +53,19 @@ func (p *Pulse) Paused() time.Duration {
 	return p.paused
 }
 
+// LongestGap returns the longest time between two readings of the clocks, which also shows pauses below the limit. While the process
+// runs, it is at most a quarter of the limit. Like Woke, it reads the clocks itself. p must not be nil.
+func (p *Pulse) LongestGap() time.Duration {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	p.beat()
+	return p.longest
+}
+
 func (p *Pulse) beat() {
 	now := time.Now()
 	pause := now.Sub(p.monotonic)
+	p.longest = max(p.longest, pause, now.Sub(p.wall))
 	if wall := now.Sub(p.wall); wall > p.limit { // the computer may have slept, or its clock was set
 		if slept, known := suspended(); known {
 			wall, p.slept = min(wall, pause+slept-p.slept), slept

@@ -31,13 +31,13 @@ func (p *receiptPrinter) watchLine(s *sending) {
 	}
 	waiting := (s.backedUp() || !p.answered()) && !p.status.Stopped()
 	p.line.pauses.note(s.written-int64(s.progress.inFlight)-p.unitStart, waiting, cmp.Or(s.d.byteTime(), slowByteTime))
-	switch {
-	case s.pulse.Woke().After(p.line.began): // a sleeping computer misses the notice
+	switch awake := s.pulse.LongestGap() < restartTime; { // a sleeping computer misses the notice
+	case s.pulse.Woke().After(p.line.began):
 		s.noPaper, s.risk = true, risk.Unwatched
-	case p.sendsNotice:
+	case p.sendsNotice && awake:
 	case p.suggestsRestart():
 		s.noPaper, s.risk = true, risk.Unwatched
-	case p.line.silence >= restartTime: // normal during a transfer, but long enough to hide a restart
+	case p.line.silence >= restartTime || !awake: // silence is normal during a transfer, but can hide a restart
 		s.noPaper = true
 	}
 }

@@ -87,6 +87,7 @@ func TestReceiptThatCouldHideARestart(t *testing.T) {
 		"notice":                      {model: epson, switch1: on, data: long, confirmed: true},
 		"notice and a slow printer":   {model: epson, switch1: on, data: "#" + long, stall: 4 * time.Second, confirmed: true},
 		"notice and a new roll":       {model: epson, switch1: on, data: imageReceipt, runsOut: true, confirmed: true},
+		"notice and a short sleep":    {model: epson, switch1: on, data: long, sleep: 2 * time.Second},
 		"notice and a sleeping agent": {model: epson, switch1: on, data: long, sleep: time.Minute, warns: true},
 	} {
 		p := &fakeReceiptPrinter{model: c.model, switch1: c.switch1, runsOut: c.runsOut}
