@@ -143,3 +143,17 @@ func sendMaybeAsleep(t *testing.T, d *Device, w device.Window, sleeps bool) (dev
 	s.progress.begin(s)
 	return s.finish(s.run())
 }
+
+func TestNoticeBeforeAJobIsHarmless(t *testing.T) {
+	p := &fakeReceiptPrinter{}
+	withReceiptPrinter(t, p, "status=escpos", func(t *testing.T, d *Device) {
+		w, _ := receipts(t, d, 1, receipt)
+		p.answers <- "\x3b\x31\x00"
+		if err := d.conn.monitor.checkPrintable(t.Context()); err != nil {
+			t.Fatal(err)
+		}
+		if sent, err := d.Send(t.Context(), w); err != nil || sent.Out != 1 || sent.NoPaper {
+			t.Errorf("got %+v, %v", sent, err)
+		}
+	})
+}
