@@ -168,7 +168,7 @@ func (l *loop) observe(w *worker, c *queue.Condition) {
 func (l *loop) lateResetsOf(w *worker) func(job uint64) {
 	id, printer, o := w.core.drive.Device, w.core.drive.Printer, &l.options
 	return func(job uint64) {
-		o.Logger.Warn("the printer reset the connection after a job, so the end of the job may be missing", "printer", printer, "job", job)
+		o.Logger.Warn("the printer reset the connection of a job, so pages may be missing", "printer", printer, "job", job)
 		if o.RecordReset != nil {
 			o.RecordReset(id, job)
 		}

@@ -11,8 +11,8 @@ import (
 )
 
 // A job for a network printer without status completes when the printer has received it. If the printer then resets the
-// connection, it may have dropped the end of the job. The record of an ended job never changes, so the device remembers the reset.
-// The job is shown with a warning, and an alarm asks somebody to check the printout.
+// connection, or one that a failover has left behind, it may have dropped pages. The record of an ended job never changes, so the
+// device remembers the reset. The job is shown with a warning, and an alarm asks somebody to check the printout.
 
 const (
 	// maxLateResets is how many resets a device remembers. It is more than the connections that a driver keeps open for it.
@@ -22,8 +22,10 @@ const (
 )
 
 // noteLateReset ignores a job that it already knows, because an agent reports its resets to each new leader.
+// It also ignores a canceled job, since people often turn the printer off to drop the rest of one.
 func (t *transition) noteLateReset(d *device, job uint64) {
-	if d.wasResetAfter(job) {
+	j := t.find(job)
+	if canceled := j != nil && (j.state() == Canceled || j.Stopping == stopCancel); canceled || d.wasResetAfter(job) {
 		return
 	}
 	d.LateResets = append(d.LateResets[max(0, len(d.LateResets)+1-maxLateResets):], &queuepb.LateReset{Job: job, Time: t.time})
@@ -45,12 +47,12 @@ func (s *State) addResetWarning(j *Job) {
 	}
 	if d := s.devices[j.Attempts[len(j.Attempts)-1].Device]; d != nil && d.wasResetAfter(j.Id) {
 		j.Warnings = append(j.Warnings, &queuepb.Warning{Code: WarningConnectionLost, Message: "the printer reset the connection after it " +
-			"had received the job, so it may have lost power: check that the printout is complete " +
+			"had received pages of the job, so it may have lost power: check that the printout is complete " +
 			"(if this happens after every job, add waiteof=false to the device URI)"})
 	}
 }
 
-// ResetAlarms returns a sentence for each device that has reset the connection of a completed job within the last hour.
+// ResetAlarms returns a sentence for each device that has reset the connection of a job within the last hour.
 func (s *State) ResetAlarms(now time.Time) (alarms []string) {
 	since := now.Add(-resetAlarmTime).UnixNano()
 	if s.latestReset <= since {

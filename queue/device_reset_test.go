@@ -22,6 +22,12 @@ func TestLateResetWarnsOfACompletedJob(t *testing.T) {
 	if reset(2); w.Seq() != seq {
 		t.Error("a second report has a line")
 	}
+	w.submit("p", 1, 1)
+	w.submit("p", 1, 1)
+	for _, id := range []uint64{4, 3} { // job 4 is canceled at once, and job 3 has yet to stop
+		w.must(cancelJob(id))
+		reset(id)
+	}
 	w.drain() // it also reloads the state
 	for id, want := range map[uint64]bool{1: false, 2: true} {
 		j, err := w.Job(id, w.store)
@@ -37,7 +43,7 @@ func TestLateResetWarnsOfACompletedJob(t *testing.T) {
 		t.Errorf("after an hour: %q", got)
 	}
 	for job := range uint64(2 * maxLateResets) {
-		reset(job + 3)
+		reset(job + 5)
 	}
 	if n := len(w.Device(1).LateResets); n != maxLateResets {
 		t.Errorf("the device remembers %d resets", n)

@@ -116,3 +116,34 @@ func listen(t *testing.T, serve func(*net.TCPConn)) (address string) {
 	}()
 	return l.Addr().String()
 }
+
+// A new leader's claim ends the agent's connection. The job must not continue while the printer may still drop what that carried.
+func TestFailoverWaitsUntilThePrinterCloses(t *testing.T) {
+	t.Parallel()
+	till := wine.New(t)
+	ctx := harness.Within(t, 3*time.Minute)
+	c := checkout{Cluster: harness.StartCluster(ctx, t)}
+	siteagent.New(c.Cluster, till, "shop", "--device-net", "127.0.0.1").Enroll(ctx)
+	address, open := listenWithoutClosing(t)
+	c.mustAddPrinter(ctx, "till", "socket://"+address+"?speaks=zpl")
+	for _, end := range []string{"reset", "close"} {
+		s := sale{job: submitLabels(ctx, c, "till", end, "^XA^FDlabel^FS^XZ", 100)}
+		c.await(ctx, s, func(j *api.Job) bool { return j.Printed > 0 })
+		c.Transfer(ctx, c.Others(c.Leader(ctx))[0])
+		harness.Until(ctx, t, "the agent has closed its side", func() bool { return open.Load() != nil })
+		sent := c.await(ctx, s, func(*api.Job) bool { return true }).Printed + 1 // the log may lack the last label
+		j := c.await(ctx, s, func(j *api.Job) bool { return j.Printed > sent+1 || strings.Contains(j.Waits, "has not read") })
+		if j.Printed > sent+1 {
+			t.Fatal("the job has continued on another connection")
+		}
+		if end == "reset" {
+			open.Load().SetLinger(0)
+		}
+		open.Swap(nil).Close()
+		j = c.await(ctx, s, func(j *api.Job) bool { return j.Printed > sent+1 || j.InDoubt != nil })
+		if (j.InDoubt != nil) != (end == "reset") {
+			t.Errorf("%s: the doubt is %+v, with the warnings %v", end, j.InDoubt, j.Warnings)
+		}
+		c.cancel(ctx, s)
+	}
+}

@@ -1,9 +1,11 @@
 package stream
 
 import (
+	"context"
 	"time"
 
 	"printq/internal/wait"
+	"printq/printer/device"
 	"printq/printer/internal/unsent"
 	"printq/queue"
 )
@@ -46,6 +48,9 @@ func (d *Device) closeAfter(c *connection, delivered func() bool) {
 		broken = true
 		d.noteIdleReset(c)
 	}
+	if delivered != nil || broken && !c.jobSent {
+		c.onReset = nil // the reset causes a doubt instead
+	}
 	if delivered != nil && (broken || !over && !delivered()) {
 		c.abort()
 		return
@@ -59,7 +64,9 @@ func (d *Device) closeAfter(c *connection, delivered func() bool) {
 	}
 	select {
 	case d.lingering <- struct{}{}:
-		d.draining.Store(!ok)
+		if d.draining.Store(!ok); d.socket && d.waitsForEOF() && !c.asked && c.holdsUnits() {
+			d.earlier = c
+		}
 		go func() {
 			if c.awaitEnd(lingerLimit, d.exiting); c.holdsUnits() && d.socket && !c.asked && !d.o.noWaitEOF && !wait.Closed(d.exiting) && !d.seemsDelivered(c) {
 				d.undelivered.Store(c.job.attempt)
@@ -89,9 +96,22 @@ func (s *sending) finishJob() {
 	if s.awaitsClose() {
 		s.d.finishJob(s.ctx, s.awaitDelivery)
 	} else {
-		s.watchForLateReset()
 		s.d.finishJob(s.ctx, nil)
 	}
+}
+
+// awaitEarlier is called before an attempt gets a new connection. If printq waits for the close, it returns an error until the
+// printer has closed the attempt's previous connection, or that counts as undelivered. Otherwise new units could follow lost ones.
+func (d *Device) awaitEarlier(ctx context.Context, attempt uint64) error {
+	if c := d.earlier; c != nil && c.job.attempt == attempt && !d.Undelivered(attempt) {
+		ctx, cancel := context.WithTimeout(ctx, lingerUnsent)
+		defer cancel()
+		if wait.For(ctx, c.quit) != nil {
+			return &device.Trouble{Reason: timedOut, Detail: "the printer has not read all pages yet, and may be out of paper"}
+		}
+	}
+	d.earlier = nil
+	return nil
 }
 
 // awaitDelivery waits for the printer to close the connection, and reports whether the job counts as delivered.

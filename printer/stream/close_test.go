@@ -214,3 +214,31 @@ func TestAwaitClose(t *testing.T) {
 		})
 	}
 }
+
+func TestJobWaitsForItsEarlierConnection(t *testing.T) {
+	for name, c := range map[string]struct {
+		closesAfter time.Duration
+		wait        time.Duration
+		undelivered bool
+	}{
+		"slow printer": {closesAfter: 20 * time.Second, wait: 20 * time.Second},
+		"out of paper": {closesAfter: time.Hour, wait: linger + lingerSilent, undelivered: true},
+	} {
+		synctest.Test(t, func(t *testing.T) {
+			d, job := socketDevice(), textJob(2)
+			d.socket, d.crashResets = true, true
+			d.closes.Store(true)
+			conn, begun := sendFirst(t, d, job).(*fakeSocket), time.Now()
+			defer time.AfterFunc(c.closesAfter, func() { conn.printer.Close() }).Stop()
+			_, err := d.Ready(t.Context(), job)
+			for errors.As(err, new(*device.Trouble)) && time.Since(begun) < time.Hour {
+				_, err = d.Ready(t.Context(), job)
+			}
+			if took := time.Since(begun); err != nil || (took-c.wait).Abs() > linger || d.Undelivered(job.Attempt) != c.undelivered {
+				t.Errorf("%s: got %v after %v of virtual time; undelivered: %t", name, err, took, d.Undelivered(job.Attempt))
+			}
+			d.abort()
+			time.Sleep(2 * lingerSilent)
+		})
+	}
+}

@@ -94,6 +94,7 @@ type Device struct {
 	exiting   chan struct{} // closed by EndLingering
 	draining  atomic.Bool   // one of them is to a port, which two connections cannot share
 
+	earlier       *connection   // see awaitEarlier
 	undelivered   atomic.Uint64 // see Undelivered
 	crashResets   bool          // the system resets the sockets of a process that dies
 	alwaysResets  bool          // the printer has responded with a reset to the close of a connection without a job
@@ -265,6 +266,9 @@ func (d *Device) ready(ctx context.Context, j device.Job) (device.Readiness, err
 		return device.Readiness{}, err
 	}
 	if err := d.checkFormat(j.Format); err != nil && !setting.Raw(j.Options) {
+		return device.Readiness{}, err
+	}
+	if err := d.awaitEarlier(ctx, j.Attempt); err != nil {
 		return device.Readiness{}, err
 	}
 	d.inside.doubtStranded()

@@ -7,14 +7,16 @@ import (
 )
 
 // Unless it waits for the close (waiteof), a job for a printer without status completes when the printer has received it.
-// If the printer then resets the connection, it may have dropped the end of the job, so the reset is reported afterwards.
+// After a failover, the job likewise continues on a new connection. If the printer then resets the old connection, it may have
+// dropped pages, so the reset is reported afterwards.
 
 // resetWatchTime limits the wait for the end of a job's connection, if the printer is known to close connections.
 const resetWatchTime = 24 * time.Hour
 
-// watchForLateReset is called before the connection of a job is closed without waiting.
+// watchForLateReset is called after each window, because the connection may be closed before the next one.
+// Windows needs no watch: there, every reset causes a doubt.
 func (s *sending) watchForLateReset() {
-	if s.d.socket && !s.d.o.noWaitEOF && s.jobSent && s.holdsUnits() && s.sent.Out == s.w.Job.Total() {
+	if s.d.socket && !s.d.o.noWaitEOF && !s.d.crashResets && !s.asked && s.holdsUnits() {
 		ctx, job := s.ctx, s.w.Job.ID
 		s.onReset = func() { witness.LateReset(ctx, job) }
 	}

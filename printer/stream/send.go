@@ -347,6 +347,7 @@ func (s *sending) finish(err error) (device.Sent, error) {
 	settled := s.begun <= s.sent.Out && len(s.ahead) == 0 && !lost // nothing is in doubt
 	if s.begun > s.w.From || s.w.Job.Follows {
 		s.unconfirmed = !settled || !s.monitor.confirms()
+		s.watchForLateReset()
 	}
 	switch {
 	case errors.Is(context.Cause(s.ctx), device.ErrCalledOff):

@@ -370,3 +370,58 @@ func TestSteppingDownInsideAPageKeepsEarlierPages(t *testing.T) {
 		t.Errorf("the printer got %v, after %+v", err, sent)
 	}
 }
+
+// After a failover, a job continues on a new connection while the printer still has the old one.
+func TestResetOfAnEarlierConnectionIsReported(t *testing.T) {
+	t.Parallel()
+	for name, c := range map[string]struct{ continues, stepsDown, resetsAtOnce, closes, warns bool }{
+		"job continues":     {continues: true, warns: true},
+		"immediate reset":   {continues: true, resetsAtOnce: true, warns: true},
+		"leader steps down": {stepsDown: true, warns: true},
+		"printer closes":    {continues: true, closes: true},
+		"between windows":   {warns: true},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			end := make(chan struct{})
+			d := servedSocket(t, url.Values{"speaks": {"epl"}, "snmp": {"off"}}, func(printer *net.TCPConn) {
+				if n, _ := io.Copy(io.Discard, printer); n > 0 && !c.resetsAtOnce {
+					<-end
+				} else if n == 0 {
+					return
+				}
+				if !c.closes {
+					printer.SetLinger(0)
+				}
+			})
+			logged := make(chan uint64, 2)
+			ctx, cancel := context.WithCancel(witness.With(t.Context(), witness.Recorder{LateReset: func(job uint64) { logged <- job }}))
+			defer cancel()
+			_, err := d.Open(ctx, device.Opening{})
+			must(t, err)
+			w := documentWindow(document.EPL, "N\nP1\n")
+			w.Job.Copies, w.Job.KeepsTorn = 3, true
+			_, err = d.Ready(ctx, w.Job)
+			must(t, err)
+			if sent, err := d.Send(ctx, w); err != nil || sent.Out != 1 {
+				t.Fatalf("got %+v, %v", sent, err)
+			}
+			if c.stepsDown {
+				w.From, w.To = 1, 2
+				w.Next = func(context.Context) (device.Piece, error) { cancel(); return device.Piece{}, ctx.Err() }
+				d.Send(ctx, w)
+			}
+			if d.Release(); c.continues {
+				_, err = d.Ready(ctx, w.Job)
+				must(t, err)
+				defer d.abort()
+			}
+			for close(end); len(d.lingering) > 0; {
+				time.Sleep(time.Millisecond)
+			}
+			if (len(logged) == 1) != c.warns || len(logged) > 1 {
+				t.Errorf("%d resets were reported", len(logged))
+			}
+		})
+	}
+}

@@ -49,8 +49,8 @@ func ExitResets(ctx context.Context, resets bool) {
 	}
 }
 
-// LateReset reports that a printer without status has reset the connection of a completed job. It may be called after ctx has ended.
-// The result is false if ctx has no recorder for it.
+// LateReset reports that a printer without status has reset a job's connection after printq closed it.
+// It may be called after ctx has ended. The result is false if ctx has no recorder for it.
 func LateReset(ctx context.Context, job uint64) bool {
 	r, _ := ctx.Value(key{}).(Recorder)
 	if r.LateReset != nil {
