@@ -40,12 +40,13 @@ func (d *device) wasResetAfter(job uint64) bool {
 	return slices.ContainsFunc(d.LateResets, func(r *queuepb.LateReset) bool { return r.Job == job })
 }
 
-// addResetWarning adds the warning to the copy of a job's record, if its last device has reset the connection.
+// addResetWarning adds the warning to the copy of a job's record, if one of its devices has reset the connection.
 func (s *State) addResetWarning(j *Job) {
-	if len(j.Attempts) == 0 {
-		return
+	wasReset := func(a *queuepb.Attempt) bool {
+		d := s.devices[a.Device]
+		return d != nil && d.wasResetAfter(j.Id)
 	}
-	if d := s.devices[j.Attempts[len(j.Attempts)-1].Device]; d != nil && d.wasResetAfter(j.Id) {
+	if slices.ContainsFunc(j.Attempts, wasReset) {
 		j.Warnings = append(j.Warnings, &queuepb.Warning{Code: WarningConnectionLost, Message: "the printer reset the connection after it " +
 			"had received pages of the job, so it may have lost power: check that the printout is complete " +
 			"(if this happens after every job, add waiteof=false to the device URI)"})

@@ -35,6 +35,10 @@ func TestLateResetWarnsOfACompletedJob(t *testing.T) {
 			t.Errorf("job %d: %v, %v", id, j, err)
 		}
 	}
+	moved := &Job{Id: 2, Attempts: []*queuepb.Attempt{{Device: 1}, {Device: 2}}}
+	if w.addResetWarning(moved); !hasWarning(moved, WarningConnectionLost) {
+		t.Error("a job that has moved to another device has no warning")
+	}
 	want := []string{"printer p reset its connection, and may have lost pages: check the printout of job 2"}
 	if got := w.ResetAlarms(w.Time()); !slices.Equal(got, want) || w.Device(1).Condition == nil {
 		t.Errorf("got %q at %v", got, w.Device(1))
