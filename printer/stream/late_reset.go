@@ -30,7 +30,7 @@ func (d *Device) endClosed(c *connection, late bool) {
 		d.resetsAtClose.Store(false)
 		d.closes.Store(true)
 	case !c.wasReset():
-	case c.onReset != nil && (late || !d.resetsAtClose.Load()):
+	case c.onReset != nil && (late || !d.resetsAtClose.Load() || !d.isStillOn()):
 		c.onReset()
 	case !c.unconfirmed && !late:
 		d.resetsAtClose.Store(true)

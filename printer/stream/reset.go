@@ -1,10 +1,13 @@
 package stream
 
 import (
+	"context"
 	"errors"
 	"io"
 	"time"
 
+	"printq/internal/connect/sockerr"
+	"printq/internal/wait"
 	"printq/printer/device"
 )
 
@@ -89,7 +92,24 @@ func (d *Device) resetShowsLoss(c *connection) bool {
 	case !c.unconfirmed:
 		d.alwaysResets = true
 	default:
-		return !d.alwaysResets
+		return !d.alwaysResets || !d.isStillOn()
+	}
+	return false
+}
+
+// isStillOn tells a printer that resets every connection from one that is restarting. It reports whether the printer accepts a
+// connection sooner than it could have restarted.
+func (d *Device) isStillOn() bool {
+	ctx, cancel := context.WithTimeout(context.Background(), restartTime)
+	defer cancel()
+	for wait.Sleep(ctx, restartTime/20) == nil {
+		conn, err := d.dial(ctx)
+		if err == nil {
+			_ = conn.Close() // nothing was sent
+		}
+		if err == nil || sockerr.Reset(err) {
+			return true
+		}
 	}
 	return false
 }

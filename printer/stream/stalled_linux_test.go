@@ -6,6 +6,8 @@ import (
 	"net"
 	"net/url"
 	"strings"
+	"sync/atomic"
+	"syscall"
 	"testing"
 	"testing/iotest"
 	"time"
@@ -96,7 +98,7 @@ func TestPrinterThatAlwaysResets(t *testing.T) {
 		if connections++; connections > 1 {
 			printer.SetLinger(0)
 		}
-		if connections < 4 {
+		if connections < 5 { // two for Open, the first job, and isStillOn
 			io.Copy(io.Discard, printer)
 		} else {
 			printer.Read(make([]byte, 1))
@@ -423,5 +425,35 @@ func TestResetOfAnEarlierConnectionIsReported(t *testing.T) {
 				t.Errorf("%d resets were reported", len(logged))
 			}
 		})
+	}
+}
+
+// The reset looks like the printer's habit, but the printer is off afterwards.
+func TestHabitualResetHidesARestart(t *testing.T) {
+	t.Parallel()
+	for _, windows := range []bool{true, false} {
+		var off atomic.Bool
+		d := servedSocket(t, url.Values{"speaks": {"zpl"}}, func(printer *net.TCPConn) {
+			n, _ := io.Copy(io.Discard, printer)
+			off.Store(n > 0)
+			printer.SetLinger(0)
+		})
+		dial, reported := d.dial, false
+		d.crashResets, d.dial = windows, func(ctx context.Context) (Conn, error) {
+			if off.Load() {
+				return nil, syscall.ECONNREFUSED
+			}
+			return dial(ctx)
+		}
+		ctx := witness.With(t.Context(), witness.Recorder{LateReset: func(uint64) { reported = true }})
+		w := documentWindow(document.ZPL, "^XA^FDlabel^FS^XZ")
+		w.Job.KeepsTorn = true
+		_, err := d.Open(ctx, device.Opening{})
+		must(t, err)
+		_, err = d.Ready(ctx, w.Job)
+		must(t, err)
+		if sent, _ := d.Send(ctx, w); sent.Unclear != windows || reported == windows {
+			t.Errorf("Windows: %t; got %+v, and reported is %t", windows, sent, reported)
+		}
 	}
 }
