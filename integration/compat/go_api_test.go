@@ -37,6 +37,7 @@ var decided = []string{
 	"./integration/emulator.Options.Copying",
 	"./integration/emulator.Page.Bitmap",
 	"./integration/emulator.Page.Darkness",
+	"./integration/emulator.Thermal.PowerOnNotice",
 	"./integration/emulator.USBPort",
 	"./printer/stream.RemoteFile",
 	"./printer/stream.(*Device).EndLingering",
