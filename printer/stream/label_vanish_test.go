@@ -2,6 +2,7 @@ package stream
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"slices"
 	"testing"
@@ -264,6 +265,7 @@ func TestLabelsVanishFromAPortDuringASleep(t *testing.T) {
 type stallingPort struct {
 	Conn
 	pause time.Duration
+	after byte // zero means #
 	until time.Time
 }
 
@@ -271,7 +273,7 @@ func (p *stallingPort) Write(b []byte) (int, error) {
 	if time.Now().Before(p.until) {
 		time.Sleep(writeSlice)
 		return 0, nil
-	} else if i := bytes.IndexByte(b, '#'); i >= 0 {
+	} else if i := bytes.IndexByte(b, cmp.Or(p.after, '#')); i >= 0 {
 		b, p.until = b[:i+1], time.Now().Add(p.pause)
 	}
 	return p.Conn.Write(b)

@@ -13,6 +13,9 @@ import (
 	"printq/printer/internal/risk"
 )
 
+// The line stalls after stallMark, and a restart or a sleep happens at eventMark. The random ID of a query cannot contain either.
+const stallMark, eventMark = "\xfe", "\xfd"
+
 func TestSignsOfARestartWithoutANotice(t *testing.T) {
 	const ready = "\x10\x00\x00\x00"
 	for name, c := range map[string]struct {
@@ -32,9 +35,9 @@ func TestSignsOfARestartWithoutANotice(t *testing.T) {
 		withReceiptPrinter(t, p, "status=escpos", func(t *testing.T, d *Device) {
 			d.dial = func(ctx context.Context) (Conn, error) {
 				conn, err := p.dial(ctx)
-				return &stallingPort{Conn: conn, pause: c.silent}, err
+				return &stallingPort{Conn: conn, pause: c.silent, after: stallMark[0]}, err
 			}
-			w, _ := receipts(t, d, 1, strings.Replace(imageReceipt, "\xff", "#", 1))
+			w, _ := receipts(t, d, 1, strings.Replace(imageReceipt, "\xff", stallMark, 1))
 			d.port = &port{line: serialLine{baud: 230400}}
 			d.conn.atPort, d.conn.atUSB = true, c.usb
 			if c.empty {
@@ -70,7 +73,7 @@ func (l steadyLine) Write(b []byte) (int, error) {
 
 func TestReceiptThatCouldHideARestart(t *testing.T) {
 	const epson, on, off = "EPSON TM-T20", "00000001", "10000010"
-	long := escpos.Reset + strings.Repeat("t", 1000) + strings.Repeat("~", 2000) + strings.Repeat("t", 1000) + escpos.Cut
+	long := escpos.Reset + strings.Repeat("t", 1000) + strings.Repeat(eventMark, 2000) + strings.Repeat("t", 1000) + escpos.Cut
 	for name, c := range map[string]struct {
 		model, switch1, data     string
 		restarts, noise, runsOut bool
@@ -81,11 +84,11 @@ func TestReceiptThatCouldHideARestart(t *testing.T) {
 		"restart with noise":          {model: epson, switch1: off, data: long, restarts: true, noise: true},
 		"restart of an old model":     {model: epson, data: long, restarts: true},
 		"restart of another make":     {model: "CITIZEN CT-S310", switch1: on, data: long, restarts: true},
-		"stall that a buffer hides":   {model: epson, switch1: off, data: escpos.Reset + strings.Repeat("t", 900) + "#t" + escpos.Cut, stall: time.Second},
+		"stall that a buffer hides":   {model: epson, switch1: off, data: escpos.Reset + strings.Repeat("t", 900) + stallMark + "t" + escpos.Cut, stall: time.Second},
 		"short receipt":               {model: epson, switch1: off, data: receipt, confirmed: true},
 		"new roll":                    {model: epson, switch1: off, data: imageReceipt, runsOut: true},
 		"notice":                      {model: epson, switch1: on, data: long, confirmed: true},
-		"notice and a slow printer":   {model: epson, switch1: on, data: "#" + long, stall: 4 * time.Second, confirmed: true},
+		"notice and a slow printer":   {model: epson, switch1: on, data: stallMark + long, stall: 4 * time.Second, confirmed: true},
 		"notice and a new roll":       {model: epson, switch1: on, data: imageReceipt, runsOut: true, confirmed: true},
 		"notice and a short sleep":    {model: epson, switch1: on, data: long, sleep: 2 * time.Second},
 		"notice and a sleeping agent": {model: epson, switch1: on, data: long, sleep: time.Minute, warns: true},
@@ -96,12 +99,12 @@ func TestReceiptThatCouldHideARestart(t *testing.T) {
 			d.port = &port{line: serialLine{baud: 9600}}
 			d.dial = func(ctx context.Context) (Conn, error) {
 				conn, err := p.dial(ctx)
-				return &stallingPort{pause: c.stall, Conn: steadyLine{conn, func(part []byte) bool {
-					if sleep > 0 && part[0] == '~' {
+				return &stallingPort{pause: c.stall, after: stallMark[0], Conn: steadyLine{conn, func(part []byte) bool {
+					if sleep > 0 && part[0] == eventMark[0] {
 						time.Sleep(sleep)
 						sleep = 0
 					}
-					off := c.restarts && part[0] == '~'
+					off := c.restarts && part[0] == eventMark[0]
 					if off && c.noise {
 						p.answers <- "\x00"
 					}
