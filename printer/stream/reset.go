@@ -7,7 +7,6 @@ import (
 	"time"
 
 	"printq/internal/connect/sockerr"
-	"printq/internal/wait"
 	"printq/printer/device"
 )
 
@@ -97,21 +96,16 @@ func (d *Device) resetShowsLoss(c *connection) bool {
 	return false
 }
 
-// isStillOn tells a printer that resets every connection from one that is restarting. It reports whether the printer accepts a
-// connection sooner than it could have restarted.
+// isStillOn reports whether the printer accepts a new connection right after a reset. A printer that is restarting does not.
 func (d *Device) isStillOn() bool {
 	ctx, cancel := context.WithTimeout(context.Background(), restartTime)
 	defer cancel()
-	for wait.Sleep(ctx, restartTime/20) == nil {
-		conn, err := d.dial(ctx)
-		if err == nil {
-			_ = conn.Close() // nothing was sent
-		}
-		if err == nil || sockerr.Reset(err) {
-			return true
-		}
+	time.Sleep(restartTime / 20) // a printer may reset its connections just before it stops accepting new ones
+	conn, err := d.dial(ctx)
+	if err == nil {
+		_ = conn.Close() // nothing was sent
 	}
-	return false
+	return err == nil || sockerr.Reset(err)
 }
 
 // Undelivered reports whether the connection that carried an attempt's units has ended, and the printer may not have read them.

@@ -428,7 +428,7 @@ func TestResetOfAnEarlierConnectionIsReported(t *testing.T) {
 	}
 }
 
-// The reset looks like the printer's habit, but the printer is off afterwards.
+// The printer resets every connection, so only its refusal of the next one shows that it has restarted.
 func TestHabitualResetHidesARestart(t *testing.T) {
 	t.Parallel()
 	for _, windows := range []bool{true, false} {
@@ -440,7 +440,7 @@ func TestHabitualResetHidesARestart(t *testing.T) {
 		})
 		dial, reported := d.dial, false
 		d.crashResets, d.dial = windows, func(ctx context.Context) (Conn, error) {
-			if off.Load() {
+			if off.Swap(false) { // a short restart refuses only one connection
 				return nil, syscall.ECONNREFUSED
 			}
 			return dial(ctx)
