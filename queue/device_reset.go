@@ -22,7 +22,7 @@ const (
 )
 
 // noteLateReset ignores a job that it already knows, because an agent reports its resets to each new leader.
-// It also ignores a canceled job, since people often turn the printer off to drop the rest of one.
+// It also ignores a canceled job, because people often turn the printer off to discard its remaining pages.
 func (t *transition) noteLateReset(d *device, job uint64) {
 	j := t.find(job)
 	if canceled := j != nil && (j.state() == Canceled || j.Stopping == stopCancel); canceled || d.wasResetAfter(job) {

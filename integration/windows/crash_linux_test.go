@@ -117,7 +117,7 @@ func listen(t *testing.T, serve func(*net.TCPConn)) (address string) {
 	return l.Addr().String()
 }
 
-// A new leader's claim ends the agent's connection. The job must not continue while the printer may still drop what that carried.
+// After a failover, the agent closes its side of the connection. The job must wait until the printer has closed the other side.
 func TestFailoverWaitsUntilThePrinterCloses(t *testing.T) {
 	t.Parallel()
 	till := wine.New(t)

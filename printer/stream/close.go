@@ -64,7 +64,8 @@ func (d *Device) closeAfter(c *connection, delivered func() bool) {
 	}
 	select {
 	case d.lingering <- struct{}{}:
-		if d.draining.Store(!ok); d.socket && d.waitsForEOF() && !c.asked && c.holdsUnits() {
+		d.draining.Store(!ok)
+		if d.socket && d.waitsForEOF() && !c.asked && c.holdsUnits() {
 			d.earlier = c
 		}
 		go func() {
@@ -100,8 +101,8 @@ func (s *sending) finishJob() {
 	}
 }
 
-// awaitEarlier is called before an attempt gets a new connection. If printq waits for the close, it returns an error until the
-// printer has closed the attempt's previous connection, or that counts as undelivered. Otherwise new units could follow lost ones.
+// awaitEarlier keeps an attempt from continuing while the printer could still drop units from its previous connection.
+// It returns an error until that connection has ended or its units are in doubt. It applies only with waitsForEOF.
 func (d *Device) awaitEarlier(ctx context.Context, attempt uint64) error {
 	if c := d.earlier; c != nil && c.job.attempt == attempt && !d.Undelivered(attempt) {
 		ctx, cancel := context.WithTimeout(ctx, lingerUnsent)

@@ -26,7 +26,7 @@ var errNoAnswer = errors.New("no answer")
 type connection struct {
 	conn      Conn
 	endTurn   func() // lets another name of the printer connect
-	onReset   func() // reports that the printer has reset it after printq closed it; may be nil
+	onReset   func() // reports a reset that follows printq's close; may be nil
 	asked     bool   // the printer has to answer, in any dialect
 	writeOnly bool   // nothing can be read
 	atPort    bool   // conn is a USB, serial or parallel port

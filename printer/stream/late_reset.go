@@ -7,14 +7,14 @@ import (
 )
 
 // Unless it waits for the close (waiteof), a job for a printer without status completes when the printer has received it.
-// After a failover, the job likewise continues on a new connection. If the printer then resets the old connection, it may have
-// dropped pages, so the reset is reported afterwards.
+// A failover does not wait for the close either: the job continues on a new connection. In both cases, the printer can still reset
+// the old connection and drop pages. This file reports such a reset.
 
 // resetWatchTime limits the wait for the end of a job's connection, if the printer is known to close connections.
 const resetWatchTime = 24 * time.Hour
 
-// watchForLateReset is called after each window, because the connection may be closed before the next one.
-// Windows needs no watch: there, every reset causes a doubt.
+// watchForLateReset arranges for a later reset of the connection to be reported. It is called after each window, because any window
+// may be the connection's last. It does nothing on Windows, where printq waits for the close and a reset causes a doubt.
 func (s *sending) watchForLateReset() {
 	if s.d.socket && !s.d.o.noWaitEOF && !s.d.crashResets && !s.asked && s.holdsUnits() {
 		ctx, job := s.ctx, s.w.Job.ID

@@ -76,7 +76,7 @@ func (p *receiptPrinter) checkConfirms(ctx context.Context) error {
 // its own GS r. Their answers look like ours, so the wait continues for as long as they keep coming.
 func (p *receiptPrinter) askNewID(ctx context.Context) error {
 	p.id, p.inOrder, p.switchOn = p.commands.NewID(), false, false
-	p.restarted = false // a restart before the job has lost nothing of it
+	p.restarted = false // a restart before the job cannot damage it
 	answered := func() bool { return p.id == "" && p.inOrder }
 	question := []byte(p.noticeQuery() + p.commands.AskProcessed(p.id) + p.commands.AskInOrder)
 	for begun := time.Now(); time.Since(begun) < maxConfirmTime; question = nil {
