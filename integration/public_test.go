@@ -8,7 +8,7 @@ import (
 )
 
 // public lists the packages that other modules can import. Each is promised for good, so a new one belongs below an internal
-// folder unless it is meant for programs. The variable decided in integration/compat does the same for exported names.
+// folder unless it is meant for programs.
 var public = strings.Fields(`
 	http http/access http/admission http/api http/client http/command http/console http/dnssd http/fetch http/ipp http/lpd
 	http/nodetest http/raw http/tcpserver http/tcpserver/tcpservertest

@@ -33,6 +33,7 @@ var releases = []release{
 	{"6b43a82", "6b43a8239673b5a68610e10d04e1668d8c5be09b", 11},
 	{"9500cbc", "9500cbc1586ffbd3368f48e22259643d63d56320", 12},
 	{"2d1c099", "2d1c099e05f50f53aa77d78ebf3e0ac167c65699", 13},
+	{"79fe496", "79fe496152fbb27fdc90988a5c75f04266fd45f0", 14},
 }
 
 // newest is the last release.
@@ -71,7 +72,7 @@ func TestReleases(t *testing.T) {
 			t.Run("commands", func(t *testing.T) { wantKept(t, commands(t, old), commands(t, current)) })
 			t.Run("openapi", func(t *testing.T) { wantKept(t, operations(t, old), operations(t, current)) })
 			t.Run("json", func(t *testing.T) { wantKept(t, jsonFields(t, old), jsonFields(t, current)) })
-			t.Run("apidiff", func(t *testing.T) { testGoAPI(t, old, r == newest) })
+			t.Run("apidiff", func(t *testing.T) { testGoAPI(t, old) })
 			t.Run("upgrade", func(t *testing.T) { testUpgrade(t, old) })
 			if r.version >= 12 {
 				t.Run("results", func(t *testing.T) { testResults(t, r, old, current) })
