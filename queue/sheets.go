@@ -1,7 +1,6 @@
 package queue
 
 import (
-	"cmp"
 	"slices"
 	"strconv"
 	"strings"
@@ -176,8 +175,21 @@ func (s Sheets) On(sheet int) (pages []int) {
 	return pages
 }
 
-// Page returns the first page on a sheet, or 0 if it has none.
-func (s Sheets) Page(sheet int) int { return cmp.Or(s.On(sheet)...) }
+// Page returns the first page on a sheet, or 0 if it has none. Unlike [Sheets.On], it does not list the pages, because a sheet
+// can stand for millions of labels.
+func (s Sheets) Page(sheet int) int {
+	if sheet < 1 || sheet > s.Count() {
+		return 0
+	}
+	for side := (sheet - 1) * s.Sides; side < sheet*s.Sides; side++ {
+		for place := range s.PerSide {
+			if page := s.page(s.source(side)*s.PerSide + place); page != 0 {
+				return page
+			}
+		}
+	}
+	return 0
+}
 
 // source returns the number that a printed side had before sides were selected and reversed. Both count from 0.
 func (s Sheets) source(side int) int {

@@ -41,3 +41,11 @@ func TestSheets(t *testing.T) {
 		}
 	}
 }
+
+func TestFirstPageOfHugeUnit(t *testing.T) {
+	s := SheetsOf(&Job{Format: formatZPL, Units: 1, Pages: 1_000_000, Copies: 1})
+	var page int
+	if allocs := testing.AllocsPerRun(1, func() { page = s.Page(1) }); page != 1 || allocs > 0 {
+		t.Errorf("got page %d with %v allocations, want page 1 with none", page, allocs)
+	}
+}
