@@ -26,7 +26,7 @@ require (
 	github.com/klippa-app/go-pdfium v1.21.5
 	github.com/libp2p/zeroconf/v2 v2.2.0
 	github.com/makiuchi-d/gozxing v0.1.1
-	github.com/miekg/dns v1.1.43
+	github.com/miekg/dns v1.1.73
 	github.com/pelletier/go-toml/v2 v2.4.3
 	github.com/pires/go-proxyproto v0.8.1
 	github.com/prometheus/client_golang v1.25.0
