@@ -4,6 +4,9 @@
 // It calls PDFium's C API in the WebAssembly module directly. The wrappers of go-pdfium keep a handle for every page object that
 // they have ever returned, so a walk over the objects of a long document would use up the renderer's memory.
 //
+// The package depends on the layout of PDFium's private objects (offsets.go), which makes each upgrade of PDFium costly. Fix its
+// bugs, but add no features and no offsets. Use PDFium's public API for new work.
+//
 // All documents of one PDFium are for one goroutine.
 package fpdf
 
