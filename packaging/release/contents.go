@@ -41,6 +41,7 @@ var copied = []struct{ from, to string }{
 	{"README.md", docDir + "/README.md"},
 	{"CHANGELOG.md", docDir + "/CHANGELOG.md"},
 	{"CONTRIBUTING.md", docDir + "/CONTRIBUTING.md"},
+	{"SECURITY.md", docDir + "/SECURITY.md"},
 	{"clients", docDir + "/clients"},
 	{"docs", docDir + "/docs"},
 }
