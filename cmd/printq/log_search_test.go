@@ -9,6 +9,7 @@ import (
 
 	"printq/cmd/printq/internal/cli"
 	"printq/http/api"
+	"printq/integration/testsize"
 )
 
 func TestLogSaysWhatWasDeleted(t *testing.T) {
@@ -38,6 +39,7 @@ func TestLogRefusesUnknownType(t *testing.T) {
 }
 
 func TestVerifyNamesAbsentServer(t *testing.T) {
+	testsize.SkipQuick(t, "waits for a timeout")
 	s := newSite(t, nil)
 	absent := httptest.NewServer(http.HandlerFunc(func(_ http.ResponseWriter, r *http.Request) { <-r.Context().Done() }))
 	defer absent.Close()

@@ -16,10 +16,12 @@ import (
 	"printq/cmd/printq/internal/cli"
 	"printq/cmd/printq/internal/login"
 	"printq/cmd/printq/internal/secret"
+	"printq/integration/testsize"
 	"printq/internal/connect/freeport"
 )
 
 func TestCommandsFollowLogin(t *testing.T) {
+	testsize.SkipQuick(t, "waits for members to start")
 	first, second, other := newTestHost(t), newTestHost(t), newTestHost(t)
 	first.expect("setup", 0, "")
 	second.expect("setup --join "+regexp.MustCompile(`pqjoin1\w+`).FindString(first.expect("member add", 0, "")), 0, "")

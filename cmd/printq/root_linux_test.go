@@ -11,6 +11,7 @@ import (
 
 	"printq/cmd/printq/internal/account"
 	"printq/cmd/printq/internal/cli"
+	"printq/integration/testsize"
 )
 
 // rootsFiles lists what belongs to root in a directory.
@@ -28,6 +29,7 @@ func rootsFiles(t *testing.T, dir string) (paths []string) {
 }
 
 func TestRootWritesForTheOwner(t *testing.T) {
+	testsize.SkipQuick(t, "waits for members to start")
 	nobody, err := account.Lookup("nobody")
 	if err != nil || os.Geteuid() != 0 {
 		t.Skip("needs root and the user nobody")

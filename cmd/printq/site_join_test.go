@@ -14,6 +14,7 @@ import (
 	"testing"
 
 	"printq/cmd/printq/internal/cli"
+	"printq/integration/testsize"
 )
 
 // A testShop is a host with the package, whose site's service only reports a status.
@@ -103,6 +104,7 @@ func TestSiteJoin(t *testing.T) {
 }
 
 func TestProxyPasswordIsHidden(t *testing.T) {
+	testsize.SkipQuick(t, "waits for members to start")
 	member, shop := newTestHost(t), newTestShop(t)
 	member.expect("setup", 0, "member 1")
 	proxy := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {

@@ -86,6 +86,7 @@ func TestClosedPortAfterClientLeft(t *testing.T) {
 
 // A client closes while it waits for the last acknowledgement, and sends the same job to the same member.
 func TestSentAgainAfterLateClose(t *testing.T) {
+	t.Parallel()
 	for name, want := range map[string]int{"timed out": 1, "still reads": 2} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()

@@ -14,6 +14,7 @@ import (
 
 // The acknowledgement of job 7 is lost in different ways, and the client sends the job again.
 func TestSentAgain(t *testing.T) {
+	t.Parallel()
 	n := tcpservertest.New("labels")
 	one, stopOne := serve(t, n, nil)
 	two, _ := serve(t, n, nil)
@@ -70,6 +71,7 @@ func TestSentAgain(t *testing.T) {
 
 // TestSentAgainByCUPS: when CUPS's backend (2.4.2) sends a job again, it omits the print line.
 func TestSentAgainByCUPS(t *testing.T) {
+	t.Parallel()
 	n := tcpservertest.New("labels")
 	addr, _ := serve(t, n, nil)
 	for _, control := range []string{
@@ -106,6 +108,7 @@ func TestSentAgainOnOneConnection(t *testing.T) {
 // TestUnknown: a job that was committed although its client got an error is recognised when it is sent again, even if
 // only some of its files were committed.
 func TestUnknown(t *testing.T) {
+	t.Parallel()
 	n := tcpservertest.New("labels")
 	calls := 0
 	n.OnPropose = func(_ context.Context, _ *queuepb.Command, commit func() (node.Answer, error)) (node.Answer, error) {
@@ -153,6 +156,7 @@ func TestWantedAgainAtAnotherMember(t *testing.T) {
 
 // A client that gives up closes its connection in good order, too.
 func TestGivenUpAndSentToAnotherMember(t *testing.T) {
+	t.Parallel()
 	n := tcpservertest.New("labels")
 	arrived, closed := make(chan struct{}, 8), make(chan struct{})
 	n.OnPropose = func(_ context.Context, _ *queuepb.Command, commit func() (node.Answer, error)) (node.Answer, error) {
@@ -184,6 +188,7 @@ func TestGivenUpAndSentToAnotherMember(t *testing.T) {
 }
 
 func TestSentAgainAfterAShortage(t *testing.T) {
+	t.Parallel()
 	n := tcpservertest.New("labels")
 	addr, _ := serve(t, n, nil)
 	c := dial(t, addr)

@@ -9,6 +9,7 @@ import (
 
 // A job that is sent again is acknowledged although the printer no longer reads it. A new one prints none of its files.
 func TestSentAgainToAnotherDevice(t *testing.T) {
+	t.Parallel()
 	const label = "^XA^FDone^FS^XZ"
 	n := tcpservertest.New("labels")
 	speak := func(language string) {

@@ -190,6 +190,7 @@ func TestNoOctet(t *testing.T) {
 
 // TestCut: an incomplete job is not printed.
 func TestCut(t *testing.T) {
+	t.Parallel()
 	for name, talk := range map[string]func(*client){
 		"in the data": func(c *client) { c.send("\x0310 df\n"); c.wantOctet(0, "df"); c.send("12345") },
 		"in large data": func(c *client) {
@@ -251,6 +252,7 @@ func TestAbort(t *testing.T) {
 
 // TestStop: a stopping server lets a job in progress finish and closes idle connections.
 func TestStop(t *testing.T) {
+	t.Parallel()
 	n := tcpservertest.New("labels")
 	addr, stop := serve(t, n, func(o *lpd.Options) { o.DrainTimeout = 20 * time.Second })
 	idle, done, begun := dial(t, addr), dial(t, addr), dial(t, addr)

@@ -58,6 +58,7 @@ func TestRefusalsAreCounted(t *testing.T) {
 
 // When the port closes, an idle client is sent away. A job that has arrived is still committed, since its client will not repeat it.
 func TestClosedPortKeepsJobs(t *testing.T) {
+	t.Parallel()
 	n := tcpservertest.New("labels")
 	proposed, commit := make(chan bool), make(chan bool)
 	n.OnPropose = func(ctx context.Context, _ *queuepb.Command, do func() (node.Answer, error)) (node.Answer, error) {
@@ -116,6 +117,7 @@ func TestCancelWhileWaitingForSpace(t *testing.T) {
 }
 
 func TestWaitForSpaceCountsTowardsTheTTL(t *testing.T) {
+	t.Parallel()
 	for ttl, jobs := range map[time.Duration]int{time.Second: 0, time.Hour: 1} {
 		n, full := tcpservertest.New("labels"), true
 		n.Commit(&queuepb.Command{Body: &queuepb.Command_SetPrinter{SetPrinter: &queuepb.SetPrinter{

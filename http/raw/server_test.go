@@ -201,6 +201,7 @@ func TestRefused(t *testing.T) {
 
 // A job waits for disk space. The port closes meanwhile, and the next job of the connection is not lost either.
 func TestJobsWaitForSpace(t *testing.T) {
+	t.Parallel()
 	n := tcpservertest.New("labels")
 	refusing, closed := make(chan bool), make(chan bool)
 	first := true

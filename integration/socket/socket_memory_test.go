@@ -8,6 +8,7 @@ import (
 	"sync"
 	"testing"
 
+	"printq/integration/testsize"
 	"printq/printer"
 	"printq/printer/device"
 	formats "printq/printer/document"
@@ -15,6 +16,7 @@ import (
 
 // 200 MB go through in little memory. The other side keeps nothing: the emulator would keep its paper.
 func TestSocketFlatMemory(t *testing.T) {
+	testsize.SkipQuick(t, "sends a large document")
 	ln, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
 		t.Fatal(err)
