@@ -43,12 +43,14 @@ var walls = []wall{
 	{of: "printq/internal/device/language", never: []string{"printq"}},
 	{of: "printq/internal/device/dialect", never: []string{"printq/printer/stream", "printq/internal/check", "printq/internal/device/detect"}},
 	{of: "printq/internal/printersetting", never: []string{"printq/http", "printq/node", "printq/cmd"}},
-	{of: "printq", never: []string{"printq/integration", "github.com/anishathalye/porcupine"}, free: []string{"printq/integration"}},
+	// A package that imported streamtest would depend on the emulators, and break this wall.
+	{of: "printq", never: []string{"printq/integration", "github.com/anishathalye/porcupine"}, free: []string{"printq/integration", streamFolder + "streamtest"}},
 }
 
 const (
-	apiFolder = "printq/http/internal/"
-	cliFolder = "printq/cmd/printq/internal/"
+	apiFolder    = "printq/http/internal/"
+	cliFolder    = "printq/cmd/printq/internal/"
+	streamFolder = "printq/printer/stream/internal/"
 )
 
 // subjects says, for the folders of the JSON API and of the command line, which of their packages each one may import directly.
@@ -95,6 +97,31 @@ func crossings(s source) (found []string) {
 	return found
 }
 
+// streamLayers lists the shared packages below printer/stream, lowest first. Every other package there is a protocol.
+var streamLayers = []string{"transport", "compose", "send", "status", "labels"}
+
+// streamCrossings returns the imports of s that break the layers of printer/stream.
+func streamCrossings(s source) (found []string) {
+	name, inside := strings.CutPrefix(s.path, streamFolder)
+	if !inside || name == "streamtest" {
+		return nil
+	}
+	lower := streamLayers
+	if i := slices.Index(streamLayers, name); i >= 0 {
+		lower = streamLayers[:i]
+	}
+	for _, imported := range s.imports {
+		other, beside := strings.CutPrefix(imported, streamFolder)
+		system := slices.Contains([]string{"syscall", "os/exec"}, imported) || strings.HasPrefix(imported, "golang.org/x/sys/")
+		format := below(imported, []string{"printq/printer/document", "printq/printer/pjl", "printq/printer/zpl", "printq/internal/device/dialect", "printq/internal/device/language"})
+		switch {
+		case beside && (name == "compose" || !slices.Contains(lower, other)), system && name != "transport", format && name == "transport":
+			found = append(found, fmt.Sprintf("%s imports %s", s.path, imported))
+		}
+	}
+	return found
+}
+
 func below(path string, roots []string) bool {
 	return slices.ContainsFunc(roots, func(root string) bool { return path == root || strings.HasPrefix(path, root+"/") })
 }
@@ -108,7 +135,7 @@ func breaches(sources []source) (found []string) {
 		if s.path != "printq/printer/render" && slices.ContainsFunc(s.imports, func(i string) bool { return strings.Contains(i, "pdfium") }) {
 			found = append(found, s.path+" imports PDFium: only printq/printer/render does, which runs it in a process of its own")
 		}
-		found = append(found, crossings(s)...)
+		found = slices.Concat(found, crossings(s), streamCrossings(s))
 		for _, w := range walls {
 			if !below(s.path, []string{w.of}) || below(s.path, w.free) {
 				continue
@@ -174,6 +201,26 @@ func TestImportRules(t *testing.T) {
 	} {
 		if found := breaches([]source{c.source}); len(found) != c.want {
 			t.Errorf("%+v: found %q, want %d", c.source, found, c.want)
+		}
+	}
+}
+
+func TestStreamLayers(t *testing.T) {
+	for _, c := range []struct {
+		from, to string
+		allowed  bool
+	}{
+		{"zebra", streamFolder + "labels", true},
+		{"newprotocol", streamFolder + "send", true},
+		{"zebra", streamFolder + "tsc", false},
+		{"send", streamFolder + "zebra", false},
+		{"send", streamFolder + "status", false},
+		{"compose", streamFolder + "transport", false},
+		{"transport", "printq/printer/document", false},
+		{"laser", "syscall", false},
+	} {
+		if found := breaches([]source{{path: streamFolder + c.from, imports: []string{c.to}}}); (len(found) == 0) != c.allowed {
+			t.Errorf("%s imports %s: got %q", c.from, c.to, found)
 		}
 	}
 }

@@ -21,7 +21,7 @@ func TestPackages(t *testing.T) {
 	for _, c := range []struct{ dir, run, skip string }{
 		{dir: "printer", run: "^TestContract///^site$"},    // test/scenario/printer/way
 		{dir: "printer/head", skip: "^TestCheckIsCutOff$"}, // Wine 8.0 can report a reset as the end of the data
-		{dir: "printer/stream", run: "^TestWindows[A-Z]"},
+		{dir: "printer/stream/internal/transport", run: "^TestWindows[A-Z]"},
 		{dir: "internal/connect/sockerr"},
 		{dir: "internal/device/winport"},
 		{dir: "internal/disk/durable", run: "^TestWindows[A-Z]"},

@@ -7,6 +7,22 @@
 //
 // Options follow a question mark. docs/reference/device-uris.md lists them.
 //
+// # Packages
+//
+// This package has the exported API, parses the options, and chooses a protocol in newDriver. The rest is below internal:
+//
+//	transport         connections, and how they have ended
+//	compose           the bytes around a unit
+//	send              what was written and reported, and the interfaces that a protocol implements
+//	status, labels    parts that several protocols share
+//	laser             PJL, and printers without status
+//	zebra             status=zpl
+//	tsc               status=tspl
+//	receipt           status=escpos and status=star
+//	brother           status=ql
+//
+// No protocol imports another. CONTRIBUTING.md explains how to add one.
+//
 // # What the package promises
 //
 // A printer that answers ECHO and INFO PAGECOUNT is counted. Open waits until it is idle, so that its counter includes

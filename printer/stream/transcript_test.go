@@ -1,4 +1,4 @@
-package stream
+package stream_test
 
 import (
 	"context"
@@ -13,6 +13,8 @@ import (
 	"printq/integration/emulator"
 	"printq/printer/device"
 	"printq/printer/document"
+	"printq/printer/stream"
+	. "printq/printer/stream/internal/streamtest"
 )
 
 var rewrite = flag.Bool("rewrite", false, "rewrite the files in testdata")
@@ -21,7 +23,7 @@ var randomIDs = regexp.MustCompile("(\x1d\\(H\x06\x0000)....|[A-Z2-7]{26}|[0-9A-
 
 // A tappedConn adds each write to a transcript.
 type tappedConn struct {
-	Conn
+	stream.Conn
 	lines *[]string
 }
 
@@ -60,17 +62,17 @@ func TestTranscript(t *testing.T) {
 		{"Epson", "status=escpos&confirm=off", emulator.EpsonTMT88V, document.ESCPOS, escpos},
 	} {
 		lines = append(lines, "# "+c.name+", "+c.query)
-		withEmulator(t, c.model, c.query, func(x *labelRig) {
-			dial := x.d.dial
-			x.d.dial = func(ctx context.Context) (Conn, error) {
+		WithEmulator(t, c.model, c.query, func(x *LabelRig) {
+			dial := x.Device.Dialer
+			x.Device.Dialer = func(ctx context.Context) (stream.Conn, error) {
 				lines = append(lines, "connect")
 				conn, err := dial(ctx)
 				return tappedConn{conn, &lines}, err
 			}
-			state, err := x.d.Open(x.t.Context(), device.Opening{Printable: true})
+			state, err := x.Device.Open(x.T.Context(), device.Opening{Printable: true})
 			lines = append(lines, fmt.Sprintf("%v: %s", state.Class, state.About))
-			if sent, failure := x.print(c.format, fmt.Sprintf(c.unit, 1), fmt.Sprintf(c.unit, 2)); err != nil || failure != nil || sent.Out != 2 {
-				x.t.Errorf("%s, %s: %v, %+v, %v", c.name, c.query, err, sent, failure)
+			if sent, failure := x.Print(c.format, fmt.Sprintf(c.unit, 1), fmt.Sprintf(c.unit, 2)); err != nil || failure != nil || sent.Out != 2 {
+				x.T.Errorf("%s, %s: %v, %+v, %v", c.name, c.query, err, sent, failure)
 			}
 		})
 		lines = append(lines, "")

@@ -1,7 +1,7 @@
 // Package dialect describes how printers are questioned. The driver, polling, detection and the printer check all follow Table.
 //
 // A dialect that only reports the printer's state needs one file like tspl.go, and its row. One that confirms or counts also needs
-// a monitor in printer/stream, which weighs that evidence.
+// a package below printer/stream/internal, which weighs that evidence.
 package dialect
 
 import (

@@ -1,0 +1,3 @@
+package receipt
+
+const RetestTime = retestTime

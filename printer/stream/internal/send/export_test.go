@@ -1,0 +1,3 @@
+package send
+
+const ChunkSize = chunkSize

@@ -1,0 +1,9 @@
+package transport_test
+
+import (
+	"testing"
+
+	"printq/printer/stream/internal/streamtest"
+)
+
+func TestMain(m *testing.M) { streamtest.Main(m) }

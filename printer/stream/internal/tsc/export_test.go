@@ -1,0 +1,3 @@
+package tsc
+
+const MaxMarkerTries = maxMarkerTries

@@ -1,0 +1,9 @@
+package tsc_test
+
+import (
+	"testing"
+
+	"printq/printer/stream/internal/streamtest"
+)
+
+func TestMain(m *testing.M) { streamtest.Main(m) }

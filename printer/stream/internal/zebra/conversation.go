@@ -1,0 +1,343 @@
+package zebra
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"io"
+	"time"
+
+	"printq/internal/device/dialect"
+	"printq/internal/device/promise"
+	"printq/internal/wait"
+	"printq/printer/device"
+	"printq/printer/internal/risk"
+	"printq/printer/internal/witness"
+	"printq/printer/stream/internal/labels"
+	"printq/printer/stream/internal/send"
+	"printq/printer/stream/internal/transport"
+	"printq/printer/zpl"
+)
+
+// A labelPrinter is the conversation of status=zpl.
+type labelPrinter struct {
+	send.Base
+	d       *Driver
+	c       *transport.Conn
+	s       *send.Window
+	r       send.Report  // of that window
+	dropped send.Dropped // of that window
+	port    *labels.PortWatch
+
+	answers         chan zpl.Status
+	asked, answered int
+	lastAsked       time.Time
+	interval        time.Duration // until the next question
+	status          zpl.Status
+	idle            labels.Idleness
+	bounds          labelBounds
+	run             labelRun
+	partial         partialFormat
+	sighted         sighting
+	lost            bool      // some of its labels have vanished
+	firstAnswer     time.Time // after the window was sent; zero: there was none
+	moved           bool      // less is left to print than before the last question
+	interruptions   int       // times that the printer has stopped in a way that spoils a label
+
+	silentSince time.Time // of the first ~HS since the last answer to one; zero: there was none
+	errorsAfter int       // the value of asked when ~HQES was sent; 0: it was answered
+	errorsAsked time.Time
+}
+
+func newLabelPrinter(d *Driver, c *transport.Conn) *labelPrinter {
+	return &labelPrinter{d: d, c: c, answers: make(chan zpl.Status, 16)}
+}
+
+func (l *labelPrinter) read() error { return l.readFrom(l.c) }
+
+func (l *labelPrinter) readFrom(from io.Reader) error {
+	return dialect.Each(zpl.NewReader(from).Next, func(s zpl.Status) bool { return transport.Deliver(l.c, l.answers, s) })
+}
+
+func (l *labelPrinter) Open(ctx context.Context, o device.Opening, state *device.State) error {
+	if err := l.awaitBatch(ctx, o); err != nil {
+		return err
+	}
+	return l.open(ctx, o, state)
+}
+
+func (l *labelPrinter) awaitBatch(ctx context.Context, o device.Opening) error {
+	in := &l.d.drain
+	in.singles, in.Cleared, in.batch = o.Batch != nil && o.Batch.Due > 0 && !o.Force, o.Cleared, o.Batch
+	if wait.Closed(o.Discard) {
+		in.batch = nil
+	}
+	return l.d.AwaitBatch(ctx, l.c, &in.Inherited, l.d.countsLabels(), o.Discard, l.backlog)
+}
+
+func (l *labelPrinter) open(ctx context.Context, _ device.Opening, state *device.State) error {
+	if _, err := l.probe(ctx); err != nil {
+		return err
+	}
+	state.Drain = l.d.drain.result(l.d.countsLabels())
+	state.About = promise.UncountedLabels
+	return nil
+}
+
+func (l *labelPrinter) Check(ctx context.Context) error {
+	status, err := l.probe(ctx)
+	return cmp.Or(err, send.Trouble("the printer", status))
+}
+
+func (l *labelPrinter) Sent(s *send.Window, _ int) error {
+	if l.bounds.addUnit(s.Labels()); l.run.active {
+		l.run.sent, l.run.askedBefore, l.idle = append(l.run.sent, time.Now()), l.asked, labels.Idleness{}
+	}
+	l.excuseTransfer(l.c.Written())
+	l.expectEnd()
+	return nil
+}
+
+func (l *labelPrinter) Ready(ctx context.Context, _ device.Job, t *send.Terms) error {
+	t.Confirms, t.SingleLabels = true, l.d.SingleLabels
+	return l.Check(ctx)
+}
+
+func (l *labelPrinter) Begin(s *send.Window) error {
+	if l.begin(s) {
+		return nil
+	}
+	return l.awaitReady(s)
+}
+
+// begin takes a new window, and reports whether its job joins others.
+func (l *labelPrinter) begin(s *send.Window) (follows bool) {
+	l.s, l.r, l.dropped = s, send.Report{}, send.Dropped{}
+	l.port = l.d.WatchPort(l.c, s, l.d.countsLabels(), l.silentWithLabels)
+	if follows = s.Job.Follows; follows {
+		l.run.earlier = len(l.bounds.units)
+	}
+	return follows
+}
+
+func (l *labelPrinter) Before(*send.Window, send.Part) send.Header {
+	l.port.BeginUnit()
+	return send.Header{}
+}
+
+func (l *labelPrinter) Report(s *send.Window) send.Report { return l.report(s, l.drained(s)) }
+
+// report is Report. all says whether the printer has printed all the units that it was sent whole.
+func (l *labelPrinter) report(s *send.Window, all bool) send.Report {
+	if s.Ahead() == 0 {
+		l.r.Out = l.unitsOut(s, all)
+	}
+	if l.r.Reason, l.r.Detail = l.waitingFor(); l.port.Unwatched {
+		l.r.Risk = risk.Unwatched
+	}
+	return l.r
+}
+
+func (l *labelPrinter) End(*send.Window, error) send.Ending {
+	return send.Ending{Part: l.r.Part, Dropped: l.dropped, Cleared: l.canceledAtPanel()}
+}
+
+// drained reports whether the printer has printed all the units that it was sent whole.
+func (l *labelPrinter) drained(s *send.Window) bool {
+	return l.idle.Done() && !s.Discarded && !l.lost
+}
+
+// unitsOut returns how many units of the attempt are out, and tells s how many labels beyond them.
+func (l *labelPrinter) unitsOut(s *send.Window, all bool) (units int) {
+	if units, l.r.Part = l.bounds.split(); all {
+		units, l.r.Part = len(l.bounds.units), 0
+	}
+	if l.suspects(all) > l.run.earlier && (all || !l.lost) {
+		l.r.Risk, l.r.NoPaper = risk.Unwatched, true
+	}
+	l.r.NoPaper = l.r.NoPaper || l.run.unwatched
+	return s.From + max(0, units-l.run.earlier)
+}
+
+// inOrder reports whether no label is missing between those that are out.
+func (l *labelPrinter) inOrder() bool {
+	return !l.lost && (l.interruptions == 0 || !l.bounds.NoReprint)
+}
+
+// noteProgress raises the number of labels that are out by the latest answer, and returns how many have begun. A format that
+// the printer does not show yet would seem to be out.
+func (l *labelPrinter) noteProgress() (begun int) {
+	s, b := l.status, &l.bounds
+	shown := len(b.batches) == 1 || time.Since(l.firstAnswer) >= labels.ShowTime
+	switch {
+	case s.Partial || s.Full || !l.inOrder(), l.run.several() && l.d.countsLabels():
+	case l.run.several():
+		begun = l.run.begun
+	case midway(s) && shown:
+		begun = b.begun(s)
+	}
+	b.least = max(b.least, begun-1)
+	b.noteRecalled(s)
+	return begun
+}
+
+// unanswered reports whether an answer is missing.
+func (l *labelPrinter) unanswered() bool { return l.asked > l.answered }
+
+// spoils reports whether a printer that stops in this way may leave a label half printed.
+func spoils(s zpl.Status) bool { return s.NoLabels || s.NoRibbon || s.HeadOpen || s.Jammed }
+
+func (l *labelPrinter) noteInterruption(s zpl.Status) {
+	if spoils(s) && !spoils(l.status) {
+		l.interruptions++
+	}
+}
+
+func (l *labelPrinter) receive(s zpl.Status) {
+	asked := cmp.Or(l.silentSince, l.lastAsked)
+	if l.noteInterruption(s); !s.ErrorsOnly && l.unanswered() {
+		l.noteRun(s, asked)
+	}
+	if s.ErrorsOnly && !l.silentSince.IsZero() || l.unanswered() {
+		l.sight(s)
+		l.noteReach(s, asked)
+	}
+	l.d.drain.missedStop = s.Paused || spoils(s) // in case the connection breaks
+	if s.ErrorsOnly {
+		if !l.silentSince.IsZero() { // else ~HS was only slow, and its answer says more
+			if l.status.Stopped() { // the silence until now had a reason
+				l.silentSince = time.Now()
+			}
+			l.status = s
+			l.idle.Note(false, false)
+		}
+		if !s.Stopped() || s.Fault { // only now is ~HS worth repeating; a printer may print in spite of a fault
+			l.answered = max(l.answered, l.errorsAfter)
+		}
+		if l.errorsAfter = 0; !s.Stopped() {
+			l.interval = min(l.interval, firstInterval)
+		}
+		return
+	}
+	l.moved = l.moved || s.Labels < l.status.Labels || s.Formats < l.status.Formats
+	l.d.notePeelOff(s)
+	ours := l.unanswered() // a document may ask, too
+	l.status, l.answered, l.silentSince = s, min(l.answered+1, l.asked), time.Time{}
+	if ours && l.firstAnswer.IsZero() {
+		l.firstAnswer = time.Now()
+	}
+	if ours {
+		l.noteProgress()
+		if l.run.several() && !l.d.countsLabels() { // that it was busy says nothing about the last unit
+			l.idle.Note(s.Idle() && l.run.shown(asked) == len(l.run.sent), true)
+		} else {
+			l.idle.Note(s.Idle(), hasLabels(s))
+		}
+		l.lost = l.lost || l.lacksFormat() || !l.d.countsLabels() && l.d.NeverShown(l.idle, int64(l.bounds.Labels))
+		l.expectEnd()
+	}
+	if s.Idle() || l.watchesPause() || l.run.active && (!s.Stopped() || l.run.several()) && 2*l.interval > labels.IdleInterval {
+		l.interval = labels.IdleInterval
+	} else if s.Reason() == send.LabelWaits { // to see the next label print
+		l.interval = send.SettleInterval
+	} else {
+		l.interval = min(max(2*l.interval, firstInterval), labels.MaxInterval)
+	}
+}
+
+func (l *labelPrinter) Receive(*send.Window) {
+	if l.port != nil { // a real-time command has no window of this conversation
+		l.port.NoteSleep()
+	}
+	transport.TakeAll(l.answers, l.receive)
+}
+
+// waitingFor returns why the printer does not print, as it reports or as its silence suggests.
+func (l *labelPrinter) waitingFor() (reason, detail string) {
+	explained := l.status.ErrorsOnly && l.status.Stopped()
+	switch silent := time.Since(l.silentSince); {
+	case !l.silentSince.IsZero() && silent > send.StallTime && !explained:
+		return send.TimedOut, fmt.Sprintf("the printer has not answered for at least %v: %s", silent.Round(time.Second), silenceCauses)
+	case l.status.Reason() != "":
+		return l.status.Reason(), send.Reported(l.status)
+	}
+	return "", ""
+}
+
+// awaitReady waits until the printer would print the next label at once. Nothing of the label is sent meanwhile.
+func (l *labelPrinter) awaitReady(s *send.Window) error {
+	l.bounds, l.run, l.partial = labelBounds{}, labelRun{}, partialFormat{}
+	for pause := time.Millisecond; ; pause = min(2*pause, time.Second) {
+		ask := l.ask
+		if l.unanswered() {
+			ask = l.askErrors
+		}
+		if err := ask(s); err != nil {
+			return err
+		}
+		if err := wait.Sleep(s.Context(), pause); err != nil {
+			return err
+		}
+		if err := s.Check(); err != nil {
+			return err
+		}
+		status := l.status
+		running := !l.unanswered() && !status.ErrorsOnly && !status.Stopped()
+		if running {
+			if err := l.partial.clear(status, l.d.Name, s.WriteCommands); err != nil {
+				return err
+			}
+		}
+		switch {
+		case running && status.Idle():
+			l.d.NoteEmpty()
+			l.idle, l.firstAnswer, l.interruptions = labels.Idleness{}, time.Time{}, 0
+			l.sighted, l.lost = sighting{asked: time.Now(), panel: panelWatch{since: time.Now(), written: l.c.Written()}}, false
+			l.run = labelRun{active: s.Extends, reach: labelReach{asked: time.Now()}}
+			l.interval = 0 // ask again right after the label
+			s.Start()
+			return nil
+		case s.Stopping():
+			return send.ErrStopped
+		case l.unanswered() && time.Since(l.lastAsked) > hostStatusTimeout:
+			return fmt.Errorf("%w to ~HS within %v: %s", transport.ErrNoAnswer, hostStatusTimeout, silenceCauses)
+		}
+	}
+}
+
+// Poll asks what is left to print.
+func (l *labelPrinter) Poll(s *send.Window) error {
+	if l.noteArrival(s); l.mustDiscard(s) {
+		most, known := l.discard(s)
+		return l.endDiscarded(s, most, known)
+	}
+	if l.lacksFormat() {
+		return errNoFormat
+	}
+	if p := &l.sighted.panel; l.lost && !p.reported && l.canceledAtPanel() {
+		p.reported = true
+		witness.Cleared(s.Context())
+	}
+	if l.lost && (!l.d.countsLabels() || l.run.several() && hasLabels(l.status)) {
+		if hasLabels(l.status) { // they would follow a gap, which a count does not show
+			l.discard(s)
+			return labels.ErrVanished + "; printq has dropped the labels after them"
+		}
+		return labels.ErrVanished
+	}
+	if err := l.checkPartial(s); err != nil {
+		return err
+	}
+	since := time.Since(l.lastAsked)
+	if since < l.interval || l.unanswered() && since < send.StallTime+time.Second {
+		return l.askErrors(s)
+	}
+	return l.ask(s)
+}
+
+func (l *labelPrinter) silentWithLabels() time.Duration {
+	if l.silentSince.IsZero() || !hasLabels(l.status) && l.idle.Answers == 0 {
+		return 0
+	}
+	return time.Since(l.silentSince)
+}

@@ -1,0 +1,139 @@
+package zebra
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"net"
+	"os"
+	"time"
+
+	"printq/printer/device"
+	"printq/printer/internal/motion"
+	"printq/printer/stream/internal/labels"
+	"printq/printer/stream/internal/send"
+	"printq/printer/stream/internal/transport"
+	"printq/printer/zpl"
+	"printq/queue"
+)
+
+// With status=zpl a label printer is asked for its state with ~HS. The answer does not say which question it belongs
+// to. So before a label there is one question at a time, and no label is sent before the answer. After the label any
+// answer will do, because all questions since then were sent after the label.
+//
+// A printer that has stopped may ignore ~HS, so a silent one is asked with ~HQES. Answers come in order: that one also
+// shows that the questions before it were dropped.
+
+const (
+	// While something is left to print, the time between questions doubles from firstInterval to labels.MaxInterval.
+	firstInterval = 3 * time.Millisecond
+	// hostStatusTimeout is how long the answer may take before the first byte of a label. Some printers do not answer
+	// while they have stopped, nor afterwards.
+	hostStatusTimeout = 30 * time.Second
+	// errorsInterval is how long the printer may be silent before it is asked with ~HQES.
+	errorsInterval = time.Second
+	// partialTime is how long an unfinished format may stay in the printer before it is discarded. Until then another host
+	// may still be sending it.
+	partialTime = 3 * time.Second
+)
+
+// silenceCauses are the usual reasons why a label printer ignores ~HS.
+const silenceCauses = "it may be out of labels or ribbon, or its print head may be open, or its rewinder full"
+
+// probe makes sure that the printer answers ~HS, and returns its answer.
+func (l *labelPrinter) probe(ctx context.Context) (zpl.Status, error) {
+	d := l.d
+	ask := func(question string, limit time.Duration) (zpl.Status, error) {
+		if d.drain.batch != nil && question == zpl.HostStatus {
+			return l.queryInherited(ctx, limit)
+		}
+		return l.query(ctx, question, limit)
+	}
+	status, err := hostStatus(d.Probe, ask, transport.ErrNoAnswer)
+	switch {
+	case status.ErrorsOnly && status.Stopped():
+		return status, send.Trouble(d.Name, status)
+	case status.ErrorsOnly, errors.Is(err, transport.ErrNoAnswer):
+		return status, send.Silent(fmt.Errorf("%s does not answer ~HS within %v: %s; otherwise %w by another host, or does not know ~HS (then remove status=zpl)",
+			d.Name, d.Probe, silenceCauses, device.ErrUsed))
+	}
+	return status, d.Broken(err)
+}
+
+// hostStatus asks with ~HS, and a silent printer with ~HQES. ask returns late if there is no answer within the limit.
+func hostStatus(probe time.Duration, ask func(question string, limit time.Duration) (zpl.Status, error), late error) (zpl.Status, error) {
+	status, err := ask(zpl.HostStatus, probe)
+	if errors.Is(err, late) {
+		status, err = ask(zpl.ErrorStatus, min(probe, errorsInterval))
+		if status.ErrorsOnly && !status.Stopped() { // it may have been refilled between the two
+			status, err = ask(zpl.HostStatus, min(probe, errorsInterval))
+		}
+	}
+	return status, err
+}
+
+// query sends a question and returns the next answer.
+func (l *labelPrinter) query(ctx context.Context, question string, limit time.Duration) (s zpl.Status, err error) {
+	if _, err := l.c.WriteAll(ctx, limit, []byte(question)); err != nil {
+		return s, err
+	}
+	if s, err = transport.TakeNext(ctx, l.c, l.answers, limit, transport.ErrNoAnswer); err == nil {
+		l.d.noteAnswer()
+	}
+	return s, err
+}
+
+func (l *labelPrinter) ask(s *send.Window) error {
+	if l.moved {
+		l.moved = false
+		motion.Note(s.Context())
+	}
+	l.asked++
+	l.lastAsked = time.Now()
+	if l.silentSince.IsZero() {
+		l.silentSince = l.lastAsked
+	}
+	return s.WriteCommands([]byte(zpl.HostStatus))
+}
+
+// askErrors asks a printer that has not answered ~HS for the reason, one question at a time.
+func (l *labelPrinter) askErrors(s *send.Window) error {
+	interval := errorsInterval
+	if l.bounds.Labels > 0 && l.status.ErrorsOnly { // to see its buffer before it prints again
+		interval = send.SettleInterval
+	} else if l.run.several() && !l.status.Stopped() { // to know how far it can have come
+		interval = min(interval, max(labels.IdleInterval, 2*l.run.slowest))
+	}
+	if !l.unanswered() || l.errorsAfter > 0 || time.Since(l.lastAsked) < interval {
+		return nil
+	}
+	l.errorsAfter, l.lastAsked, l.errorsAsked = l.asked, time.Now(), time.Now()
+	return s.WriteCommands([]byte(zpl.ErrorStatus))
+}
+
+// Poll adds to c what a label printer answers.
+func Poll(d *send.Printer, conn net.Conn, c *queue.Condition) error {
+	answers := zpl.NewReader(conn)
+	ask := func(question string, limit time.Duration) (zpl.Status, error) {
+		_ = conn.SetDeadline(time.Now().Add(limit)) // if it is closed, the write fails
+		if _, err := io.WriteString(conn, question); err != nil {
+			return zpl.Status{}, err
+		}
+		return answers.Next()
+	}
+	status, err := hostStatus(d.Probe, ask, os.ErrDeadlineExceeded)
+	status.Waiting = false // a label that waits to be taken is normal
+	switch {
+	case status.Reason() != "":
+		c.Source, c.Reasons, c.Detail = device.ByZPL, []string{status.Reason()}, send.Reported(status)
+	case err == nil && !status.ErrorsOnly:
+		c.Source = device.ByZPL
+	case d.Dialect == nil: // not every printer that reads ZPL answers
+	case err == nil, errors.Is(err, os.ErrDeadlineExceeded):
+		c.Source, c.Reasons, c.Detail = device.ByZPL, []string{send.TimedOut}, "the printer does not answer ~HS: "+silenceCauses
+	default:
+		return d.ClosesAtOnce(transport.Readable(err))
+	}
+	return nil
+}
