@@ -34,7 +34,8 @@ func (m siteMetrics) Collect(ch chan<- prometheus.Metric) {
 	jobs := sync.OnceValue(m.jobs)
 	for _, record := range m.node.Access().Sites().All() {
 		s := view.SiteOf(record)
-		if counts[s.State]++; s.State != "joined" {
+		counts[s.State]++
+		if s.State != "joined" {
 			ch <- prometheus.MustNewConstMetric(siteDownDesc, prometheus.GaugeValue, 1, s.Name, s.State)
 			if n, known := jobs()[s.Name]; known {
 				ch <- prometheus.MustNewConstMetric(siteJobsDesc, prometheus.GaugeValue, float64(n), s.Name)

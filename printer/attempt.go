@@ -64,7 +64,8 @@ func (p *planner) endEarly(w *queue.Work, units int) {
 		Units: uint32(units), Stopped: true, Unclear: (p.session.unclear == w.Attempt || p.dropped()) && units < lastUnit(w),
 	}
 	if s := p.session.labels.beyond(w.Attempt, units); end.Unclear {
-		if end.Part = uint32(s.Part); s.Discarded {
+		end.Part = uint32(s.Part)
+		if s.Discarded {
 			end.PartAtMost = new(uint32(s.PartAtMost))
 		}
 	}

@@ -119,7 +119,8 @@ func (u *drawnUnit) fill(dir string, write func(io.Writer) error) (err error) {
 
 func (u *drawnUnit) Write(p []byte) (int, error) {
 	n, err := u.file.Write(p)
-	if u.size += int64(n); err != nil {
+	u.size += int64(n)
+	if err != nil {
 		return n, storeError{err, u.size}
 	}
 	return n, nil

@@ -91,10 +91,12 @@ func (r *documentReader) completeRun(ctx context.Context, d *Driver, op *Operati
 		}
 		r.run = runReader{attempt: op.Work.Attempt, labelUnits: units}
 	}
-	if r.run.last = n; r.run.quantity != nil {
+	r.run.last = n
+	if r.run.quantity != nil {
 		settings := r.run.settingsOf(n)
 		single := r.run.quantity(n) == 1 && settings != labelrun.Alone
-		if run.OneLabel = single && settings == ""; single {
+		run.OneLabel = single && settings == ""
+		if single {
 			run.Settings = settings
 		}
 	}
@@ -102,7 +104,8 @@ func (r *documentReader) completeRun(ctx context.Context, d *Driver, op *Operati
 	one := *op
 	one.From, one.To = n-1, n
 	job, err := one.job()
-	switch run.Pages = job.PagesPerUnit(); {
+	run.Pages = job.PagesPerUnit()
+	switch {
 	case job.Frame == nil:
 	case job.Format == document.URF: // its frame depends on the number of pages
 		run.Alone = true

@@ -77,7 +77,8 @@ func (c *Core) noteFault(now time.Time, op *Operation, err error) {
 // inheritRisk is called when the device was opened, perhaps in the middle of a job.
 func (c *Core) inheritRisk(o device.Opening) {
 	w, s, off := c.drive.Work, &c.session.state, c.foundOff
-	if c.foundOff = 0; w == nil {
+	c.foundOff = 0
+	if w == nil {
 		return
 	}
 	c.risk.Merge(s.Risk.For(w.Attempt))

@@ -55,7 +55,8 @@ func (d *Driver) watchPages(ctx context.Context) {
 			}
 			size, retry = min(e.written+probeMargin, maxProbe), time.After(pagesRetry)
 		case <-retry:
-			if retry = time.After(pagesRetry); tryStore(d.options.Dir, size) == nil {
+			retry = time.After(pagesRetry)
+			if tryStore(d.options.Dir, size) == nil {
 				retry = nil
 				d.options.Unwritable(false)
 			}

@@ -77,7 +77,8 @@ func harden(key, user []byte) []byte {
 			h = sha512.New()
 		}
 		h.Write(data)
-		if key = h.Sum(nil); round >= 64 && int(data[len(data)-1]) <= round-32 {
+		key = h.Sum(nil)
+		if round >= 64 && int(data[len(data)-1]) <= round-32 {
 			return key[:32]
 		}
 	}

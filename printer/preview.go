@@ -82,7 +82,8 @@ func (r *dryRun) run(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	if r.result.Pages = op.Work.Pages; op.Work.Edition > 0 {
+	r.result.Pages = op.Work.Pages
+	if op.Work.Edition > 0 {
 		r.result.Warnings = queue.WarningsOf(ticket.Record(warnings))
 	}
 	if op.Drawing == nil {
@@ -123,7 +124,8 @@ func (r *dryRun) plan(ctx context.Context, state device.State, work queue.Work) 
 // draw renders the side that was asked for.
 func (r *dryRun) draw(ctx context.Context, op *Operation) error {
 	q, w, pages := r.request, op.Work, []int{1}
-	if r.result.Sheets = w.Units; w.Sheets != nil {
+	r.result.Sheets = w.Units
+	if w.Sheets != nil {
 		r.result.Sides = w.Sheets.Sides
 	}
 	if q.Sheet > r.result.Sheets || q.Side > r.result.Sides {
@@ -193,10 +195,12 @@ func (r *dryRun) drawSketch(ctx context.Context, state device.State, w *queue.Wo
 	q := r.request
 	ask := sketch.Request{Format: w.Format, Edition: w.Edition, Piece: q.Sheet, Media: sketch.MediaOf(state.Drawing.Setup), Fit: image.Pt(q.Width, 0)}
 	if w.Format == document.ZPL && w.Pages > 0 {
-		if r.result.Sheets = w.Units; q.Sheet > w.Units || q.Side > 1 {
+		r.result.Sheets = w.Units
+		if q.Sheet > w.Units || q.Side > 1 {
 			return errNoSheet
 		}
-		if ask.Unit, ask.Piece = q.Sheet, 1; w.Selects {
+		ask.Unit, ask.Piece = q.Sheet, 1
+		if w.Selects {
 			ask.Unit = w.Selection(math.MaxInt32).Page(w.Order().Page(q.Sheet))
 		}
 		if r.result.Fields, err = document.LabelFieldsEdition(w.Edition, io.NewSectionReader(q.Document, 0, q.Document.Size()), ask.Unit); err != nil {
@@ -241,7 +245,8 @@ func (r *dryRun) approximate(ctx context.Context, state device.State) error {
 	if err != nil {
 		return err
 	}
-	if err = r.draw(ctx, op); r.result.PNG != nil {
+	err = r.draw(ctx, op)
+	if r.result.PNG != nil {
 		r.result.Note = "this is an approximation: the printer reads the document itself, so margins, fonts and page breaks may differ"
 		if len(state.Formats) == 0 && !r.request.Device.Known {
 			r.result.Note = "this is an approximation: the printer has not answered yet, so its language and paper are not known"

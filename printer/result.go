@@ -269,7 +269,8 @@ func (c *Core) succeeded(now time.Time, op *Operation, r Result) {
 			c.readyToFollow(op.Work)
 		}
 	case AwaitAhead:
-		if c.session.ready = (readiness{}); c.awaitsAhead() { // only a new claim can tell
+		c.session.ready = readiness{}
+		if c.awaitsAhead() { // only a new claim can tell
 			c.breakSession(now, op)
 		}
 	case SendWindow:

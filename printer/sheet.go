@@ -26,7 +26,8 @@ func setup(d *device.Drawing, w *queue.Work) encode.Setup {
 		s.Sides, s.Pages = w.Options[ticket.Sides], 2*w.Units
 	}
 	if w.Options[ticket.Media] == "auto" && s.QL == "" { // a Brother QL prints only on its roll
-		if s.Mixed = !s.Roll(); s.Roll() {
+		s.Mixed = !s.Roll()
+		if s.Roll() {
 			s.Width, s.Height = d.HeadWidth(), 0
 		}
 	}

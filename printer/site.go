@@ -184,7 +184,8 @@ func (c *Core) neverOffered(attempt uint64) bool {
 // noteMissed takes an operation that has failed, and notes if its printer is off or its site was gone before the attempt began.
 func (c *Core) noteMissed(op *Operation, err error) {
 	gone := reasonOf(err) == queue.WaitsForSite && c.neverOffered(op.Unit.Attempt)
-	if c.session.missed = 0; op.Kind == PrintUnit && (gone || offBehindAgent(err)) {
+	c.session.missed = 0
+	if op.Kind == PrintUnit && (gone || offBehindAgent(err)) {
 		c.session.missed = op.Unit.Attempt
 	}
 }

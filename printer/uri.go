@@ -203,7 +203,8 @@ func takeCommon(options url.Values) (o common, err error) {
 			return o, fmt.Errorf("jobs must be 1 to %d, got %q", maxJobs, value)
 		}
 	}
-	if o.site = options.Get("site"); options.Has("site") {
+	o.site = options.Get("site")
+	if options.Has("site") {
 		if err := queue.CheckSiteName(o.site); err != nil {
 			return o, err
 		}

@@ -41,7 +41,8 @@ func (g *watchdog) reach(now position) {
 	if now.out > next.out || now.out == next.out && now.part > next.part {
 		next.out, next.part = now.out, now.part
 	}
-	if next.taken = max(next.taken, now.taken); next != g.furthest {
+	next.taken = max(next.taken, now.taken)
+	if next != g.furthest {
 		g.furthest, g.tries, g.most = next, 0, 0
 		g.rewind()
 	}
@@ -68,7 +69,8 @@ func (g *watchdog) run(now time.Time, counts bool) {
 	if !g.since.IsZero() {
 		g.still += now.Sub(g.since)
 	}
-	if g.since = (time.Time{}); counts {
+	g.since = time.Time{}
+	if counts {
 		g.since = now
 	}
 }
@@ -82,7 +84,8 @@ func (p *planner) watch() {
 		*g = watchdog{}
 	case w.Job != g.job:
 		inherited := g.job == 0 && p.drive.Stalled // from the last leader
-		if *g = (watchdog{job: w.Job, furthest: p.position(w)}); inherited {
+		*g = watchdog{job: w.Job, furthest: p.position(w)}
+		if inherited {
 			g.still = stallLimit
 		}
 	default:

@@ -96,7 +96,8 @@ func (t *transition) chooseFollowers(p *printer) {
 
 // makeWay moves the current attempt to the end of the list.
 func (d *device) makeWay() {
-	if d.Due = 0; d.Counts && (d.Batch.GetLabels() == 1 || d.Batch == nil && d.job.pagesPerUnit() == 1) {
+	d.Due = 0
+	if d.Counts && (d.Batch.GetLabels() == 1 || d.Batch == nil && d.job.pagesPerUnit() == 1) {
 		d.Due = d.Counter + 1
 	}
 	d.Ahead = append(d.Ahead, &queuepb.JobAhead{
@@ -128,7 +129,8 @@ type flight struct {
 // setFlight makes an attempt of one sheet the current one, and returns the one that was.
 func (d *device) setFlight(f flight) flight {
 	was := flight{d.job, d.Attempt, d.Counter, d.Intended, d.Sent, d.Room, d.SpoiledUnit, d.Announced, d.Batch, d.Remote, d.Counts, d.Overdue, d.Withdrawn, d.Recovering}
-	if d.job, d.Job = f.job, 0; f.job != nil {
+	d.job, d.Job = f.job, 0
+	if f.job != nil {
 		d.Job = f.job.Id
 	}
 	d.Attempt, d.Counter, d.Intended, d.Sent, d.Room, d.SpoiledUnit = f.attempt, f.counter, f.intended, f.sent, f.room, f.spoiled
@@ -155,7 +157,8 @@ func (d *device) focus(attempt uint64) (restore func()) {
 	d.suspended = new(d.setFlight(f))
 	return func() {
 		ended := d.setFlight(*d.suspended).job == nil
-		if d.suspended = nil; !ended {
+		d.suspended = nil
+		if !ended {
 			return
 		}
 		d.Ahead, d.ahead = slices.Delete(d.Ahead, i, i+1), slices.Delete(d.ahead, i, i+1)
@@ -174,7 +177,8 @@ func (d *device) worksAhead() *[]*Work {
 	due := d.Ahead[len(list)-1].Counter + 1 + uint64(d.Intended) // a count that cannot confirm them must still settle
 	for i, j := range d.ahead {
 		a, w := d.Ahead[i], j.work()
-		if w.Attempt, w.Sent, w.Remote, w.Watched = a.Attempt, 1, a.Remote, true; a.Remote == "" {
+		w.Attempt, w.Sent, w.Remote, w.Watched = a.Attempt, 1, a.Remote, true
+		if a.Remote == "" {
 			w.Intended = 1
 		}
 		w.Stopping, w.Holding, w.CountsLabels = j.Stopping != notStopping || a.Overdue, j.Stopping == stopHold, j.countsLabels()

@@ -51,7 +51,8 @@ func (t *transition) observe(m *queuepb.Observe) error {
 	old, next := d.Condition, proto.CloneOf(m.Condition)
 	changed := !slices.Equal(old.GetReasons(), next.GetReasons())
 	if next != nil {
-		if next.Since = old.GetSince(); changed || old == nil {
+		next.Since = old.GetSince()
+		if changed || old == nil {
 			next.Since = t.time
 		}
 	}

@@ -54,7 +54,8 @@ func (t *transition) confirmRestart(m *queuepb.ResumePrinter) error {
 
 // withdrawRestart drops the request of a device whose URI has changed. The device asks again unless the URI now names the language.
 func (d *device) withdrawRestart() {
-	if d.AwaitsRestart = 0; d.Reason == RestartNeeded {
+	d.AwaitsRestart = 0
+	if d.Reason == RestartNeeded {
 		d.Reason, d.Detail = "", ""
 	}
 }

@@ -142,7 +142,8 @@ func (t *transition) continueAfter(d *device, after uint32) {
 		t.rateOutput(j, outputSent)
 	}
 	out := j.piecesOut()
-	if j.Printed = after; t.version >= PaperVersion {
+	j.Printed = after
+	if t.version >= PaperVersion {
 		j.Uncertain += j.piecesOut() - out
 	}
 	if after >= j.total() {

@@ -35,7 +35,8 @@ type unseens struct {
 }
 
 func (x *unseens) add(u *unseen) {
-	if x.byJob[u.Job] = u; u.Streak != 0 {
+	x.byJob[u.Job] = u
+	if u.Streak != 0 {
 		x.submits[string(u.Print)] = append(x.submits[string(u.Print)], u)
 	} else if u.Waiter == 0 {
 		x.byPrint[string(u.Print)] = u

@@ -16,7 +16,8 @@ func timerSlot(j *job) *int32 { return &j.timerSlot }
 // setHoldUntil sets when the job's hold ends; 0: when a person releases it. The timer runs once the job has its document.
 func (s *State) setHoldUntil(j *job, at int64) {
 	s.timers.remove(j)
-	if j.HoldUntil = at; at != 0 && j.Reason == reasonHold {
+	j.HoldUntil = at
+	if at != 0 && j.Reason == reasonHold {
 		s.timers.push(j)
 	}
 }

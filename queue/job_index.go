@@ -31,7 +31,8 @@ func (j *job) shelve() {
 	if j.shelf != noShelf {
 		j.printer.shelved[j.shelf].remove(j)
 	}
-	if j.shelf = to; to != noShelf {
+	j.shelf = to
+	if to != noShelf {
 		h := &j.printer.shelved[to]
 		h.key, h.slot = byID, shelfSlot
 		h.push(j)

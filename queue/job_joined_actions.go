@@ -245,7 +245,8 @@ func (t *transition) setAll(m *queuepb.SetJob) error {
 	changes := make([]*queuepb.SetJob, len(w.live))
 	for i, j := range w.live {
 		one := proto.CloneOf(m)
-		if one.Job = j.Id; j != w.named {
+		one.Job = j.Id
+		if j != w.named {
 			one.Name = nil
 		}
 		if !one.GetHold() && !w.releases(j) {

@@ -52,10 +52,12 @@ func ownedKey(owner, key string) string { return owner + "\x00" + key }
 // countKey adds n to the numbers of keys of ended jobs.
 func (s *State) countKey(name, printer string, n int) {
 	bytes := int64(n * (keyMemory + allocated(len(name))))
-	if s.memory += bytes; printer != "" {
+	s.memory += bytes
+	if printer != "" {
 		s.ended.of(printer).keyMemory += bytes
 	}
-	if s.keys += n; !strings.Contains(name, "\x00") {
+	s.keys += n
+	if !strings.Contains(name, "\x00") {
 		s.sharedKeys += n
 	}
 }

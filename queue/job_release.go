@@ -59,7 +59,8 @@ func (t *transition) awaitRelease(j *job) {
 
 func (t *transition) setReleaseBy(j *job, at int64) {
 	t.deadlines.remove(j)
-	if j.ReleaseBy = at; j.expires() {
+	j.ReleaseBy = at
+	if j.expires() {
 		t.deadlines.push(j)
 	}
 }

@@ -41,7 +41,8 @@ func (t *transition) submit(m *queuepb.Submit) (id uint64, repeated bool, err er
 	}
 	t.add(j, p)
 	j.Sender = t.sender()
-	if j.DuplicateOf = retry; retry == 0 {
+	j.DuplicateOf = retry
+	if retry == 0 {
 		t.awaitDelivery(j, m)
 	}
 	t.enqueue(j)

@@ -220,7 +220,8 @@ func (s *State) duePeople(at int64, limit int) (due []string) {
 		if p.Blocked {
 			continue
 		}
-		if r.quietUntil = min(r.quietUntil, p.expires()); p.expires() <= at {
+		r.quietUntil = min(r.quietUntil, p.expires())
+		if p.expires() <= at {
 			due = append(due, id)
 		}
 	}

@@ -18,7 +18,8 @@ func (j *job) piecesLeftInUnit() uint32 { return j.pieces().in(j.Printed+1) - j.
 // seek sets the progress to a number of pieces.
 func (j *job) seek(n uint32) {
 	at := j.pieces().after(n)
-	if j.Printed, j.PrintedPiece = at.units, 0; at.part > 0 {
+	j.Printed, j.PrintedPiece = at.units, 0
+	if at.part > 0 {
 		j.PrintedPiece = n
 	}
 }

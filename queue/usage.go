@@ -200,7 +200,8 @@ func (t *transition) countOutput(j *job, o output) {
 // that is interrupted counts when its rest has come out. It reports whether part of a copy is out that will never count.
 func (j *job) wholeCopies(o *output, narrow bool) (lost bool) {
 	open := j.CopyOpenAt
-	if j.CopyOpenAt = 0; !narrow {
+	j.CopyOpenAt = 0
+	if !narrow {
 		return open != 0
 	}
 	lost = open != o.from && (open != 0 || o.from%j.Units != 0)

@@ -223,7 +223,8 @@ func (s *State) earlierSentence(first *job) (sentence, next string) {
 
 func (p *printer) adoptionSentence() (sentence, next string) {
 	reason, why := p.whyAdopt()
-	if next = p.restoredStep(); reason != Restored {
+	next = p.restoredStep()
+	if reason != Restored {
 		next = p.adoptStep(reason)
 	}
 	return "printer " + p.Name + " is stopped: " + why, next

@@ -28,7 +28,8 @@ func (g *Gate) limitCommand(c *Caller, cmd *queuepb.Command) error {
 	switch {
 	case c.Request == nil && c.Deadline.IsZero():
 	case g.node.Access().Version() >= queue.SessionVersion:
-		if cmd.Request = c.Request; !c.Deadline.IsZero() {
+		cmd.Request = c.Request
+		if !c.Deadline.IsZero() {
 			cmd.Deadline = c.Deadline.UnixNano()
 		}
 	case c.IsLate():

@@ -163,7 +163,8 @@ func (c *Client) Call(ctx context.Context, r *Request, in, out any) error {
 	var body []byte
 	resp, err := c.retry(ctx, r, func(resp *http.Response) (err error) {
 		defer resp.Body.Close()
-		if body, err = io.ReadAll(watched{resp.Body, max(c.timeout/3, patience)}); out == nil {
+		body, err = io.ReadAll(watched{resp.Body, max(c.timeout/3, patience)})
+		if out == nil {
 			return nil // the status has said all
 		}
 		return err

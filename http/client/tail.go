@@ -166,7 +166,8 @@ func (t *tail) once(ctx context.Context, each func(Line) error) error {
 	if t.reader.Connected != nil {
 		t.reader.Connected(resp.Request.URL.Host)
 	}
-	if t.body = (watched{resp.Body, maxSilence}); t.o.Follow {
+	t.body = watched{resp.Body, maxSilence}
+	if t.o.Follow {
 		t.body = watched{resp.Body, maxFollowSilence}
 	}
 	defer t.tellPosition()

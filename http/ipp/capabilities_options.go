@@ -77,7 +77,8 @@ func (c *capabilities) setReported() {
 	for _, name := range offerable() {
 		supported, defaults := find(report, name+"-supported"), find(report, name+"-default")
 		if isMediaMember(name) {
-			if defaults = find(collectionIn(report, "media-col-default"), name); !slices.Contains(textsIn(report, "media-col-supported"), name) {
+			defaults = find(collectionIn(report, "media-col-default"), name)
+			if !slices.Contains(textsIn(report, "media-col-supported"), name) {
 				continue // the device cannot be told
 			}
 		}

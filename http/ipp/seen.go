@@ -108,7 +108,8 @@ func (h *Handler) Run(ctx context.Context) error {
 		if wait.Sleep(ctx, delay) != nil {
 			return nil
 		}
-		if delay = seenDelay; !h.recordSeen(ctx) {
+		delay = seenDelay
+		if !h.recordSeen(ctx) {
 			delay = seenRetry
 		}
 	}

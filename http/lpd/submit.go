@@ -53,7 +53,8 @@ func (n *session) submit(ctx context.Context, j *job) (*committed, error) {
 			n.endStreak()
 			return nil, n.refuseData(err, i > 0 || errors.Is(err, node.ErrUnknown) || errors.Is(err, errMaybeRetried))
 		}
-		if c.first = cmp.Or(c.first, a.Job); r.index != 0 {
+		c.first = cmp.Or(c.first, a.Job)
+		if r.index != 0 {
 			c.unseen = append(c.unseen, a.Job)
 		}
 		n.options.Logger.Debug("submitted a job over lpd", "printer", n.printer, "host", n.Host(), "job", a.Job, "repeated", a.Repeated)
@@ -76,7 +77,8 @@ type round struct {
 func (n *session) submitFile(ctx context.Context, of tcpserver.Job, doc *tcpserver.Document, r *round, key func(int) string) (node.Answer, error) {
 	guarded := n.guardRetries(r)
 	for ; ; r.number++ {
-		if of.Key = key(r.number); r.number >= maxRounds {
+		of.Key = key(r.number)
+		if r.number >= maxRounds {
 			of.Key = ""
 		}
 		of.Request.Excuse = func(refusal error) error { return n.ifUsed(ctx, of.Key, refusal) }

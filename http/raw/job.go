@@ -147,7 +147,8 @@ func (j *jobReader) afterEnd() {
 	} else if receiptTrailer.Match(next) {
 		j.left, _ = escposLength(j.r)
 	}
-	if j.ended = j.left == 0 && splits; j.left == 0 && !splits {
+	j.ended = j.left == 0 && splits
+	if j.left == 0 && !splits {
 		q, _ := peekQuestion(j.r, j.known)
 		j.ended = q != nil
 	}

@@ -103,7 +103,8 @@ func (s *session) awaitJob() (kept []byte, err error) {
 
 // answer answers a question. A client need not read answers, so a failure does not end the session.
 func (s *session) answer(q *question, asked string) {
-	if s.answered = true; s.writeErr == nil {
+	s.answered = true
+	if s.writeErr == nil {
 		_, s.writeErr = io.WriteString(s.w, q.answer(s.status(), asked[len(q.begins):]))
 	}
 }

@@ -146,17 +146,20 @@ func variable(s status, name string) string {
 	value := "?"
 	switch strings.ToLower(strings.TrimSuffix(name, `"`)) {
 	case "device.languages":
-		if value = "zpl"; s.speaks(document.EPL) && !s.speaks(document.ZPL) {
+		value = "zpl"
+		if s.speaks(document.EPL) && !s.speaks(document.ZPL) {
 			value = "epl"
 		}
 	case "appl.name", "device.product_name", "device.friendly_name":
 		value = "printq"
 	case "media.status":
-		if value = "ok"; s.noPaper {
+		value = "ok"
+		if s.noPaper {
 			value = "out"
 		}
 	case "head.latch":
-		if value = "ok"; s.coverOpen {
+		value = "ok"
+		if s.coverOpen {
 			value = "open"
 		}
 	case "device.host_status":

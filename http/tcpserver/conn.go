@@ -100,7 +100,8 @@ func (c *Conn) stopAfter(silence time.Duration) {
 	if c.delayed { // a job may be unread
 		silence = lastCall
 	}
-	if c.stopping, c.silence = true, silence; !c.busy {
+	c.stopping, c.silence = true, silence
+	if !c.busy {
 		_ = c.SetReadDeadline(time.Now().Add(silence))
 	}
 }

@@ -94,7 +94,8 @@ func (c *checker) mustNotAsk() bool {
 func (j *judge) discarded(s Step) bool {
 	state, sent := "", false
 	for _, e := range s.Events {
-		if sent = sent || len(e.Sent) > 0; hasState(e) {
+		sent = sent || len(e.Sent) > 0
+		if hasState(e) {
 			state = e.State
 		}
 		if sent && isStop(state) {

@@ -142,7 +142,8 @@ func (c *checker) experiment() {
 func (c *checker) introduce(known *dialect.Dialect) {
 	c.tell("This check takes about five minutes and prints up to twenty numbered sheets. It changes no setting of the printer.\n" +
 		"Stay where you can reach the printer, and let nobody else print on it. To end the check, type stop at any question.")
-	if c.dialect = known; known == nil {
+	c.dialect = known
+	if known == nil {
 		text := "What kind of printer is this? Its manual or its settings page names the language.\n"
 		for _, d := range dialect.Table {
 			text += fmt.Sprintf("  %-7s %s\n", d.Name, d.Printers)
@@ -211,7 +212,8 @@ func (c *checker) greet() {
 		if err == nil {
 			break
 		}
-		if err = fmt.Errorf("the printer cannot be reached: %w", err); try == maxTries || c.ctx.Err() != nil {
+		err = fmt.Errorf("the printer cannot be reached: %w", err)
+		if try == maxTries || c.ctx.Err() != nil {
 			c.fail(errors.Join(context.Cause(c.ctx), err))
 		}
 		c.do(askTurnOn, fmt.Sprintf("Nothing was sent, because %v.\nSee that it is on and that its cables are in, and wait until it is ready.", err))

@@ -237,7 +237,8 @@ func (c *checker) learn(n news) {
 
 // confirmSheet takes the printer's word that a sheet is out. That covers the earlier sheets of the step, unless they were separate jobs.
 func (c *checker) confirmSheet(number int) {
-	if c.confirms = true; number == c.unconfirmed {
+	c.confirms = true
+	if number == c.unconfirmed {
 		c.unconfirmed = 0
 	}
 	sheets := slices.Index(c.step().sent(), number) + 1

@@ -258,7 +258,8 @@ func (n *Notifier) testMail(ctx context.Context, target *queuepb.TargetSettings)
 	}
 	accepted := 0
 	for _, address := range target.Mail.To {
-		if err = cmp.Or(err, refused[address]); refused[address] == nil {
+		err = cmp.Or(err, refused[address])
+		if refused[address] == nil {
 			accepted++
 		}
 	}

@@ -38,7 +38,8 @@ func mergeSites(steps []step) (merged []step) {
 	for _, s := range steps {
 		switch {
 		case last != nil && (s.event == nil || s.event.Type == last.Type):
-			if merged[len(merged)-1].seq = s.seq; s.event != nil {
+			merged[len(merged)-1].seq = s.seq
+			if s.event != nil {
 				last.moreSites = append(last.moreSites, s.event.Data.Site)
 			}
 			continue

@@ -32,7 +32,8 @@ func (o Options) Set(name, typed string) error {
 		case typed == "" || on == "true":
 			typed = value
 		case on == "false" && value != option.Neutral[0]: // collate=false is a value of its own
-			if typed = option.Neutral[0]; o[option.Name] != "" && o[option.Name] != value {
+			typed = option.Neutral[0]
+			if o[option.Name] != "" && o[option.Name] != value {
 				return nil // landscape=false does not undo portrait
 			}
 		}
@@ -129,7 +130,8 @@ func ParseDefaults(typed map[string]string) (Options, error) {
 // the printer knows stay as they are.
 func Offered(name, values string) (offered []string) {
 	for typed := range strings.SplitSeq(values, ",") {
-		if typed = strings.TrimSpace(typed); Find(name) != nil {
+		typed = strings.TrimSpace(typed)
+		if Find(name) != nil {
 			offered = append(offered, cmp.Or(Find(name).normalize(typed), typed))
 		}
 	}

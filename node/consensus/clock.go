@@ -120,7 +120,8 @@ func (c *Core) judgeClocks() {
 	}
 	n := len(offsets)
 	majority := max(n, len(c.conf.GetVoters()))/2 + 1
-	if k.agreed = false; n < majority {
+	k.agreed = false
+	if n < majority {
 		return
 	}
 	before, median := c.membersTime(), offsets[(n-1)/2]

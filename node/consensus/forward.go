@@ -68,7 +68,8 @@ func (c *Core) takeForwarded(from uint64, m *nodepb.Forward) {
 				continue
 			}
 			if refusal != nil {
-				if detail = refusal.detail; refusal.res == memory {
+				detail = refusal.detail
+				if refusal.res == memory {
 					reason = nodepb.Refused_LOW_MEMORY
 				}
 				break

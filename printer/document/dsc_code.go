@@ -182,7 +182,8 @@ func asksNothing(key, token []byte) bool {
 // afterProcedure takes the token after a procedure that asks for it. Unless that stores the procedure, it may run now.
 func (c *psCode) afterProcedure(token []byte) {
 	stores := slices.Contains([]string{"def", "bind", "bd", "bdef", "BD"}, string(token))
-	switch c.asks = false; {
+	c.asks = false
+	switch {
 	case !stores, !isLiteral(c.defines), len(c.defines) == 1, len(c.procedures) == maxProcedures,
 		slices.Contains([]string{"/Install", "/BeginPage", "/EndPage"}, string(c.defines)): // the printer calls these
 		c.joins = true

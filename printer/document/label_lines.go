@@ -124,7 +124,8 @@ func (c *lineCounter) write(p []byte) {
 			continue
 		}
 		b := p[0]
-		if c.at, p = c.at+1, p[1:]; len(c.line) < maxLine {
+		c.at, p = c.at+1, p[1:]
+		if len(c.line) < maxLine {
 			c.line = append(c.line, b)
 		}
 		if !c.beginsData() && (b == c.ends[0] || b == '\n') {

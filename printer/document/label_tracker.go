@@ -145,7 +145,8 @@ func (t *LabelTracker) Suspend() []byte {
 	}
 	t.suspended = new(t.zpl.zplSyntax)
 	to := t.zpl.zplSyntax
-	if to.tilde = '~'; to.caret == '~' || to.comma == '~' {
+	to.tilde = '~'
+	if to.caret == '~' || to.comma == '~' {
 		to = newZPLScanner().zplSyntax
 	}
 	return t.change(to)
@@ -154,7 +155,8 @@ func (t *LabelTracker) Suspend() []byte {
 // Resume undoes Suspend before the next unit.
 func (t *LabelTracker) Resume() []byte {
 	to := t.suspended
-	if t.suspended = nil; to == nil {
+	t.suspended = nil
+	if to == nil {
 		return nil
 	}
 	return t.change(*to)

@@ -79,7 +79,8 @@ func (c *xlCounter) outside(b byte) {
 	switch {
 	case b == '\n':
 		rest, copies := c.afterPJL()
-		if c.unknown = copies && !c.oneCopy || len(rest) > 0 && !isXL(rest); isXL(rest) {
+		c.unknown = copies && !c.oneCopy || len(rest) > 0 && !isXL(rest)
+		if isXL(rest) {
 			c.state, c.bigEndian = xlTag, rest[0] == '('
 		}
 		c.line = c.line[:0]

@@ -114,7 +114,8 @@ func (s *backgroundScanner) Write(p []byte) (int, error) {
 		if !s.endFormat() {
 			return
 		}
-		if s.under = nil; drawable {
+		s.under = nil
+		if drawable {
 			s.under = new(s.image)
 			s.under.commands = s.image.commands[:s.before]
 		}

@@ -34,7 +34,8 @@ func LabelFieldsEdition(edition uint32, document io.Reader, unit int) ([]string,
 		case "CI":
 			charset = z.parameters()[0]
 		case "FH":
-			if escape = '_'; len(data) > 0 && data[0] > ' ' {
+			escape = '_'
+			if len(data) > 0 && data[0] > ' ' {
 				escape = data[0]
 			}
 		case "FS":

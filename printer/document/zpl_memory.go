@@ -119,7 +119,8 @@ func (m *LabelMemory) setup(stems []string) ([]byte, error) {
 				stems, known = append(stems, e.uses...), true
 			}
 		}
-		if needed[name] = true; !known && m.forgot {
+		needed[name] = true
+		if !known && m.forgot {
 			return nil, fmt.Errorf("%w: it uses %s, and too much was stored before it to repeat that: use a printer with one device", ErrUnreadable, name)
 		}
 	}

@@ -179,7 +179,8 @@ func firstBatch(unit io.Reader) (first batch, err error) {
 		if l.count == 0 {
 			b.to, b.quantity, b.quantityAt = l.at, l.quantity, l.quantityAt
 			b.once = b.once || settings.changed || l.changes != changes || b.to > maxRepeated
-			if b.reopen = l.spell("^XA"); l.keeps { // reversed fields would erase themselves in the kept image
+			b.reopen = l.spell("^XA")
+			if l.keeps { // reversed fields would erase themselves in the kept image
 				b.reopen = l.spell(clearBackground + "^XA^MCN")
 			}
 			if b.groupAt.Off < b.quantityAt.Off+b.quantityAt.Len { // a digit serves as the comma

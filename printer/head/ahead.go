@@ -72,7 +72,8 @@ func (w *window) noteRoom(room int) {
 		t.news = true
 		t.notify()
 	}
-	if t.room = room; room == 0 && t.follower != nil {
+	t.room = room
+	if room == 0 && t.follower != nil {
 		w.s.shed(t)
 	}
 }
@@ -94,7 +95,8 @@ func (w *window) follow(ctx context.Context, call device.Window, before device.S
 
 	var ready device.Readiness
 	job, err := next.describe()
-	if job.Follows = true; err == nil {
+	job.Follows = true
+	if err == nil {
 		ready, err = s.printer.Ready(ctx, job)
 	}
 	call.Job, call.Pass, call.AheadEnded = job, w.pass, w.aheadEnded
@@ -154,7 +156,8 @@ func (w *window) aheadEnded(attempt uint64, o device.Outcome) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if r := s.store.record; o.End == device.Completed {
-		if r.Mark = (Mark{Attempt: attempt, Copy: 1, Page: 1, Closed: true}); o.PassedOn || t.ahead[0].OnlySent {
+		r.Mark = Mark{Attempt: attempt, Copy: 1, Page: 1, Closed: true}
+		if o.PassedOn || t.ahead[0].OnlySent {
 			r.NoPaper = attempt
 		}
 		r.Risk.Raise(attempt, o.Risk)

@@ -167,7 +167,8 @@ func (s *Server) settle(ctx context.Context, o Open, uri string) error {
 	if b != nil {
 		opening.MayLack = cmp.Or(o.MayLack, o.TornBytes, b.Unit.Size) // only a claim brings the log's tighter limits
 		unwanted := make(chan struct{})
-		if opening.Discard, opening.Cleared = unwanted, b.Cleared; o.Discard {
+		opening.Discard, opening.Cleared = unwanted, b.Cleared
+		if o.Discard {
 			close(unwanted)
 		}
 	}
@@ -193,7 +194,8 @@ func (s *Server) settle(ctx context.Context, o Open, uri string) error {
 		return nil
 	}
 	if out > r.out() {
-		if r.Mark = b.Unit.markAt(out); b.Spoiled || s.about.Unwatched {
+		r.Mark = b.Unit.markAt(out)
+		if b.Spoiled || s.about.Unwatched {
 			r.NoPaper, r.Unwatched = b.Unit.Attempt, b.Unit.Attempt
 		}
 		r.Recent.confirmAhead(b.Ahead, s.about.Unwatched)
@@ -252,7 +254,8 @@ func (s *Server) close(ctx context.Context, c Close) (*State, error) {
 	}
 	if f.Mark.Closed && s.printing.TryLock() { // else somebody uses the printer anew
 		defer s.printing.Unlock()
-		if s.ready = (readiness{}); s.isWatching() && !c.Force && s.unused != nil {
+		s.ready = readiness{}
+		if s.isWatching() && !c.Force && s.unused != nil {
 			s.unused.Reset(closedTime)
 		} else {
 			_ = s.printer.Release() // what it has taken is recorded

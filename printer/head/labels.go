@@ -125,7 +125,8 @@ func (s *Server) completeDrain(b *begun) {
 		s.noteLabels(u.Attempt, device.Sent{Out: u.number() - 1, Part: n, Discarded: true, PartAtMost: n})
 	}
 	if s.labels.Attempt == u.Attempt && s.store.record.Begun != nil && s.labels.Out == s.store.record.out() {
-		if d.Part = uint32(s.labels.Part); s.labels.Discarded && s.labels.PartAtMost == s.labels.Part {
+		d.Part = uint32(s.labels.Part)
+		if s.labels.Discarded && s.labels.PartAtMost == s.labels.Part {
 			d.StoppedAt = d.Part
 		}
 	}

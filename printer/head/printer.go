@@ -53,7 +53,8 @@ func (s *Server) openPrinter(ctx context.Context, o device.Opening) error {
 	if trouble, ok := errors.AsType[*device.Trouble](err); ok {
 		s.noteSpoiled(trouble.Reason)
 	}
-	if s.opened = err == nil; err != nil {
+	s.opened = err == nil
+	if err != nil {
 		return asTrouble(err)
 	}
 	s.about = about

@@ -58,7 +58,8 @@ func (s *Server) releaseExposed(c Close) error {
 	}
 	if s.printing.TryLock() {
 		defer s.printing.Unlock()
-		if s.ready, _ = (readiness{}), s.printer.Release(); !p.Lingering() { // what it has taken is recorded
+		s.ready, _ = readiness{}, s.printer.Release()
+		if !p.Lingering() { // what it has taken is recorded
 			s.noteUndelivered()
 			return nil
 		}

@@ -23,7 +23,8 @@ func (s *Server) awaitPages(ctx context.Context) {
 		return
 	}
 	defer s.printing.Unlock()
-	if s.ready = (readiness{}); !s.opened || s.openPrinter(ctx, device.Opening{InFlight: true, Midway: true}) != nil {
+	s.ready = readiness{}
+	if !s.opened || s.openPrinter(ctx, device.Opening{InFlight: true, Midway: true}) != nil {
 		return // noteReturn puts the pages in doubt
 	}
 	s.mu.Lock()

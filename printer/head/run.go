@@ -157,7 +157,8 @@ func (s *Server) reportIntake(h http.Header) {
 		if t.unit.wholeJob() && t.begun {
 			in.Room = max(1, t.room)
 		}
-		if in.Held, in.Taken = t.lastHeld(), t.lastHeld(); !t.hasRoom() {
+		in.Held, in.Taken = t.lastHeld(), t.lastHeld()
+		if !t.hasRoom() {
 			in.Taken--
 		}
 	}

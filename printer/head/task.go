@@ -169,7 +169,8 @@ func (s *Server) await(ctx context.Context, t *task, u Unit) error {
 		s.mu.Lock()
 	}
 	tells := news != nil || t.news
-	switch t.told, t.saidToWork, t.news = t.out, false, false; {
+	t.told, t.saidToWork, t.news = t.out, false, false
+	switch {
 	case s.task != t:
 		return t.result(u)
 	case ctx.Err() != nil:
@@ -250,7 +251,8 @@ func (s *Server) recordWindow(t *task, out int, err error) error {
 		return err
 	case r.Begun.Flight.Further(t.out) > 0, r.Begun.Follows: // earlier units are in the printer, whatever kept this one out
 	case errors.Is(err, device.ErrUnreachable), errors.Is(err, device.ErrExpired): // nothing beyond the mark reached the printer
-		if r.Begun = nil; errors.Is(err, device.ErrUnreachable) {
+		r.Begun = nil
+		if errors.Is(err, device.ErrUnreachable) {
 			err = asTrouble(err)
 		}
 		return errors.Join(err, s.save(r))

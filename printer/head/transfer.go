@@ -82,7 +82,8 @@ func (d *Device) offer(ctx context.Context, u device.Unit, unit Unit) error {
 	}
 	d.mu.Lock()
 	defer d.mu.Unlock()
-	if d.waiting = ""; errors.As(err, new(*device.Trouble)) || err != nil && u.Size >= minPart {
+	d.waiting = ""
+	if errors.As(err, new(*device.Trouble)) || err != nil && u.Size >= minPart {
 		d.waiting = string(header)
 	} else if err == nil {
 		d.answered = time.Now()

@@ -40,7 +40,8 @@ func (s *Server) newWindow(t *task, u Unit) *window {
 	if !u.inRun() || u.Run.Alone || ready.Single || !w.admits(u.Run) {
 		return w
 	}
-	if w.size = ready.SlidingSize(s.about.Window, device.TraitsOf(s.printer)); !w.labels { // further labels join as they arrive
+	w.size = ready.SlidingSize(s.about.Window, device.TraitsOf(s.printer))
+	if !w.labels { // further labels join as they arrive
 		w.to = ready.WindowEnd(s.about.Window, w.from, total)
 	}
 	if w.size > 1 {
@@ -134,7 +135,8 @@ func (w *window) end(ctx context.Context, first heldUnit, sent device.Sent, move
 	} else {
 		discard(w.file)
 	}
-	switch s.ready.used = time.Now(); {
+	s.ready.used = time.Now()
+	switch {
 	case s.isWatching():
 	case err != nil, !connected:
 		s.ready = readiness{}
@@ -203,7 +205,8 @@ func (w *window) progress(sent device.Sent) {
 func (w *window) save(sent, whole int) error {
 	r := w.s.store.record
 	b, out := *r.Begun, min(w.out, sent-1)
-	if b.Flight.Sent = sent; b.Counts && !b.Labels { // a label printer itself stores what has arrived
+	b.Flight.Sent = sent
+	if b.Counts && !b.Labels { // a label printer itself stores what has arrived
 		b.Flight.Whole = max(b.Flight.Whole, whole)
 	}
 	if b.Flight.Several() {
@@ -222,7 +225,8 @@ func (w *window) save(sent, whole int) error {
 // saveOut saves a record whose mark includes that many units of the task. The caller holds mu.
 func (s *Server) saveOut(t *task, r record, out int) error {
 	if out > t.out {
-		if r.Mark = t.unit.markAt(out); s.labels.NoPaper {
+		r.Mark = t.unit.markAt(out)
+		if s.labels.NoPaper {
 			r.NoPaper = t.unit.Attempt
 		}
 	}

@@ -132,8 +132,11 @@ func (m *monitor) watchOthers(ctx context.Context) error {
 		if o := other.end(ctx, now); o.End != device.Open && ctx.Err() == nil {
 			m.remote.OtherEnded(other.remote.Job.Attempt, o)
 			m.others, m.changed = slices.Delete(m.others, i, i+1), time.Now()
-		} else if i++; lively && now != nil && now.state == processing {
-			break
+		} else {
+			i++
+			if lively && now != nil && now.state == processing {
+				break
+			}
 		}
 	}
 	if lively && len(m.remote.Others) > 0 {

@@ -108,7 +108,8 @@ func (f finder) describe(ctx context.Context, path string) (found Found, err err
 		URI: p.address.printerURI(), Pinned: f.at.Pin != nil, State: c.state(),
 		Model: c.text("printer-make-and-model"), DeviceID: c.text("printer-device-id"), Media: c.text("media-default"),
 	}
-	if found.State.Class, found.State.About = p.class(c), p.describe(c); found.Pinned {
+	found.State.Class, found.State.About = p.class(c), p.describe(c)
+	if found.Pinned {
 		found.URI = uri.With(found.URI, "pin", hex.EncodeToString(f.at.Pin))
 	}
 	own := c.text("printer-uri-supported") // PAPPL does not list the operation, but names its queues so

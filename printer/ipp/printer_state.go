@@ -78,7 +78,8 @@ func (m *monitor) checkPrinter(ctx context.Context) error {
 		return ctx.Err() // the printer has just answered for the job: ask again at the next poll
 	}
 	t := troubleOf(g)
-	if m.hasError = t.Reason != ""; m.capabilities.works(g) && !m.halted(ctx) {
+	m.hasError = t.Reason != ""
+	if m.capabilities.works(g) && !m.halted(ctx) {
 		t = device.Trouble{}
 	}
 	if fault := m.printer.reasons.overdue(m.changed); t.Reason == "" && fault != "" {

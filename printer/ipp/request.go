@@ -17,7 +17,8 @@ type request struct {
 func (q request) encode(c *client) ([]byte, error) {
 	m := goipp.NewRequest(*c.version, q.op, c.requestID.Add(1)&(1<<31-1))
 	// RFC 8011 §4.1.4 requires charset and language first, in this order, and then the target.
-	if m.Operation = charsetAndLanguage(); q.op != goipp.OpCupsGetPrinters { // which has none
+	m.Operation = charsetAndLanguage()
+	if q.op != goipp.OpCupsGetPrinters { // which has none
 		m.Operation.Add(goipp.MakeAttr("printer-uri", goipp.TagURI, goipp.String(c.address.printerURI())))
 	}
 	m.Operation = append(m.Operation, q.operation...)

@@ -85,7 +85,8 @@ func (r *crlfReader) lacksLF() (bool, error) {
 		if err == nil && next[0] != '\n' {
 			next, err = r.text.Peek(lookAhead)
 		}
-		if r.lineEnd = '\r'; bytes.Contains(next, []byte("\n")) {
+		r.lineEnd = '\r'
+		if bytes.Contains(next, []byte("\n")) {
 			r.lineEnd = '\n'
 		}
 	}

@@ -89,7 +89,8 @@ func (a *Address) option(name, value string) (err error) {
 			return fmt.Errorf("pin must be a SHA-256 of 64 hex digits, got %s", value)
 		}
 	case "ca":
-		if a.CA = value; value == "" {
+		a.CA = value
+		if value == "" {
 			return errors.New("ca must name a file")
 		}
 	case "class":

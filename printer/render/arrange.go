@@ -62,7 +62,8 @@ func (s Sheet) arrange(pages []content) arrangement {
 // frame returns the size of the sheet in dots, and the margins of a Brother QL. There, the size is rounded so that opposite margins
 // are equal, and the printable area stays in place when the side is turned.
 func (s Sheet) frame() (sheet, margin image.Point) {
-	if sheet = image.Pt(s.dots(s.Width), s.dots(s.Height)); s.QL == "" {
+	sheet = image.Pt(s.dots(s.Width), s.dots(s.Height))
+	if s.QL == "" {
 		return sheet, margin
 	}
 	area := ql.Parse(s.QL).Roll.Area(sheet)
@@ -169,7 +170,8 @@ func (s Sheet) place(c content, cell, paper image.Rectangle, across bool) place 
 	case s.Scaling == "fill":
 		p.scale = max(byWidth, byHeight)
 	case s.keepsSize(c, across):
-		if p.scale = s.actual(); !c.cropped {
+		p.scale = s.actual()
+		if !c.cropped {
 			cell = paper
 		}
 	}

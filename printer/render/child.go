@@ -62,7 +62,8 @@ func start(life context.Context, command []string) (*child, error) {
 
 // count notes that the child has worked on a document.
 func (c *child) count() {
-	if c.pages++; c.unused() {
+	c.pages++
+	if c.unused() {
 		c.firstUse = time.Now()
 	}
 }

@@ -85,7 +85,8 @@ func (r *Renderer) ask(ctx context.Context, d *Document, q request, w io.Writer)
 		// A child keeps the memory that earlier documents took, so only a new one can tell that a page is too large.
 		first := err
 		out.rewind()
-		if a, err = r.askOne(ctx, d, q, out, true); !out.caughtUp() {
+		a, err = r.askOne(ctx, d, q, out, true)
+		if !out.caughtUp() {
 			err = cmp.Or(ctx.Err(), first)
 		}
 	}

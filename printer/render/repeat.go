@@ -32,7 +32,8 @@ func (d *pdf) repeatWithLayers(indexes []int) (repeated *pdf, err error) {
 	if err = d.save(d.document, &f); err != nil || !f.layers {
 		return nil, err
 	}
-	if err = failure.TooLarge; !f.tooLarge {
+	err = failure.TooLarge
+	if !f.tooLarge {
 		repeated, err = d.withNewTree(readSaved(f.saved.Bytes()), indexes)
 	}
 	if !f.off {
@@ -149,7 +150,8 @@ func (s *savedPDF) paths(number int, above [][]byte) (paths [][][]byte) {
 func (s *savedPDF) addPath(parent int, path [][]byte) {
 	for i, node := range path {
 		number, kid := s.size, ""
-		if s.size++; i+1 < len(path) {
+		s.size++
+		if i+1 < len(path) {
 			kid = fmt.Sprintf("/Count 1/Kids[%d 0 R]", s.size)
 		}
 		s.put(number, fmt.Sprintf("%s/Parent %d 0 R%s>>", node, parent, kid))

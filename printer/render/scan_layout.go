@@ -54,7 +54,8 @@ func (d directory) config() (image.Config, error) {
 			return image.Config{}, err
 		}
 		config, err := plane.config()
-		if config.ColorModel = color.RGBAModel; d.first(bitsTag) > 8 {
+		config.ColorModel = color.RGBAModel
+		if d.first(bitsTag) > 8 {
 			config.ColorModel = color.RGBA64Model // for the memory that its planes take
 		}
 		return config, err

@@ -79,7 +79,8 @@ func (c *valueCounter) count(b byte) error {
 		}
 	}
 	opens := b == '[' || b == '{'
-	if c.quoted, c.between = b == '"', opens || b == ','; opens {
+	c.quoted, c.between = b == '"', opens || b == ','
+	if opens {
 		c.open = append(c.open, 0)
 	}
 	switch {

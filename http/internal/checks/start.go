@@ -41,7 +41,8 @@ func (h *Handler) start(w *call.Response, r *nethttp.Request) error {
 	if err != nil {
 		return err
 	}
-	if w.At = answer.Position; answer.Repeated {
+	w.At = answer.Position
+	if answer.Repeated {
 		w.Header().Set(api.HeaderRepeated, "true")
 	}
 	job, err := h.node.Job(answer.Job)

@@ -135,7 +135,8 @@ func (r *Reader) Backward(from, to uint64) iter.Seq[queue.Line] {
 					return
 				}
 			}
-			if end = start; len(lines) == 0 {
+			end = start
+			if len(lines) == 0 {
 				end = r.beforeGap(start)
 			}
 		}

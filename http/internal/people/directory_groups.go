@@ -40,7 +40,8 @@ func (h *Handler) directoryGroups(w *call.Response, r *nethttp.Request) error {
 	for _, g := range groups {
 		list.Groups = append(list.Groups, api.DirectoryGroup(g))
 	}
-	if list.More = more; len(missing) > 0 {
+	list.More = more
+	if len(missing) > 0 {
 		list.Warning = warningAbout(missing[0])
 	}
 	return w.JSON(nethttp.StatusOK, list)

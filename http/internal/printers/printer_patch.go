@@ -60,7 +60,8 @@ func (h *Handler) patchPrinter(w *call.Response, r *nethttp.Request) error {
 		if errors.Is(err, queue.ErrCondition) && merges < maxMerges {
 			continue // patchTarget sees the change, and whether the client's condition still holds
 		}
-		if w.At = answer.Position; err != nil {
+		w.At = answer.Position
+		if err != nil {
 			return err
 		}
 		return h.showPrinter(w, r)

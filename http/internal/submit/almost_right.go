@@ -97,7 +97,8 @@ func (h *Handler) openBody(w *call.Response, r *nethttp.Request, t *submission) 
 		}
 		// A proxy may have decoded the body and left the header. An IPP server such as CUPS decodes a gzip file itself.
 		spools := len(t.to.Devices) > 0 && !slices.ContainsFunc(t.to.Devices, func(d intake.Device) bool { return !d.Spools })
-		if body = buffered; spools || !bytes.Equal(magic, []byte("\x1f\x8b")) {
+		body = buffered
+		if spools || !bytes.Equal(magic, []byte("\x1f\x8b")) {
 			return body, nil
 		}
 	case "deflate", "br", "zstd", "compress":

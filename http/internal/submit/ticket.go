@@ -90,7 +90,8 @@ func (t *submission) set(name, value string) (err error) {
 		if strings.EqualFold(value, ticket.Raw) {
 			return t.Set(ticket.Raw, "")
 		}
-		if t.Declared = value; formatOf(value) == "" && document.Canonical(value) != document.OctetStream {
+		t.Declared = value
+		if formatOf(value) == "" && document.Canonical(value) != document.OctetStream {
 			err = call.Invalid("format must be a media type such as application/pdf, got %q", value)
 		}
 	case "copies":

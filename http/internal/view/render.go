@@ -50,7 +50,8 @@ func JobOf(s *node.JobStatus) api.Job {
 	if j.Ttl > 0 {
 		job.TTL = time.Duration(j.Ttl).String()
 	}
-	if job.ReleaseBy = queue.Expires(j); j.Released > 0 && j.ReleaseBy == 0 {
+	job.ReleaseBy = queue.Expires(j)
+	if j.Released > 0 && j.ReleaseBy == 0 {
 		job.Released = TimeOf(j.Released)
 	}
 	if j.HoldUntil != 0 {
@@ -230,7 +231,8 @@ func deviceOf(d *queue.Device) api.Device {
 	if len(d.Ahead) > 0 {
 		first := d.Ahead[0]
 		device.Job, device.Attempt, device.Remote, device.Following = first.Job, first.Attempt, first.Remote, JobsAt(d)[1:]
-		if device.Printed, device.Announced = 0, 0; first.Remote == "" {
+		device.Printed, device.Announced = 0, 0
+		if first.Remote == "" {
 			device.Announced = 1
 		}
 	}

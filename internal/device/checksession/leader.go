@@ -61,7 +61,8 @@ func (l *Leader) Run(claim context.Context, job uint64, p check.Printer) (err er
 	if err != nil && ctx.Err() != nil {
 		err = context.Cause(ctx)
 	}
-	if result.Ended = true; err != nil && claim.Err() != nil {
+	result.Ended = true
+	if err != nil && claim.Err() != nil {
 		result.Failure = "the check was interrupted"
 	} else if err != nil {
 		result.Failure = err.Error()

@@ -78,7 +78,8 @@ func (s *session) add(step api.CheckStep) bool {
 		return false
 	}
 	step.Number = len(s.steps) + 1
-	if s.steps = append(s.steps, step); step.Question != "" {
+	s.steps = append(s.steps, step)
+	if step.Question != "" {
 		s.open = step.Number
 	}
 	s.announce()

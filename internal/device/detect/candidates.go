@@ -164,7 +164,8 @@ func (s *survey) describePages(c *candidate, status string) {
 
 func (s *survey) describeSheets(c *candidate) {
 	l := language.Named(c.languages[0])
-	if c.dpi = l.DPI; s.color && encode.Color(l.Format) {
+	c.dpi = l.DPI
+	if s.color && encode.Color(l.Format) {
 		c.option("color", "on")
 	}
 	if c.media = cmp.Or(s.media, s.loaded); c.media == "" {

@@ -27,7 +27,8 @@ func (a answer) forVersion(version uint32) answer {
 	d.Device = olderURI(d.Device, version)
 	for i := range d.Candidates {
 		c := &d.Candidates[i]
-		if c.Device = olderURI(c.Device, version); version < queue.PaperVersion {
+		c.Device = olderURI(c.Device, version)
+		if version < queue.PaperVersion {
 			c.Note = notes.Replace(c.Note)
 		}
 	}
@@ -44,7 +45,8 @@ func preferIPP(d *api.Detection) {
 }
 
 func olderURI(device string, version uint32) string {
-	if device = uri.Without(device, "rewrite"); version >= queue.PaperVersion {
+	device = uri.Without(device, "rewrite")
+	if version >= queue.PaperVersion {
 		return device
 	}
 	switch device = uri.Without(device, "jpeg", "streams"); {

@@ -51,7 +51,8 @@ func (l *lastPrint) command(c string, end int64) {
 }
 
 func (l *lastPrint) printed(end int64) {
-	if l.end, l.buffered = end, false; l.shared {
+	l.end, l.buffered = end, false
+	if l.shared {
 		l.end = 0
 	}
 }

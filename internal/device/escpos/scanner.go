@@ -177,7 +177,8 @@ func (s *Scanner) Finish() (rest []byte, torn bool) {
 	if string(s.pending) == "\x1b=" { // 0 would make the printer ignore all further data
 		rest[0] = 1
 	}
-	if _, _ = s.Write(rest); s.inked {
+	_, _ = s.Write(rest)
+	if s.inked {
 		return append(rest, "\n"+Cut...), true // a printer cuts only at the beginning of a line
 	}
 	return rest, false

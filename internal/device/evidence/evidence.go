@@ -91,7 +91,8 @@ func countOf(f Facts) *count {
 	case f.Labels && per == 1 && f.Announced > f.Base+1 && f.Version >= 13:
 		c.singles, c.due, c.units = true, uint64(f.Announced-f.Base), f.Base+uint32(c.rise)
 	case f.Labels:
-		if c.due = per; c.rise > 0 {
+		c.due = per
+		if c.rise > 0 {
 			c.units = f.Announced
 		}
 	case per == 0:

@@ -108,7 +108,8 @@ func (s *Scanner) obey(name string, pages []Page) []Page {
 
 // ask takes the arguments of ESC i z.
 func (s *Scanner) ask(args []byte) {
-	if s.asked, s.Named, s.open = s.Loaded, true, true; args[0]&checkWidth != 0 {
+	s.asked, s.Named, s.open = s.Loaded, true, true
+	if args[0]&checkWidth != 0 {
 		s.asked.Width = int(args[2])
 	}
 	if kind := args[0]&checkKind != 0; kind && args[1] == tape {

@@ -50,7 +50,8 @@ func Apply(device, name, speaks string) (_ string, notes []string) {
 			if key, _, _ := strings.Cut(option, "="); uri.Has(device, key) && !r.firm {
 				continue
 			}
-			if device = uri.WithAll(device, option); i == 0 && r.note != "" {
+			device = uri.WithAll(device, option)
+			if i == 0 && r.note != "" {
 				notes = append(notes, r.note)
 			}
 		}

@@ -85,7 +85,8 @@ func decode(name []byte, charset int) string {
 func decodeRoman8(name []byte) string {
 	upper, text := []rune(roman8), make([]rune, len(name))
 	for i, b := range name {
-		if text[i] = rune(b); b >= 0xa0 {
+		text[i] = rune(b)
+		if b >= 0xa0 {
 			text[i] = upper[b-0xa0]
 		}
 	}

@@ -105,7 +105,8 @@ func (id *Identity) readPrinter(c *gosnmp.GoSNMP) {
 		}
 	}
 	colorants, err := get[int](c, markerProcessColorants)
-	if id.Color = colorants >= 3; err != nil {
+	id.Color = colorants >= 3
+	if err != nil {
 		return
 	}
 	rows, _ = walk(c, []string{inputLength, inputWidth}, ".1", maxInputs)

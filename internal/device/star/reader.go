@@ -22,7 +22,8 @@ func Read(from io.Reader, take func(escpos.Answer) bool) error {
 		recent = append(recent[max(0, len(recent)-maxBlock):], b)
 		var a escpos.Answer
 		if reply := recent[max(0, len(recent)-8):]; len(reply) == 8 && string(reply[:3]) == endCounter && reply[3] <= 1 && b == 0 {
-			if a.Kind = escpos.InOrder; reply[3] == 1 {
+			a.Kind = escpos.InOrder
+			if reply[3] == 1 {
 				a = escpos.Answer{Kind: escpos.Processed, ID: string(reply[4:6]), Byte: reply[6]}
 			}
 			// There is no power-on notice, but the counter starts again from zero.
@@ -37,7 +38,8 @@ func Read(from io.Reader, take func(escpos.Answer) bool) error {
 		} else {
 			continue
 		}
-		if recent = nil; !take(a) {
+		recent = nil
+		if !take(a) {
 			return nil
 		}
 	}

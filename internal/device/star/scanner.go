@@ -75,7 +75,8 @@ func (s *Scanner) extend(c string) {
 	case len(c) < f.size, !strings.HasSuffix(c[f.size:], f.end):
 		s.pending = c
 	default:
-		if s.pending, s.skip = "", f.dataSize(c); f.image {
+		s.pending, s.skip = "", f.dataSize(c)
+		if f.image {
 			s.content("", true)
 		}
 		s.longest = max(s.longest, int64(len(c))+s.skip)
@@ -108,7 +109,8 @@ func (s *Scanner) obey(c string) {
 }
 
 func (s *Scanner) endPage(cuts bool) {
-	if s.buffered, s.inLine = false, false; cuts {
+	s.buffered, s.inLine = false, false
+	if cuts {
 		s.cuts, s.inked = s.Receipts(), false
 	}
 }

@@ -176,7 +176,8 @@ func (c *Conn) startWrite(p []byte) (int, error) {
 	} else if c.err != nil || len(p) == 0 {
 		return 0, c.err
 	}
-	if c.writing = min(len(p), blockSize); c.byteTime > 0 {
+	c.writing = min(len(p), blockSize)
+	if c.byteTime > 0 {
 		c.writing = min(len(p), serialBlockSize)
 	}
 	block, done := bytes.Clone(p[:c.writing]), make(chan struct{})

@@ -61,7 +61,8 @@ func (s *Shared) Connect(ctx context.Context, read bool) (*Conn, error) {
 func (s *Shared) Reserve(on bool) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if s.reserved = on; !on && s.kept != nil {
+	s.reserved = on
+	if !on && s.kept != nil {
 		go s.kept.Close() // a driver may hang here, and Connect waits for a busy port
 		s.kept = nil
 	}

@@ -121,7 +121,8 @@ func (s *session) similarGroup(name string) (near string) {
 	least := max(2, len(cn)/4) + 1
 	for _, g := range candidates {
 		if d := typed.Distance(cn, directory.Fold(namesOf(g)[0])); d < least {
-			if near, least = namesOf(g)[0], d; strings.Contains(name, "=") {
+			near, least = namesOf(g)[0], d
+			if strings.Contains(name, "=") {
 				near = g.DN
 			}
 		}

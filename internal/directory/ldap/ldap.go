@@ -158,7 +158,8 @@ func (d *Directory) ask(ctx context.Context, question func(*session) error) erro
 		if errors.Is(err, errRefused) { // the fault may be this server's, so the attempt after the pause goes to the next
 			d.first.Store(int32((i + 1) % n))
 		}
-		if err = fmt.Errorf("%s: %w", d.servers[i].url, err); failures != nil {
+		err = fmt.Errorf("%s: %w", d.servers[i].url, err)
+		if failures != nil {
 			err = fmt.Errorf("%w; %w", failures, err)
 		}
 		failures = err

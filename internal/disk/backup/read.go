@@ -68,7 +68,8 @@ func Open(file io.Reader, identities []age.Identity) (*Reader, error) {
 func (r *Reader) decrypt(identities []age.Identity) error {
 	buffered := bufio.NewReader(r.file)
 	start, _ := buffered.Peek(len(armor.Header))
-	switch r.r = buffered; {
+	r.r = buffered
+	switch {
 	case string(start) == armor.Header:
 		r.r = armor.NewReader(buffered)
 	case !bytes.HasPrefix(start, []byte("age-encryption.org/")):

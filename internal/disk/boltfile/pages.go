@@ -156,7 +156,8 @@ func elements(page []byte) (list []element, ok bool) {
 		if key == 0 || offset+key+value > uint64(len(raw)) || e.bucket && value < headerBytes {
 			return nil, false
 		}
-		if e.key, e.value = raw[offset:][:key], raw[offset+key:][:value]; e.bucket {
+		e.key, e.value = raw[offset:][:key], raw[offset+key:][:value]
+		if e.bucket {
 			e.child = binary.NativeEndian.Uint64(e.value)
 		}
 	}

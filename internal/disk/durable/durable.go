@@ -22,7 +22,8 @@ func SyncDir(path string) error {
 // SyncName makes the path of a new file durable, including any new directories in it. It skips directories that cannot be synced.
 func SyncName(path string) {
 	for dir := filepath.Dir(path); dir != path; path, dir = dir, filepath.Dir(dir) {
-		if _ = syncDir(dir); runtime.GOOS == "windows" { // which includes the parents
+		_ = syncDir(dir)
+		if runtime.GOOS == "windows" { // which includes the parents
 			return
 		}
 	}

@@ -65,7 +65,8 @@ func Await(ctx context.Context, err error, retry func() error) error {
 		if wait.Sleep(ctx, time.Second-time.Since(tried)) != nil {
 			break
 		}
-		if err = nil; check != nil {
+		err = nil
+		if check != nil {
 			err = check(ctx)
 		}
 		if err == nil {

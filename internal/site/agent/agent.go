@@ -71,7 +71,8 @@ func (o Options) policy() (_ *reach.Policy, err error) {
 	if r.Private, err = filepath.Abs(o.Dir); err != nil {
 		return nil, err
 	}
-	if r.Agent = true; len(r.Nets) == 0 {
+	r.Agent = true
+	if len(r.Nets) == 0 {
 		r.Nets = DefaultNets()
 	}
 	if len(r.Paths) == 0 {

@@ -85,7 +85,8 @@ func (e *enrolment) learn(r tunnel.Roster) bool {
 		return false
 	}
 	news := !r.Same(e.Roster)
-	if e.Roster = r; len(r.Authority) == len(e.Authority) {
+	e.Roster = r
+	if len(r.Authority) == len(e.Authority) {
 		e.Authority = r.Authority
 	}
 	return news

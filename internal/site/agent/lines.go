@@ -75,7 +75,8 @@ func (a *Agent) keepLine(ctx context.Context, member uint64, handler http.Handle
 			a.note(ctx, member, nil)
 			line.Serve(ctx, handler, a.logger)
 			back = a.lineBack()
-			if err, direct, turn = errEnded, own, -1; time.Since(began) >= steady {
+			err, direct, turn = errEnded, own, -1
+			if time.Since(began) >= steady {
 				failures = -1
 			}
 		case errors.As(err, new(tunnel.Refusal)) && a.Status().Connected == 0: // else it may only be that member's version

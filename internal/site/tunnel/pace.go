@@ -62,7 +62,8 @@ func (p *pacer) RoundTrip(r *http.Request) (*http.Response, error) {
 func (p *pacer) answered(before int64, took time.Duration) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	if p.arrived = max(p.arrived, before); p.roundTrip == 0 || took < p.roundTrip {
+	p.arrived = max(p.arrived, before)
+	if p.roundTrip == 0 || took < p.roundTrip {
 		p.roundTrip = took
 	}
 }

@@ -166,7 +166,8 @@ func (p *Place) setState(to state) {
 	if p.state == waiting {
 		p.line.waiting--
 	}
-	if p.state = to; to == waiting {
+	p.state = to
+	if to == waiting {
 		p.line.waiting++
 	}
 	if to != carried {

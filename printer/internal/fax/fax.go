@@ -108,7 +108,8 @@ func (d *decoder) row(row, above []byte) bool {
 // bit returns 0 after the end of the data.
 func (d *decoder) bit() int {
 	i, shift := d.at/8, 7-d.at%8
-	if d.at++; i >= len(d.data) {
+	d.at++
+	if i >= len(d.data) {
 		return 0
 	}
 	if d.LowBitFirst {

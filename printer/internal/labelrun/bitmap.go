@@ -40,7 +40,8 @@ func readBitmap(c command) *bitmap {
 		if text[at] != ':' {
 			spelled = part{from: c.at + int64(at), size: int64(n)}
 		}
-		if at += n; y%perBand == 0 { // a band cannot begin with a repetition
+		at += n
+		if y%perBand == 0 { // a band cannot begin with a repetition
 			b.fields = append(b.fields, bandStart(y, min(perBand, rows-y), width), spelled, part{from: c.at + int64(at)})
 		} else {
 			b.fields[len(b.fields)-1].size += int64(n)

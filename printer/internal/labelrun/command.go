@@ -39,7 +39,8 @@ func eachCommand(doc io.Reader, visit func(command) bool) error {
 	scan.Split(splitCommands)
 	for c := (command{}); scan.Scan(); {
 		c = command{at: c.end(), text: scan.Bytes(), head: headOf(scan.Bytes())}
-		if c.name = strings.ToUpper(c.head[:min(3, len(c.head))]); !visit(c) {
+		c.name = strings.ToUpper(c.head[:min(3, len(c.head))])
+		if !visit(c) {
 			break
 		}
 	}

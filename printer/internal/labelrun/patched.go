@@ -24,7 +24,8 @@ type patched struct {
 // replace replaces a section of the source. Calls must be in the order of the document.
 func (d *patched) replace(from, to int64, with ...part) {
 	for _, p := range append([]part{{from: d.copied, size: from - d.copied}}, with...) {
-		if p.at = d.size; p.size > 0 {
+		p.at = d.size
+		if p.size > 0 {
 			d.parts, d.size = append(d.parts, p), d.size+p.size
 		}
 	}
@@ -40,7 +41,8 @@ func (d *patched) ReadAt(buffer []byte, off int64) (n int, err error) {
 		}
 		want := int(min(p.size-skip, int64(len(buffer)-n)))
 		got, err := source.ReadAt(buffer[n:n+want], p.from+skip)
-		if n += got; got < want {
+		n += got
+		if got < want {
 			return n, err
 		} else if n == len(buffer) {
 			return n, nil

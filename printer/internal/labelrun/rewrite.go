@@ -102,7 +102,8 @@ func (r *rewriter) store(c command) bool {
 
 func (r *rewriter) endFormat(end command) bool {
 	shape, b := string(r.shape), r.bitmap
-	switch r.shape = nil; {
+	r.shape = nil
+	switch {
 	case shape == "":
 		return false
 	case b != nil && b.drawn:

@@ -91,7 +91,8 @@ func (c *carriage) endRow(end string) {
 	s, columns := c.summary, c.row.flush(c.put)
 	c.put(end, Style{})
 	c.open = false
-	if c.rows++; columns > 0 {
+	c.rows++
+	if columns > 0 {
 		s.widths[min(columns, maxColumns+1)]++
 		s.Columns, s.Rows, s.Paged = max(s.Columns, columns), max(s.Rows, c.rows), s.Paged || c.fed && c.printed
 		c.printed, c.fed = true, false

@@ -50,7 +50,8 @@ func next(text string) (char string, columns int) {
 func walk(pass string, visit func(char string, at, columns int)) {
 	for at := 0; pass != ""; {
 		char, columns := next(pass)
-		switch pass = pass[len(char):]; {
+		pass = pass[len(char):]
+		switch {
 		case char == "\b":
 			at = max(at-1, 0)
 			continue
@@ -58,7 +59,8 @@ func walk(pass string, visit func(char string, at, columns int)) {
 			columns = tabWidth - at%tabWidth
 		}
 		visit(char, at, columns)
-		if at += columns; columns == 2 && char != "\t" && strings.HasPrefix(pass, "\b") && !strings.HasPrefix(pass, "\b\b") {
+		at += columns
+		if columns == 2 && char != "\t" && strings.HasPrefix(pass, "\b") && !strings.HasPrefix(pass, "\b\b") {
 			at-- // one backspace goes back over a wide character, as two do
 		}
 	}

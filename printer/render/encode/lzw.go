@@ -52,7 +52,8 @@ func (z *lzw) add(out, data []byte) []byte {
 func (z *lzw) end(out []byte) []byte {
 	out = z.put(out, z.prefix)
 	z.next++ // the decoder counts a new string after every code
-	if out = z.put(out, lzwEnd); z.n > 0 {
+	out = z.put(out, lzwEnd)
+	if z.n > 0 {
 		out = append(out, byte(z.pending<<(8-z.n)))
 	}
 	return out

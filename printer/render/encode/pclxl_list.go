@@ -106,7 +106,8 @@ func (l pclXL) paint(w io.Writer, items []display.Item, numbers glyphNumbers) {
 			x = rule.change(x, scratch.flag(xlFillMode, it.EvenOdd).do(xlSetFillMode)).trace(it.Path).do(xlPaintPath)
 		}
 		_, _ = w.Write(x)
-		if x = x[:0]; it.Image != nil {
+		x = x[:0]
+		if it.Image != nil {
 			l.image(w, l.samplesOf(it.Image))
 			ink = "" // the image has set the color space
 		}
@@ -153,7 +154,8 @@ func (x xlStream) clip(c display.Clip, sheet image.Rectangle) xlStream {
 	if c.Path != nil && !slices.ContainsFunc(*c.Path, outside) {
 		return x.trace(*c.Path).byte(xlClipRegion, interior).do(xlSetClipReplace)
 	}
-	if x = x.box(c.Box.Intersect(sheet)).byte(xlClipRegion, interior).do(xlSetClipRectangle); c.Path != nil {
+	x = x.box(c.Box.Intersect(sheet)).byte(xlClipRegion, interior).do(xlSetClipRectangle)
+	if c.Path != nil {
 		x = x.trace(*c.Path).byte(xlClipRegion, interior).do(xlSetClipIntersect)
 	}
 	return x

@@ -48,7 +48,8 @@ func (m *samples) reduce(color bool) {
 			}
 		}
 	}
-	if m.bits = 8; m.Size.X == 1 { // GhostPCL loses the black of such an image in one bit
+	m.bits = 8
+	if m.Size.X == 1 { // GhostPCL loses the black of such an image in one bit
 		return
 	}
 	for y := range m.Size.Y {
@@ -130,7 +131,8 @@ func lowBits(eight uint64) byte { return byte(eight & ones * 0x0102040810204080 
 
 // upright returns the corner of Box where the first pixel lies, and the size of Box along the image's own lines and columns.
 func (m *samples) upright() (corner, size image.Point) {
-	if size = m.Box.Size(); m.Turns%2 == 1 {
+	size = m.Box.Size()
+	if m.Turns%2 == 1 {
 		size = image.Pt(size.Y, size.X)
 	}
 	return display.Box(m.Box)[m.Turns].Point, size

@@ -33,7 +33,8 @@ func (d *Document) divide(mayBreak bool) bool {
 			}
 			p.rows++
 		}
-		if offset = next; feed && next < len(d.text) {
+		offset = next
+		if feed && next < len(d.text) {
 			d.pages = append(d.pages, page{offset: next})
 			p = &d.pages[len(d.pages)-1]
 		}

@@ -36,7 +36,8 @@ func (l *List) readCUPS(file, text string) {
 				Place: Place{file, i + 1, strings.TrimSpace(strings.TrimSuffix(value, ">"))},
 				Cells: map[string]string{"info": "", "location": ""}, isClass: strings.HasSuffix(name, "class"),
 			}}
-			if l.Rows = append(l.Rows, q.Row); strings.HasPrefix(name, "<default") {
+			l.Rows = append(l.Rows, q.Row)
+			if strings.HasPrefix(name, "<default") {
 				q.Cells[defaultColumn] = "yes"
 			}
 		case "</printer>", "</defaultprinter>", "</class>", "</defaultclass>":
@@ -57,7 +58,8 @@ func (l *List) readCUPS(file, text string) {
 // comment unless it follows a backslash.
 func directive(line string) (name, value string) {
 	if before, after, found := strings.Cut(line, "#"); found {
-		if line = before; strings.HasSuffix(before, `\`) {
+		line = before
+		if strings.HasSuffix(before, `\`) {
 			line = before[:len(before)-1] + "#" + after
 		}
 	}
@@ -195,7 +197,8 @@ func (l *List) resolveClass(class *Row, queues map[string]*Row) {
 			uris, seen[endpoint(uri)] = append(uris, uri), true
 		}
 	}
-	if class.Cells[deviceColumn] = strings.Join(uris, " "); len(uris) == 0 {
+	class.Cells[deviceColumn] = strings.Join(uris, " ")
+	if len(uris) == 0 {
 		l.refuse(class, "the class has no members")
 	}
 }

@@ -137,7 +137,8 @@ func withCounterOf(found, device string) string {
 	if uri.Get(found, "count") != "on" {
 		return device
 	}
-	if device = uri.WithAll(device, "status=zpl", "count=on"); uri.Get(found, "rewrite") == "on" {
+	device = uri.WithAll(device, "status=zpl", "count=on")
+	if uri.Get(found, "rewrite") == "on" {
 		return uri.With(device, "rewrite", "on")
 	}
 	return device

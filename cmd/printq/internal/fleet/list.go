@@ -103,7 +103,8 @@ func (l *List) decode(file string, saved []byte) string {
 	var text []byte
 	number, warned := 0, false
 	for line := range bytes.Lines(typed.Text(saved)) {
-		if number++; !utf8.Valid(line) {
+		number++
+		if !utf8.Valid(line) {
 			line, _ = charmap.Windows1252.NewDecoder().Bytes(line) // cannot fail: it replaces what is undefined
 			if !warned {
 				l.warn(Place{File: file, Line: number}, "this is not UTF-8, and was read as Windows-1252: if letters look wrong, save the file as UTF-8")

@@ -43,7 +43,8 @@ func Find(ctx context.Context, servers string, ca []byte, timeout time.Duration)
 	if err != nil {
 		return nil, err
 	}
-	if s.CA = ca; ca == nil {
+	s.CA = ca
+	if ca == nil {
 		s.Identity = knownAuthority(s.Servers)
 	}
 	m := &Members{Servers: s.Servers, left: timeout}
@@ -161,7 +162,8 @@ func usable(session string, resp *http.Response) error {
 
 // skip gives up on the next member, and records why.
 func (m *Members) skip(err error) {
-	if m.next++; m.failure == nil || weight(err) > weight(m.failure) {
+	m.next++
+	if m.failure == nil || weight(err) > weight(m.failure) {
 		m.failure = err
 	}
 }

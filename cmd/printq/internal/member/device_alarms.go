@@ -33,7 +33,8 @@ func (c *deviceAlarmCache) get(printers func() ([]node.PrinterStatus, error), ch
 	if err != nil {
 		return nil
 	}
-	if c.alarms = deviceAlarms(all, check); len(all) > fewPrinters {
+	c.alarms = deviceAlarms(all, check)
+	if len(all) > fewPrinters {
 		c.until = time.Now().Add(time.Duration(len(all)) * keepPerPrinter)
 	}
 	return c.alarms

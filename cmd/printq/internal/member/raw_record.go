@@ -129,7 +129,8 @@ func (r *rawRecord) begin(name string, sent time.Time) (done func(error)) {
 	return func(err error) {
 		r.mu.Lock()
 		defer r.mu.Unlock()
-		if s.open--; errors.Is(err, ration.ErrCanceled) { // the sender has to know, but not to send it again
+		s.open--
+		if errors.Is(err, ration.ErrCanceled) { // the sender has to know, but not to send it again
 			s = r.sender(name + " (canceled)")
 		}
 		if err != nil {
@@ -252,8 +253,11 @@ func (r *rawRecord) run(ctx context.Context) {
 		}
 		if failing = err != nil; failing {
 			written, synced = unknown, unknown
-		} else if written = text; sync {
-			synced = text
+		} else {
+			written = text
+			if sync {
+				synced = text
+			}
 		}
 	}
 	for save(true); ; {

@@ -41,7 +41,8 @@ func setFlags(n int, flags []*bool, next func() bool) bool {
 	if len(flags) == 0 {
 		return next()
 	}
-	if *flags[0] = true; n > 0 && !setFlags(n-1, flags[1:], next) {
+	*flags[0] = true
+	if n > 0 && !setFlags(n-1, flags[1:], next) {
 		return false
 	}
 	*flags[0] = false

@@ -80,7 +80,8 @@ func decode(attribute, text string) string {
 		}
 		return string(value)
 	}
-	if text = strings.TrimSpace(text); attribute == "unicodePwd" { // quoted, in UTF-16
+	text = strings.TrimSpace(text)
+	if attribute == "unicodePwd" { // quoted, in UTF-16
 		value, _ := binary.Append(nil, binary.LittleEndian, utf16.Encode([]rune(`"`+text+`"`)))
 		return string(value)
 	}

@@ -66,7 +66,8 @@ func (r *Reservation) Wait(ctx context.Context) error {
 	}
 	p := r.Pool
 	p.update(func() {
-		if r.ready = make(chan struct{}); p.ownerHolds(r) {
+		r.ready = make(chan struct{})
+		if p.ownerHolds(r) {
 			p.grant(r)
 		} else {
 			p.waiting = append(p.waiting, r)
@@ -143,7 +144,8 @@ func (p *Pool) grant(r *Reservation) {
 	reservedBytes.Add(r.Bytes)
 	p.granted++
 	p.owners[r.Owner]++
-	if r.held = true; r.ready != nil {
+	r.held = true
+	if r.ready != nil {
 		close(r.ready)
 	}
 }

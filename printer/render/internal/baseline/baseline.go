@@ -95,7 +95,8 @@ func (h *header) readSegments(file []byte) (scan []byte, ok bool) {
 			break
 		}
 		body := file[4:end]
-		switch file = file[end:]; {
+		file = file[end:]
+		switch {
 		case marker == sof0, marker == sof1, marker == sof2:
 			h.unusual, h.progressive = h.unusual || marker != sof0, marker == sof2
 			ok = h.components == nil && h.readFrame(body)

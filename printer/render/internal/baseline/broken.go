@@ -20,7 +20,8 @@ func BrokenTables(file []byte) bool {
 			break
 		}
 		b := file[4:end]
-		switch file = file[end:]; {
+		file = file[end:]
+		switch {
 		case marker <= sof2 && len(b) > 6:
 			frame, onlyDC = b[6:], marker == sof2
 		case marker == dqt:

@@ -190,7 +190,8 @@ func (s *skipper) skipPadding() bool {
 	for surplus := 0; ; s.fill() {
 		rest := s.data[s.at/8:]
 		surplus += len(rest) - bytes.Count(rest, []byte{0})
-		if s.at = uint(8 * len(s.data)); s.ended {
+		s.at = uint(8 * len(s.data))
+		if s.ended {
 			return surplus <= maxSurplus
 		}
 	}

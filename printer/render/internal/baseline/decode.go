@@ -18,7 +18,8 @@ func Gray(file []byte, size image.Point, components int, buffer []byte) *image.G
 	width, height := (size.X+15)&^15, (size.Y+15)&^15 // whole units
 	d := decoder{pix: slices.Grow(buffer[:0], width*height)[:width*height], stride: width, dc: h.tables[luma.dc], ac: h.tables[luma.ac]}
 	copy(d.quantizer[:], h.quantizers[luma.quantizer][1:])
-	if h.decoder = &d; !h.walk(scan, nil) {
+	h.decoder = &d
+	if !h.walk(scan, nil) {
 		return nil
 	}
 	return &image.Gray{Pix: d.pix, Stride: width, Rect: image.Rectangle{Max: size}}
@@ -66,7 +67,8 @@ func (d *decoder) readAC(coefficients *[64]int32, data []byte, at uint) (end uin
 		for range 2 { // a coefficient has at most 26 bits
 			c := d.ac.find(uint32(next >> 32))
 			size := c.symbol & 15
-			if at += uint(c.length + size); c.symbol == endOfBlock {
+			at += uint(c.length + size)
+			if c.symbol == endOfBlock {
 				return at, c.length != 0
 			}
 			next <<= c.length & 63

@@ -48,7 +48,8 @@ func (s *skipper) skipAC(b band, t *table, nonzero *uint64) bool {
 			return false
 		}
 		run, size := c.symbol>>4, c.symbol&15
-		if s.at += uint(c.length + size); size == 0 && c.symbol != sixteenZeros {
+		s.at += uint(c.length + size)
+		if size == 0 && c.symbol != sixteenZeros {
 			s.empty = 1<<run + int(s.peek()>>(32-run))
 			s.at += uint(run)
 			break

@@ -37,7 +37,8 @@ func newTable(b []byte) *table {
 				return nil
 			}
 			c := code{uint16(next), length, b[end]}
-			if t.codes = append(t.codes, c); length <= shortCode {
+			t.codes = append(t.codes, c)
+			if length <= shortCode {
 				for i := range 1 << (shortCode - length) {
 					t.short[next<<(shortCode-length)+i] = c
 				}
@@ -107,7 +108,8 @@ func (b *block) next(data []byte, at uint, dc, ac *table) bool {
 	c, k := code{}, 1
 	for at = b.from; k < 64; k += int(c.symbol>>4) + 1 {
 		c = ac.find(peek(data, at))
-		if at += uint(c.length + c.symbol&15); c.symbol == endOfBlock {
+		at += uint(c.length + c.symbol&15)
+		if c.symbol == endOfBlock {
 			break
 		}
 	}
@@ -153,7 +155,8 @@ func (h *header) walk(scan []byte, visit func(data []byte, row []block)) bool {
 				} else {
 					valid = last[i].next(padded, at, h.tables[c.dc], h.tables[c.ac])
 				}
-				if at = last[i].to; !valid || left() < 0 {
+				at = last[i].to
+				if !valid || left() < 0 {
 					return false
 				}
 				if i == 0 {
@@ -179,7 +182,8 @@ func (h *header) dropColor(scan []byte) (gray []byte, ok bool) {
 	put := func(value uint32, n uint) {
 		for pending, count = pending<<n|uint64(value)&(1<<n-1), count+n; count >= 8; count -= 8 {
 			b := byte(pending >> (count - 8))
-			if gray = append(gray, b); b == 0xff {
+			gray = append(gray, b)
+			if b == 0xff {
 				gray = append(gray, 0)
 			}
 		}
@@ -188,7 +192,8 @@ func (h *header) dropColor(scan []byte) (gray []byte, ok bool) {
 		for _, b := range row {
 			difference := b.dc - before
 			c := dc.codes[bits.Len(uint(max(difference, -difference)))]
-			if before = b.dc; difference < 0 {
+			before = b.dc
+			if difference < 0 {
 				difference--
 			}
 			put(uint32(c.bits), uint(c.length))

@@ -88,7 +88,8 @@ func (s *shortener) visitPath(o handle, toPage matrix) {
 func (s *shortener) transpose(o, path handle) {
 	var divide func(curve []point, times int) // PDFium will flatten it at the smaller scale
 	divide = func(curve []point, times int) {
-		if s.pieces++; times > 0 {
+		s.pieces++
+		if times > 0 {
 			first, second := halves(curve)
 			divide(first, times-1)
 			divide(second, times-1)
@@ -140,7 +141,8 @@ func (s *shortener) ownPen(o handle) *pen {
 func (s *shortener) shorten(path handle, m matrix, filled bool, p *pen) {
 	all := s.vertices(path, m)
 	bounds, reach := boundsOf(all), 0.0
-	if s.period = 0; p != nil {
+	s.period = 0
+	if p != nil {
 		s.period, reach = p.period, p.width/2*min(max(2, p.miterLimit), 10)*max(math.Hypot(m[0], m[2]), math.Hypot(m[1], m[3]))
 	}
 	s.inner, s.outer = s.beyond(0.1).grown(reach), s.beyond(0.2).grown(reach)
@@ -214,7 +216,8 @@ func (s *shortener) add(piece ...point) {
 		}
 	case s.simple(piece):
 		to := s.outer.clamp(piece[len(piece)-1])
-		if s.result = append(s.result, vertex{point: to}); s.period > 0 {
+		s.result = append(s.result, vertex{point: to})
+		if s.period > 0 {
 			s.lost += s.length(piece, 7) - s.length([]point{at, to}, 0)
 		}
 	case b.width()+b.height() < longest*s.paper.width():
@@ -228,7 +231,8 @@ func (s *shortener) add(piece ...point) {
 
 // length measures a line, or a curve that it halves so many times, in the space of the path.
 func (s *shortener) length(piece []point, times int) float64 {
-	if s.pieces++; len(piece) == 2 || times == 0 {
+	s.pieces++
+	if len(piece) == 2 || times == 0 {
 		return s.fromPage.apply(piece[0]).minus(s.fromPage.apply(piece[len(piece)-1])).length()
 	}
 	first, second := halves(piece)

@@ -87,7 +87,8 @@ func (c *glyphCache) glyph(s shape) *glyph {
 		g = c.render(text, s)
 	}
 	c.now.glyphs[s] = g
-	if c.now.bytes += glyphBytes; g != nil {
+	c.now.bytes += glyphBytes
+	if g != nil {
 		c.now.bytes += len(g.cover)
 	}
 	return g
@@ -208,7 +209,8 @@ func (c *glyphCache) isStencil(text handle, m matrix, size image.Point) bool {
 	defer bitmap.Free()
 	var most byte
 	for p := range slices.Chunk(bitmap.Image().(*image.RGBA).Pix, 4) {
-		if most = max(most, p[3]); p[3] != 0 && [3]byte(p) != [3]byte{red, green, blue} {
+		most = max(most, p[3])
+		if p[3] != 0 && [3]byte(p) != [3]byte{red, green, blue} {
 			return false
 		}
 	}

@@ -45,7 +45,8 @@ func (d *Document) inkColor(object, paint handle) (c inkColor) {
 	for i, ink := range inks[:min(n, len(inks))] {
 		c.named |= ink
 		if tint := d.peekFloat(tints + 4*handle(i)); tint > 0 {
-			if c.used |= ink; ink&blackPlate != 0 {
+			c.used |= ink
+			if ink&blackPlate != 0 {
 				c.black = min(tint, 1)
 			}
 		}

@@ -143,11 +143,13 @@ func (l *lister) overhang(o, kind handle, m matrix, area image.Rectangle) int {
 	case kind == textObject && l.fontOf(o).type3: // its size says nothing
 		return min(area.Dx(), area.Dy())
 	case kind == textObject:
-		if by = math.Abs(l.scalar("FPDFTextObj_GetFontSize", o)); l.textMode(o) != fillText {
+		by = math.Abs(l.scalar("FPDFTextObj_GetFontSize", o))
+		if l.textMode(o) != fillText {
 			by = max(by, l.scalar("FPDFPageObj_GetStrokeWidth", o))
 		}
 	case stroked:
-		if by = l.scalar("FPDFPageObj_GetStrokeWidth", o); l.vertexCount(l.pathOf(o)) > 2 {
+		by = l.scalar("FPDFPageObj_GetStrokeWidth", o)
+		if l.vertexCount(l.pathOf(o)) > 2 {
 			by *= max(1, l.miterLimit(o)/2)
 		}
 	}

@@ -74,7 +74,8 @@ func (l *lister) interleave() bool {
 	for rest, n := l.holes, 1; len(rest) > 0; rest = rest[n:] {
 		h := rest[0]
 		l.activate(l.objects[done.objects:h.objects], 1)
-		if l.items, done = append(l.items, listed[done.items:h.items]...), h; h.Rectangle == l.Clip {
+		l.items, done = append(l.items, listed[done.items:h.items]...), h
+		if h.Rectangle == l.Clip {
 			l.items = l.items[:0]
 		}
 		// PDFium parses all annotations each time that it renders any.
@@ -174,7 +175,8 @@ func (l *lister) renderBand(band image.Rectangle, holes []hole) bool {
 		for _, it := range items {
 			l.put(it)
 		}
-		if l.unfilled -= dotsIn(r); !ok {
+		l.unfilled -= dotsIn(r)
+		if !ok {
 			return false
 		}
 	}

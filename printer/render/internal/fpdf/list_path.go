@@ -209,7 +209,8 @@ func (p pen) survivesRounding(f figure) bool {
 	length, drift := 0.0, 0.0
 	for i, a := range f.points[1:] {
 		side := a.minus(f.points[i]).length()
-		if length += side; side > 0.01 && p.width > 2*tolerance*max(side, 3) && (p.cap != roundCap || p.join != roundJoin) {
+		length += side
+		if side > 0.01 && p.width > 2*tolerance*max(side, 3) && (p.cap != roundCap || p.join != roundJoin) {
 			return false // the direction of so short a side is lost
 		}
 	}

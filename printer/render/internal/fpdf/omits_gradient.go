@@ -43,7 +43,8 @@ func (s *survey) ramps(all [][]ramp, f value, input ramp, depth int) bool {
 	}
 	parts, domain, encode := f.array("Functions"), f.numbers("Domain", 0, 1), f.numbers("Encode")
 	bounds := slices.Concat(domain[:1], f.numbers("Bounds"), domain[1:])
-	if s.work += len(parts) + len(bounds) + len(encode); len(bounds) != len(parts)+1 || len(encode) < 2*len(parts) {
+	s.work += len(parts) + len(bounds) + len(encode)
+	if len(bounds) != len(parts)+1 || len(encode) < 2*len(parts) {
 		return false
 	}
 	if input.first == input.last { // a band of one color

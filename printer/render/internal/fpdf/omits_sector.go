@@ -17,7 +17,8 @@ type zeroRun struct {
 }
 
 func (z *zeroRun) read(b byte) {
-	if z.length++; b != 0 {
+	z.length++
+	if b != 0 {
 		z.length = 0
 	}
 	z.found = z.found || z.length >= sectorSize

@@ -103,7 +103,8 @@ func (p *pruner) add(object handle, role string) {
 // visit adds the children of an object, and reports whether it has found all of them.
 func (p *pruner) visit(next visit) bool {
 	v := p.catalog.resolve("Pages", p.pages, next.object)
-	if next.object = v.at; p.seen[next] {
+	next.object = v.at
+	if p.seen[next] {
 		return true
 	}
 	p.seen[next] = true

@@ -128,7 +128,8 @@ func (f *field) fit(s *substitute.Setter, value string) (lines []substitute.Line
 		}
 		return lines
 	}
-	if f.cells = 0; !f.wraps {
+	f.cells = 0
+	if !f.wraps {
 		lines = s.Paragraph([]rune(strings.Join(strings.Fields(value), " ")), math.Inf(1), f.style)
 		f.size = min(f.size, room/lines[0].Width)
 		return lines

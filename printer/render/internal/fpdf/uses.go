@@ -124,7 +124,8 @@ func (s *useScanner) add(category string) {
 func decodeName(token []byte) string {
 	name := token[:0]
 	for i := 1; i < len(token); i++ {
-		if name = append(name, token[i]); token[i] == '#' && i+2 < len(token) {
+		name = append(name, token[i])
+		if token[i] == '#' && i+2 < len(token) {
 			_, _ = hex.Decode(name[len(name)-1:], token[i+1:i+3]) // an invalid name is not found
 			i += 2
 		}

@@ -69,7 +69,8 @@ func (m *inlineImage) read(b byte) {
 	m.recent = [4]byte{m.recent[1], m.recent[2], m.recent[3], b}
 	switch {
 	case !m.ascii85 && m.endsWith("EI"):
-		if m.inData = false; m.encoded {
+		m.inData = false
+		if m.encoded {
 			m.unsure = textAfterImage
 		}
 	case m.zeros.found && isSpace(m.recent[0]) && m.endsWith("ID"): // the next image begins

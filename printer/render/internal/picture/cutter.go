@@ -67,7 +67,8 @@ func (c *cutter) add(s strip, r image.Rectangle, f format) {
 		c.flush()
 		c.last, c.run = f, display.Image{Size: image.Pt(f.size.X, 0), Depth: f.depth, Data: c.run.Data[:0]}
 	}
-	if c.run.Box = c.run.Box.Union(box); f.depth > 0 {
+	c.run.Box = c.run.Box.Union(box)
+	if f.depth > 0 {
 		c.run.Data = s.pixels().reduced(f.size).appendLines(c.run.Data, 0, f.size.Y)
 		c.run.Size.Y += f.size.Y
 		c.Room -= f.size.X * f.size.Y * f.depth

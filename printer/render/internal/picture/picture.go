@@ -76,7 +76,8 @@ func (p Place) Items(all Pixels) (items []display.Item, ok bool) {
 	display.Turn(items, p.Dots(), p.Turns)
 	for i := range items {
 		m := items[i].Image
-		if m.Box = m.Box.Add(p.Box.Min); m.Depth == 0 {
+		m.Box = m.Box.Add(p.Box.Min)
+		if m.Depth == 0 {
 			items[i] = display.Item{Color: [3]byte{0xff, 0xff, 0xff}, Path: display.Box(m.Box)}
 		}
 		items[i].Clip = p.Clip

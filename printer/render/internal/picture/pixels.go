@@ -43,7 +43,8 @@ func (p Pixels) part(r image.Rectangle, flipped, color bool) Pixels {
 	}
 	line := make([]byte, r.Dx()*depth)
 	return Pixels{Size: r.Size(), Depth: depth, Line: func(y int) []byte {
-		if y += r.Min.Y; flipped {
+		y += r.Min.Y
+		if flipped {
 			y = p.Size.Y - 1 - y
 		}
 		from := p.Line(y)[r.Min.X*p.Depth : r.Max.X*p.Depth]

@@ -96,7 +96,8 @@ func (s strip) detail(edges bool) (sharp, smooth bool) {
 		at := reach*stride + i
 		across, down := int(v)-int(s.pix[at+s.depth]), int(v)-int(s.pix[at+stride])
 		if step := max(across, -across, down, -down); step > gradual && (smooth || step >= contrast) && i%stride < stride-s.depth {
-			if smooth = false; step >= contrast {
+			smooth = false
+			if step >= contrast {
 				n--
 			}
 			if n < 0 || !edges {

@@ -86,7 +86,8 @@ func (c *canvas) linear(f *field, b bars, height, captionAt int) shape {
 	}
 	edges, width, run := []int{0}, 0, 0
 	for i, black := range b.modules {
-		if run++; i+1 < len(b.modules) && b.modules[i+1] == black {
+		run++
+		if i+1 < len(b.modules) && b.modules[i+1] == black {
 			continue
 		}
 		if b.twoWidths && run > 1 {

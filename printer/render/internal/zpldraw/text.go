@@ -19,7 +19,8 @@ func (c *canvas) text(f *field) shape {
 	if f.block.name != "" {
 		return c.block(f, face, text)
 	}
-	if text = without(text, "\n"); f.vertical {
+	text = without(text, "\n")
+	if f.vertical {
 		text = strings.Join(strings.Split(text, ""), "\n")
 	}
 	return c.plainText(text, face, f.turn)
@@ -51,7 +52,8 @@ func (c *canvas) block(f *field, face face, text string) shape {
 	rows, pitch, indent := 0, face.height, 0
 	if b.name == "TB" {
 		s.width, s.height = f.positive(b, 1, 1), f.positive(b, 2, 1)
-		if rows = max(s.height/pitch, 1); b.arg(0) != "" {
+		rows = max(s.height/pitch, 1)
+		if b.arg(0) != "" {
 			s.turn = f.turnOf(b)
 		}
 	} else {

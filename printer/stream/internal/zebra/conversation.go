@@ -132,7 +132,8 @@ func (l *labelPrinter) report(s *send.Window, all bool) send.Report {
 	if s.Ahead() == 0 {
 		l.r.Out = l.unitsOut(s, all)
 	}
-	if l.r.Reason, l.r.Detail = l.waitingFor(); l.port.Unwatched {
+	l.r.Reason, l.r.Detail = l.waitingFor()
+	if l.port.Unwatched {
 		l.r.Risk = risk.Unwatched
 	}
 	return l.r
@@ -149,7 +150,8 @@ func (l *labelPrinter) drained(s *send.Window) bool {
 
 // unitsOut returns how many units of the attempt are out, and tells s how many labels beyond them.
 func (l *labelPrinter) unitsOut(s *send.Window, all bool) (units int) {
-	if units, l.r.Part = l.bounds.split(); all {
+	units, l.r.Part = l.bounds.split()
+	if all {
 		units, l.r.Part = len(l.bounds.units), 0
 	}
 	if l.suspects(all) > l.run.earlier && (all || !l.lost) {
@@ -214,7 +216,8 @@ func (l *labelPrinter) receive(s zpl.Status) {
 		if !s.Stopped() || s.Fault { // only now is ~HS worth repeating; a printer may print in spite of a fault
 			l.answered = max(l.answered, l.errorsAfter)
 		}
-		if l.errorsAfter = 0; !s.Stopped() {
+		l.errorsAfter = 0
+		if !s.Stopped() {
 			l.interval = min(l.interval, firstInterval)
 		}
 		return

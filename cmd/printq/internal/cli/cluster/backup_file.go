@@ -99,7 +99,8 @@ func readBackup(ctx context.Context, a *cli.App, file string, keyFiles []string,
 	if err != nil {
 		return fmt.Errorf("%s: %w", file, err)
 	}
-	if err = read(r); r.Err() != nil {
+	err = read(r)
+	if r.Err() != nil {
 		return fmt.Errorf("%s: %w", file, r.Err())
 	}
 	return err

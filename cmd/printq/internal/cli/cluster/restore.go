@@ -160,7 +160,8 @@ func startStep(i *cli.Installation, dir string) string {
 	}
 	command := "sudo printq setup" // which gives a restored member its addresses
 	if last, err := node.Remembered(dir); err == nil && last.Peer != "" {
-		if command = "sudo systemctl start printq"; !i.Service.Managed() {
+		command = "sudo systemctl start printq"
+		if !i.Service.Managed() {
 			command = fmt.Sprintf("runuser -u %s -- printq serve --config %s", i.User, i.Config)
 		}
 	}

@@ -98,7 +98,8 @@ func (s *status) ownAlarms(merge bool) (list []string) {
 				continue
 			}
 			text := v.Alarms[turn]
-			if more = true; owners[text] == nil {
+			more = true
+			if owners[text] == nil {
 				texts = append(texts, text)
 			}
 			if !slices.Contains(owners[text], v.ID) { // it may be named twice in --server

@@ -84,7 +84,8 @@ func (s *sweep) list(ctx context.Context) (p *api.Printer, jobs []api.Job, err e
 		if err := s.c.Get(ctx, client.PrinterPath(s.to), nil, &to); err != nil {
 			return nil, nil, err
 		}
-		if s.to = to.Name; to.Name == p.Name {
+		s.to = to.Name
+		if to.Name == p.Name {
 			return nil, nil, cli.Usage("the jobs are at %s already", p.Name)
 		}
 	}

@@ -93,7 +93,8 @@ func (f *submitFlags) check(files []string) error {
 		return cli.Usage("--ttl and --wait must not be negative")
 	}
 	options, err := cli.ParseOptions(f.typed)
-	if f.options = options; err != nil || f.account == "" {
+	f.options = options
+	if err != nil || f.account == "" {
 		return err
 	}
 	if err := options.Set(ticket.Account, f.account); err != nil {

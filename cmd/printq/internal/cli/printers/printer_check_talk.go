@@ -92,7 +92,8 @@ func (t *checkTalk) follow(ctx context.Context) (api.Check, error) {
 				go next(t.seen)
 			}
 		case line, ok := <-lines:
-			if err = errInputEnded; ok {
+			err = errInputEnded
+			if ok {
 				err = t.answer(ctx, line)
 			}
 		}
@@ -160,7 +161,8 @@ func (t *checkTalk) cancel(ctx context.Context, cause api.Cause) api.Check {
 	}
 	for {
 		p := t.poll(ctx, t.seen)
-		if t.seen += len(p.state.Steps); p.err != nil || p.state.Ended {
+		t.seen += len(p.state.Steps)
+		if p.err != nil || p.state.Ended {
 			return p.state
 		}
 	}

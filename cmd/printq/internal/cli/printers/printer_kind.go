@@ -110,7 +110,8 @@ func completeDevice(ctx context.Context, a *cli.App, device string, d *api.Detec
 
 // setPaper puts the paper into all URIs of a detection, and drops the sentences that ask for it.
 func setPaper(d *api.Detection, paper string) {
-	if d.Media = paper; d.Device != "" {
+	d.Media = paper
+	if d.Device != "" {
 		d.Device = uri.With(d.Device, "media", paper)
 	}
 	for i := range d.Candidates {
@@ -147,7 +148,8 @@ func askKind(ctx context.Context, a *cli.App, why, paper string) (k *language.Ki
 	})
 	if err == nil && language.Named(k.Language).NeedsLabelSize() && paper == "" {
 		err = a.Ask(ctx, "Width and height of a label, such as 100x50mm or 4x6in (Enter: the size of each page): ", "nothing was added", func(answer string) (err error) {
-			if paper = ""; answer != "" {
+			paper = ""
+			if answer != "" {
 				paper, err = parsePaper(answer)
 			}
 			return err

@@ -33,7 +33,8 @@ func carryOut(ctx context.Context, a *cli.App, c *client.Client, steps []*fleet.
 			refusals[i] = err
 			return nil
 		}
-		if refusals[i] = nil; err == nil {
+		refusals[i] = nil
+		if err == nil {
 			n := done.Add(1)
 			bar.Set(n, fmt.Sprintf("%d of %d", n, len(steps)))
 		}
