@@ -61,6 +61,8 @@ const (
 	// after a hold or move at a printer that confirms nothing (R29). It also lets a device have the options jobs=N, rewrite and waiteof.
 	// A job's last usage line has its idempotency key, and a device keeps the result of its last check and its late resets.
 	OwnerVersion = 14
+	// DailyVersion added edition 6 of the rules for documents.
+	DailyVersion = 15
 )
 
 // since holds the version in which a field of a command was added, unless it is the first. A whole command is a field of
