@@ -15,6 +15,21 @@
 //     ends with the leadership, and the driver asks [Log.Leads] again before each unit.
 //   - R7: each unit goes to the device together with the claim's token and the attempt, and the device has the last
 //     word. If it refuses, the driver claims it again.
+//
+// # Files
+//
+//   - The driver and its goroutines: printer.go, driver.go, loop.go, worker.go, claims.go, stats.go.
+//   - The Core: core.go, step.go, operation.go, result.go, session.go, propose.go, attempt.go.
+//   - Finding and sharing devices: uri.go, site.go, same_*.go.
+//   - Fenced devices and print agents: fenced.go, head_*.go.
+//   - Stream devices: stream.go, ahead.go, labels.go, cleared.go, loss.go, restart.go.
+//   - Whole-job devices: spool*.go, sets.go.
+//   - Stopping, handover and retries: ended.go, discard.go, wind_down.go, run_empty.go, attended.go, returns.go, wrong_roll.go.
+//   - Inspecting documents, and warnings: plan.go, count.go, warn.go, sheet_warnings.go, findings.go, left_out.go, cuts.go,
+//     redirect.go, pdf_password.go, unread_pdf.go.
+//   - Reading and rendering units: document.go, units.go, ql.go, format.go, drawer.go, pages_dir.go, sheet.go, layout.go,
+//     text.go, impact.go, slow.go, preview.go.
+//   - Monitoring and checks: poll.go, news.go, watchdog.go, probe.go, fitness.go, check.go.
 package printer
 
 import (

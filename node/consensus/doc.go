@@ -16,4 +16,19 @@
 //   - A request that was answered without an error is synced on a majority of the members and applied here.
 //   - The driver hears only of entries that were committed while this member leads, never of a replay or a snapshot (R6).
 //   - Every queue has a limit. What does not fit is refused with ErrFull.
+//
+// # Files
+//
+//   - The Core and its interfaces: doc.go, core.go, shell.go, errors.go.
+//   - Saving and applying entries: ready.go, apply.go, batch.go, storage.go, snapshots.go, documents.go, lines.go.
+//   - Write requests: requests.go, in_order.go, forward.go, proposals.go, copies.go, retry_advice.go.
+//   - Reads and status: reads.go, readers.go, jobs.go, status.go.
+//   - Communication between members: frame.go, peers.go, links.go, lag.go.
+//   - Leadership and failover: leadership.go, failover.go, transfer.go, watched.go.
+//   - Membership: membership.go, spare.go.
+//   - Fitness to lead (R32): shortage*.go, stall.go, pace.go, open_files.go, return_delay.go, reach*.go, probe.go,
+//     standing.go, unreached.go.
+//   - Rolled-back or damaged data (R14, R35): history.go, promises.go, quarantine.go, damage.go, data_lost.go.
+//   - Time (R31): clock*.go.
+//   - Disk space and memory (R33): space*.go.
 package consensus
