@@ -9,41 +9,47 @@ import (
 )
 
 // A Drive tells the driver of a device what to do, as of the last applied entry.
+//
+// This type should not grow: a new field or version flag must replace an old one.
 type Drive struct {
 	Device  uint64
 	URI     string
 	Printer string
 	Cluster string
-	// Token is the live claim; zero if the device is not claimed in this term.
+	// Token is the fencing token of the current claim. It is zero if the device is not claimed in this term.
 	Token Token
-	// Resumed reports that the device has answered the claim.
+	// Resumed reports that the log has recorded the device's answer to the current claim.
 	Resumed bool
-	// Identity and Epoch are what the device answered first. With Adopt, the next answer replaces them.
+	// Identity and Epoch are the values from the device's first answer. If Adopt is set, the next answer replaces them.
 	Identity, Epoch string
 	Adopt           bool
-	// Learned is what a driver has learned from the device (queuepb.Resume).
+	// Learned is what an earlier claim found out about the device (queuepb.Resume.Learned).
 	Learned string
-	// Address is where its name has last led; empty: not known.
+	// Address is the IP address and port, or the file, to which the device's name last resolved. It is empty if unknown.
 	Address string
-	// Unfinished is the job whose pages are to stay together here (R11); 0: none.
+	// Unfinished is the job that has reserved the device or begun to print on it, or 0. Its pages must stay together (R11).
 	Unfinished uint64
-	// Renew is the epoch that the device has to end when it is adopted, because it printed for a log that is gone.
+	// Renew is the epoch that the device must end when it is adopted, because the log has lost what the device printed (R10).
 	Renew string
-	// Recall is set after a restore, until the device has said what it printed for the old cluster. It is not adopted
-	// before, since a fenced device then forgets its mark.
+	// Recall is set after a restore, until the device has reported what it printed for the old cluster. Adoption waits for
+	// that report, because a fenced device forgets its mark when it is adopted.
 	Recall *Recall
-	// Closing is an attempt to close at the device before anything else is printed; 0: none.
+	// Closing is an attempt that the driver must close at the device before it prints anything else, or 0.
 	Closing uint64
-	// CalledOff reports that the printer may still be making the labels, or a print head sending a unit, of an attempt that was ended by force.
+	// CalledOff reports that an attempt was ended by force, but the printer may still be printing the attempt's labels, or a
+	// print agent may still be sending one of its units.
 	CalledOff bool
-	// Abandoned is an attempt to cancel at a whole-job device before anything else is printed; nil: none. It has no document.
+	// Abandoned is an attempt that the driver must cancel at a whole-job device before it prints anything else, or nil.
+	// Its Document is not set.
 	Abandoned *Work
-	// Traits is what printing has shown about the printer. KeepsTraits reports that the log takes a report of them.
+	// Traits are facts about the printer that show only while it prints. KeepsTraits reports that the cluster version is high
+	// enough to record Traits and Address.
 	Traits      Traits
 	KeepsTraits bool
-	// WarnsAhead means that the log accepts a Warn for a job ahead.
+	// WarnsAhead reports that the cluster version allows a Warn command for a job in [Drive.Ahead].
 	WarnsAhead bool
-	// Cleared means that labels in flight have vanished from the printer. KeepsCleared means that the log would record a report of that.
+	// Cleared reports that labels have vanished from the printer after they were sent. KeepsCleared reports that the log would
+	// record such a loss: the cluster version allows it, and units are in flight.
 	Cleared, KeepsCleared bool
 	// TornBytes is the maximum number of image bytes that the printer still expects from an interrupted attempt.
 	TornBytes int64
@@ -51,120 +57,128 @@ type Drive struct {
 	MayLack int64
 	// About is the device's last description of itself.
 	About string
-	// Reason is what the device last reported, as an IPP printer-state-reasons keyword, or why it is stopped. Detail
-	// explains it.
+	// Reason is the IPP printer-state-reasons keyword that the device last reported, or the reason why the device is stopped.
+	// Detail explains Reason.
 	Reason, Detail string
-	// Stopped reports that the device answered with an unexpected identity or cluster, or has printed for a log that is
-	// gone: it prints nothing until it is adopted.
+	// Stopped reports that the device prints nothing until it is adopted. Either the device answered with an unexpected
+	// identity or cluster, or the log has lost what the device printed (R10).
 	Stopped bool
-	// OutOfOrder reports that the device has given a job back, and has not answered since.
+	// OutOfOrder reports that the device lost its claim because it could not print, and has not answered a claim since (R17).
 	OutOfOrder bool
 	// AwaitsRestart reports that the device has reported RestartNeeded, and that nobody has confirmed a restart or changed its URI since.
 	AwaitsRestart bool
-	// Stalled reports that the log has a job here as making no progress (R26).
+	// Stalled reports that the log has recorded that the device's job makes no progress (R26).
 	Stalled bool
 	// Removed reports that the device is no longer configured and must not be used.
 	Removed bool
 	// Class is known once the device has answered.
 	Class Class
-	// Confirms reports that the device has said that its printer confirms each unit.
+	// Confirms reports that, according to the device's answer, the printer confirms each unit.
 	Confirms bool
-	// Others reports that the printer has further devices, or that the job is routed to another printer by now. These could
-	// take a job that this one cannot begin.
+	// Others reports that another device could take a job that this device cannot begin: either the printer has more devices,
+	// or the job's route has changed to another printer. Others is false while a job prints on a reserved device.
 	Others bool
-	// Condition is what polling has found; nil: nothing.
+	// Condition is what polling has found at the idle device, or nil.
 	Condition *Condition
-	// Wanted reports that the device is not claimed or does not answer its claim, and that a job waits for it.
+	// Wanted reports that a job is waiting for the device, and that the device is unclaimed or does not answer its claim.
 	Wanted bool
-	// Work is the job that the device is bound to; nil: none.
+	// Work is the job that is assigned to the device, or nil.
 	Work *Work
 
 	ahead *[]*Work // a pointer keeps Drive comparable
 }
 
-// Work is a job that a device is bound to. Units are what the device is given at once: pages where pages stand alone,
-// else whole copies.
+// Work describes a job that is assigned to a device. Progress is counted in units. A unit is what the device receives at
+// once: a page if the document can be split into pages, and otherwise a whole copy.
+//
+// This type should not grow: a new field or version flag must replace an old one.
 type Work struct {
 	Job     uint64
 	Attempt uint64
-	// Units of one copy. The attempt is complete when Printed reaches Units*Copies.
+	// Units is the number of units in one copy. The attempt is complete when Printed reaches Units*Copies.
 	Units, Copies int
-	// Printed counts units that are out, over all copies and from the beginning of the job, as do a mark's copy and
-	// page.
+	// Printed is the number of units that have printed, over all copies. Like the copy and page of a mark, Printed counts
+	// from the beginning of the job, not of the attempt.
 	Printed int
-	// Start is the number of units before the attempt's first one: a job may go on in the middle after somebody
-	// resolved it.
+	// Start is the number of units before the attempt's first unit. An attempt can begin in the middle of a job, for example
+	// after an operator has resolved a doubt.
 	Start int
-	// Omit is the number of labels that the attempt leaves out of its first unit, because they came out before.
+	// Omit is the number of labels that the attempt skips in its first unit, because those labels have already printed.
 	Omit int
-	// CountsLabels reports that the log knows how many labels each unit makes, and takes progress inside a unit.
+	// CountsLabels reports that the log knows how many labels each unit prints, and accepts progress within a unit.
 	CountsLabels bool
-	// LastLabel, with CountsLabels, reports that only one label of the next unit is not recorded as out.
+	// LastLabel reports that CountsLabels is set, and that exactly one label of the next unit is not yet recorded as printed.
 	LastLabel bool
-	// WindowEnd is the last unit that may share a window with the next one; 0: any. The labels of other formats would hide that
-	// the printer lacks a stored one.
+	// WindowEnd is the last unit that may be sent in the same window as the next unit, or 0 for no limit. If the printer lacks
+	// a stored format, labels of other formats in the same window would hide that.
 	WindowEnd int
-	// Pages of one copy; 0: unknown.
+	// Pages is the number of pages in one copy, or 0 if unknown.
 	Pages int
-	// Sheets is set if each unit is a sheet, and Layout is how its pages were found (queuepb.Plan). CanPlan reports that a Plan
-	// is possible.
+	// Sheets is set if each unit is a sheet. Layout then says how a text was divided into pages (queuepb.Plan).
+	// CanPlan reports that the log would accept a Plan command for the job.
 	Sheets  *Sheets
 	Layout  string
 	CanPlan bool
-	// Edition names the rules by which the document was counted. With Selects, Units and Pages count only those that the
-	// option page-ranges selects.
+	// Edition is the version of the rules by which the document was counted. If Selects is set, Units and Pages include only
+	// the pages that the option page-ranges selects.
 	Edition  uint32
 	Selects  bool
 	Warnings []Warning
-	// Foreign reports that the job is redirected, and that this device is not known to read all that its usual ones do.
+	// Foreign reports that the job was redirected, and that this device may not support all formats of the job's usual devices.
 	Foreign bool
-	// Further reports that this is a further document of a job, not its first.
+	// Further reports that this is the second or a later document of a job (R19).
 	Further bool
-	// Watched reports that the log keeps the job from going nowhere: it records a stall (R26), and limits the tries (R27).
+	// Watched reports that the cluster version is at least PaperVersion, and that the job is not a check. The log then records
+	// when the job stalls (R26), and limits how often the job is retried (R27).
 	Watched bool
-	// Rested is the value of Printed when a laser without a counter was last seen to finish all that it had; 0: never in this attempt.
+	// Rested is the value that Printed had when a laser printer without a page counter was last seen to finish all its pages.
+	// It is 0 if that has not happened in this attempt.
 	Rested int
-	// Reprints reports that in_doubt=reprint would continue after the pages that such a laser has reported, so the log wants their number.
+	// Reprints reports that in_doubt=reprint would continue the job after the last page that such a printer has reported.
+	// The driver must then record the reported pages in queuepb.Printed.Reported.
 	Reprints bool
-	// Torn reports that an earlier attempt may have left a part of a receipt on the roll.
+	// Torn reports that an earlier attempt may have left part of a receipt on the roll, or part of a page or label in the printer.
 	Torn bool
-	// TornBytes, with Torn, is the most that an image in that receipt may lack, unless printq has rendered it.
+	// TornBytes, if Torn is set, is the maximum number of bytes that an image of that attempt may still lack. It does not cover
+	// the images in a receipt that printq has rendered.
 	TornBytes int64
-	// KeepsTorn reports that the cluster records TornFormat and LabelBytes.
+	// KeepsTorn reports that the cluster version is high enough to record TornFormat and LabelBytes.
 	KeepsTorn bool
 	// LabelBytes is the recorded size of the largest EPL or TSPL label that was rendered in this attempt.
 	LabelBytes int64
 	// TornFormat, with Torn, is the media type of the document that may have been cut off. It is empty if none is recorded.
 	TornFormat string
-	// Check reports that the job has no document, and holds the device for a check (R22).
+	// Check reports that the job has no document, and only occupies the device for a printer check (R22).
 	Check bool
 	// Stopping asks the driver to close the attempt at the device and to propose Done with stopped set (R9).
 	Stopping bool
-	// Withdrawn, with Stopping, reports that nobody has called the job off: what has begun to print is still wanted.
+	// Withdrawn, with Stopping, reports that nobody has canceled, held or moved the job. Whatever has begun to print should finish.
 	Withdrawn bool
 	// CutsGroups reports that a ZPL format of the job may cut or pause after groups of labels.
 	CutsGroups bool
 	// ClearsBackground reports that an interrupted job may have left its background (^MCN) in the printer.
 	ClearsBackground bool
-	// Returnable reports that Yield withdraws the attempt from a fenced device that cannot be reached (R17).
+	// Returnable reports that the driver may propose Yield to withdraw the attempt from a fenced device that is unreachable (R17).
 	Returnable bool
-	// Holding, with Stopping, reports that the job is to be held, and will continue after what came out.
+	// Holding, with Stopping, reports that the job will be held, and will later continue after the units that have printed.
 	Holding bool
-	// Moving, with Stopping, reports that it goes to another printer.
+	// Moving, with Stopping, reports that the job will move to another printer.
 	Moving bool
-	// Expires is when it is too late for the device to begin the attempt (R28); zero: never.
+	// Expires is the deadline for the device to begin the attempt (R28). It is zero if there is no deadline.
 	Expires time.Time
 
-	// On a device without a fence: units that were announced and that the device has taken completely, over all copies,
-	// pages of the unit after Printed that are out, and the device's own id of the job.
+	// These fields apply to a device without fencing. Intended counts the units that the log has announced, and Sent the units
+	// that the device has received completely, both over all copies. PagesOut counts the printed pages of the unit after
+	// Printed. Remote is the device's own ID for the job.
 	Intended, Sent, PagesOut int
 	Remote                   string
-	// Room is the recorded queuepb.Printed.Room.
+	// Room is the number of jobs that the device accepts at once, as recorded from queuepb.Printed.Room (R36).
 	Room int
-	// RemoteLast is the last unit of that job, if it holds only one of several copies; 0: it holds all that is left.
+	// RemoteLast is the last unit of the job Remote if that job has only one of several copies, or 0 if it has all remaining units.
 	RemoteLast int
-	// Watcher is the term whose leader has kept its connection to a counted device or a laser with units inside; 0: none. When a member
-	// begins to lead, it sets Unwatched to the time since it last heard that leader; 0: unknown (rule R20).
+	// Watcher is the term whose leader sent the units that are still in the printer, and kept its connection afterwards, or 0.
+	// Only a counted device has a Watcher. A new leader sets Unwatched to the time since it last heard from the leader of that
+	// term, or to 0 if that time is unknown (R20).
 	Watcher   uint64
 	Unwatched time.Duration
 	// Batch is set if the last unit was announced to a device that counts labels.
@@ -179,19 +193,20 @@ type Work struct {
 	Document []Extent
 }
 
-// A Batch is one unit at a printer that counts labels.
+// A Batch describes a unit that was announced to a printer that counts labels.
 type Batch struct {
-	// Counter is the label count before the unit, and Labels by how much the unit raises it; 0: not known.
+	// Counter is the printer's label count before the unit. Labels is how much the unit adds to the count, or 0 if unknown.
 	Counter uint64
 	Labels  int
-	// BootID is a text that the printer keeps until it restarts. It is empty if the printer cannot keep one.
+	// BootID is a string that the printer stores until it restarts. It is empty if the printer cannot store a string.
 	BootID string
-	// Due is set if several labels are announced, as units or jobs of their own: it is the count once all are out. A count does not
-	// show which of them is missing, so the driver reports it only if it matches the labels that have arrived.
+	// Due is the label count after all announced labels have printed. It is set only if several labels were announced as
+	// separate units or jobs. A count does not show which label is missing, so the driver reports the count only if it matches
+	// the labels that the printer has received.
 	Due uint64
 }
 
-// Drives returns the Drive of every device, by id.
+// Drives returns the Drive of every device, sorted by device ID.
 func (s *State) Drives() []Drive {
 	list := make([]Drive, 0, len(s.devices))
 	for _, id := range slices.Sorted(maps.Keys(s.devices)) {

@@ -7,7 +7,8 @@ import (
 	"printq/queue/queuepb"
 )
 
-// deviceAtAttempt returns the device whose live and resumed claim is token, and whose current attempt is attempt (R5).
+// deviceAtAttempt returns the device with the given ID. It refuses the command unless token is the device's current claim,
+// the device has answered that claim, and attempt is the current attempt (R5). For a check, it accepts only Done.
 func (t *transition) deviceAtAttempt(id uint64, token *queuepb.Token, attempt uint64) (*device, error) {
 	d, err := t.deviceWithToken(id, token)
 	switch {
@@ -23,7 +24,7 @@ func (t *transition) deviceAtAttempt(id uint64, token *queuepb.Token, attempt ui
 	return d, nil
 }
 
-// printed records progress. It never decreases.
+// printed records the progress of an attempt. A report never lowers the recorded progress.
 func (t *transition) printed(m *queuepb.Printed) error {
 	d, err := t.deviceAtAttempt(m.Device, m.Token, m.Attempt)
 	if err != nil {
@@ -71,8 +72,8 @@ func (t *transition) noteOnlySent(j *job, reported bool) {
 	}
 }
 
-// checkUnits checks units that are reported as out or sent: there must be that many, and without a fence they must have
-// been announced.
+// checkUnits validates the numbers of units that a driver reports as printed and as sent. The job must have that many units.
+// For a device without fencing, the log must already have the Intent for those units, or the device's ID for the job.
 func (d *device) checkUnits(units, sent uint32) error {
 	switch most := max(units, sent); {
 	case most > d.job.total():
@@ -85,7 +86,8 @@ func (d *device) checkUnits(units, sent uint32) error {
 	return nil
 }
 
-// done ends an attempt: complete, at the end of the device's own job, stopped as requested, or because of a failure.
+// done ends an attempt. The driver proposes Done when the job is complete, when the device has finished its own job for
+// one copy, when the attempt has stopped on request, or when the attempt has failed.
 func (t *transition) done(m *queuepb.Done) error {
 	defer t.devices[m.Device].focus(m.Attempt)()
 	d, err := t.deviceAtAttempt(m.Device, m.Token, m.Attempt)
@@ -95,12 +97,12 @@ func (t *transition) done(m *queuepb.Done) error {
 	if d.job.isCheck() {
 		return t.checkDone(d.job, m)
 	}
-	j, attempt, printer := d.job, d.Attempt, d.job.Printer // before a move
+	j, attempt, printer := d.job, d.Attempt, d.job.Printer // saved because a move changes the printer
 	if err := d.checkUnits(m.Units, 0); err != nil {
 		return err
 	}
 	switch due := cmp.Or(d.RemoteLast, j.total()); {
-	case j != d.oldest() && d.class() != WholeJob: // a stream prints in order
+	case j != d.oldest() && d.class() != WholeJob: // a stream device prints its jobs in order
 		return refuse("jobs-ahead", attempt, d.oldest().Id)
 	case m.Units < due && m.Failure == "" && !m.Stopped:
 		return refuse("units-missing", m.Units, due)
@@ -131,7 +133,7 @@ func (t *transition) done(m *queuepb.Done) error {
 		t.endUnclear(d, m)
 	case j.Stopping != notStopping:
 		t.endStopped(d)
-	case m.Failure == "" && j.begunAtDevice(): // it was withdrawn too late, or the next copy gets a job of its own at the device
+	case m.Failure == "" && j.begunAtDevice(): // withdrawn too late, or the next copy needs a new job at the device
 		t.unbind(d, outcomeContinued)
 		t.bind(d, j)
 	case m.Failure == "":
@@ -164,7 +166,7 @@ func (t *transition) writeDone(d *device, j *job, attempt uint64, printer string
 	t.end()
 }
 
-// complete ends a job when everything is out.
+// complete marks the device's job as completed after all its units have printed.
 func (t *transition) complete(d *device) {
 	j := d.job
 	t.noteLateStop(d)
@@ -172,7 +174,7 @@ func (t *transition) complete(d *device) {
 	t.to(j, Completed, t.completedAs(j))
 }
 
-// closed records that the device has closed the attempt that it had to close or cancel.
+// closed records that the device has closed the attempt in Drive.Closing, or canceled the attempt in Drive.Abandoned.
 func (t *transition) closed(m *queuepb.Closed) error {
 	d, err := t.deviceWithToken(m.Device, m.Token)
 	switch {

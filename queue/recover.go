@@ -7,13 +7,13 @@ import (
 	"printq/queue/queuepb"
 )
 
-// continueJob decides from a device's answer how its job goes on (R4). An attempt that is open at the device, but is
-// not continued, has to be closed before anything else is printed.
+// continueJob uses a device's answer to a claim to decide how the device's job continues (R4). If an attempt is open at the
+// device but is not continued, the driver must close that attempt before it prints anything else.
 func (t *transition) continueJob(d *device, m *queuepb.Resume, amnesia bool, before Class) {
 	j, mark := d.job, m.Mark
 	outcome, printer := "", d.printer.Name
 	if j != nil {
-		printer = j.Printer // before a move
+		printer = j.Printer // saved because a move changes the printer
 		t.noteOnlySent(j, m.OnlySent)
 		t.noteUnwatched(j, m.OnlySent && m.Unwatched)
 	}
@@ -31,7 +31,7 @@ func (t *transition) continueJob(d *device, m *queuepb.Resume, amnesia bool, bef
 	default:
 		outcome = t.recoverFenced(d, m, amnesia)
 	}
-	if amnesia || d.isBehind(mark) { // the device goes on from what it has now
+	if amnesia || d.isBehind(mark) { // accept the device's current mark as the new baseline (R24)
 		d.Reached = nil
 	}
 	if a := mark.GetAttempt(); a != 0 && !mark.GetClosed() && !(d.job != nil && a == d.Attempt) {
@@ -40,16 +40,17 @@ func (t *transition) continueJob(d *device, m *queuepb.Resume, amnesia bool, bef
 	t.writeResume(d, j, m, outcome, printer)
 }
 
-// recoverFenced goes on with the job of a fenced device: after the mark if it is of this attempt, or from the beginning
-// if it is of an earlier one. Where the mark contradicts the log, the rest of the job is in doubt.
+// recoverFenced continues the job of a fenced device. If the device's mark belongs to the current attempt, printing resumes
+// after the mark. If the mark belongs to an earlier attempt, the current attempt starts from its beginning. If the mark
+// contradicts the log, the rest of the job is in doubt.
 func (t *transition) recoverFenced(d *device, m *queuepb.Resume, amnesia bool) (outcome string) {
 	j, a, mark := d.job, d.job.attempt(), m.Mark
 	same := mark.GetAttempt() == d.Attempt
 	units, mapped := j.unit(mark)
 	if t.version >= WaitVersion && j.Units == 1 && units == j.total() && !mark.GetClosed() {
-		mapped = false // the last unit closes its attempt, so the mark counts the sheets of a plan that the log has lost
+		mapped = false // the last unit would have closed the attempt, so the mark counts sheets of a plan that the log has lost
 	}
-	lacksLabels := units == j.Printed && j.insideUnit() && !mark.GetUnclear() && !mark.GetClosed() // it denies a unit that has begun
+	lacksLabels := units == j.Printed && j.insideUnit() && !mark.GetUnclear() && !mark.GetClosed() // the mark lacks labels that the log has
 	switch {
 	case amnesia && d.address.site != "":
 		t.inDoubt(d, 0, "agent-new")
@@ -80,7 +81,7 @@ func (t *transition) recoverFenced(d *device, m *queuepb.Resume, amnesia bool) (
 		if t.version >= OwnerVersion && d.lists(formatQL) { // any error ends its label, and the mark does not say which
 			e.Why = "stopped-unclear"
 		}
-		if mark.GetFurther() == 0 { // otherwise the reason has to warn of a gap
+		if mark.GetFurther() == 0 { // with further units, keep the reason that warns of a gap
 			e.Why = causeOfDoubt(m, e.Why)
 		}
 		if !t.doubtUnits(d, m.Drain, e) {
@@ -101,7 +102,7 @@ func (t *transition) recoverFenced(d *device, m *queuepb.Resume, amnesia bool) (
 	case d.Withdrawn: // the driver reports the closed attempt
 		t.updateJobState(d)
 		return "continue"
-	default: // a failure ended the attempt, and its Done was lost; what came out is known
+	default: // the attempt failed and its Done was lost, but the mark shows what printed
 		t.unbind(d, reasonClosed)
 		t.to(j, Held, reasonClosed)
 		return reasonClosed
@@ -116,7 +117,7 @@ func causeOfDoubt(m *queuepb.Resume, fallback string) string {
 	return fallback
 }
 
-// cutOff returns a doubt about the next unit and that many further ones (R37).
+// cutOff returns a verdict that puts the next unit in doubt, together with up to further units after it (R37).
 func (j *job) cutOff(further uint32) evidence.Verdict {
 	e := evidence.Verdict{Doubt: j.Printed + 1 + min(further, j.total()-j.Printed-1), Why: "cut-off"}
 	if further > 0 && isLabelFormat(j.Format, j.Edition) {
@@ -125,8 +126,8 @@ func (j *job) cutOff(further uint32) evidence.Verdict {
 	return e
 }
 
-// unit returns the number of units, over all copies, that a mark of the current attempt stands for. An attempt that was
-// closed before its first page has an empty mark. ok is false if the mark does not fit the job.
+// unit converts a mark of the current attempt to a number of units over all copies. An attempt that was closed before its
+// first page has an empty mark, which stands for the start of the attempt. ok is false if the mark does not fit the job.
 func (j *job) unit(m *queuepb.Mark) (units uint32, ok bool) {
 	c, p := uint64(m.GetCopy()), uint64(m.GetPage())
 	if c == 0 && p == 0 {
