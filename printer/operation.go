@@ -39,6 +39,8 @@ func (k Kind) long() bool {
 }
 
 // An Operation is one request to the device.
+//
+// This type should not grow: a new field or version flag must replace an old one.
 type Operation struct {
 	ID      uint64
 	Kind    Kind

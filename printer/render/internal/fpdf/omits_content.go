@@ -60,6 +60,8 @@ func (d *Document) appearanceStream(a handle) value {
 	return normal
 }
 
+// content returns true for damage: one of the streams is incomplete or has a zeroed part, uses a missing or damaged
+// resource, or exceeds maxForms or maxUses.
 func (c *contentCheck) content(resources value, streams ...value) bool {
 	s := useScanner{uses: map[use]bool{}, components: func(space string) float64 {
 		return max(familyComponents(space), c.componentCount(c.find(resources, use{"ColorSpace", space})))
@@ -91,6 +93,8 @@ func (c *contentCheck) find(resources value, u use) value {
 	return all.get(u.name)
 }
 
+// resource returns true for damage: the resource v, or something that v uses, is missing or damaged. It only adds a shading
+// to c.shadings, which omitsContent loads later.
 func (c *contentCheck) resource(category string, v, resources value) bool {
 	switch {
 	case category == "XObject":
@@ -126,6 +130,8 @@ func (v value) resources(inherited value) value {
 	return v.dictionary(cmp.Or(v.get("Resources").entries(), inherited.at))
 }
 
+// form returns true for damage in the content stream v, as content does. It returns false without a check if v was already
+// checked with the same resources.
 func (c *contentCheck) form(v, inherited value) bool {
 	resources := v.resources(inherited)
 	return c.firstUse(v, resources.at) && c.content(resources, v)
@@ -139,12 +145,13 @@ func (c *contentCheck) glyphProcedures(font, inherited value) bool {
 	})
 }
 
-// readStream writes the content of v, and reports whether v is a complete stream.
+// readStream writes the decoded content of v to the writer. It returns true for success: v is a complete stream, and was written.
 func (c *contentCheck) readStream(v value, to io.Writer) bool {
 	return c.checkStream(c.reader, v, func(object) bool { return c.decodes(v, to) })
 }
 
-// decodes writes the content of the reader's stream v, and reports whether it is complete.
+// decodes writes the decoded content of v, which must be the current stream of c.reader, to the writer. It returns true for
+// success: the content is complete, and was written.
 func (c *contentCheck) decodes(v value, to io.Writer) bool {
 	o := c.reader.handle
 	filter, _ := c.lastFilter(o)
