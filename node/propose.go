@@ -12,8 +12,8 @@ import (
 	"printq/queue/queuepb"
 )
 
-// Propose puts a command into the log and waits until it is applied here. Neither the command nor the payload may
-// change any more. The error is one of package queue's or of this package's.
+// Propose appends a command to the log, and waits until this member has applied the command. The caller must not modify
+// the command or the payload afterwards. Errors are those of package queue or of this package.
 func (n *Node) Propose(ctx context.Context, cmd *queuepb.Command, payload []byte) (Answer, error) {
 	p, err := n.propose(cmd, payload)
 	if err != nil {
@@ -50,7 +50,7 @@ func (n *Node) awaitAll(ctx context.Context, proposed []*proposal, errs []error)
 	return answers, errs
 }
 
-// A proposal is a command that the loop was given and may not have answered yet.
+// A proposal is a command that was passed to the main loop, and may still be waiting for its answer.
 type proposal struct {
 	n       *Node
 	request *consensus.Request // set by the loop
@@ -77,13 +77,14 @@ func (n *Node) propose(cmd *queuepb.Command, payload []byte) (*proposal, error) 
 	return p, nil
 }
 
-// copiesTimeout is how long an answer may wait for more members than a majority.
+// copiesTimeout limits how long an answer waits for replication to more than a majority of the members.
 const copiesTimeout = 5 * time.Second
 
-// awaitCopies waits until enough members have what the requests have changed, and notes those that are missing.
+// awaitCopies waits until each request is replicated as its durability demands. It lists the members that still lack a
+// request in Answer.Missing.
 func (n *Node) awaitCopies(ctx context.Context, answers []Answer) {
 	deadline := time.Now().Add(copiesTimeout)
-	for i, a := range slices.Backward(answers) { // after the last one, the others need not wait
+	for i, a := range slices.Backward(answers) { // a member that has the last entry also has the earlier entries
 		if a.Durability != queue.ByMajority {
 			answers[i].Missing = n.missing(ctx, deadline, a)
 		}
@@ -113,7 +114,7 @@ func (n *Node) missing(ctx context.Context, deadline time.Time, a Answer) (missi
 	return missing
 }
 
-// wait returns the answer. When ctx ends, it cancels the request.
+// wait returns the answer to the proposal. If ctx ends first, wait cancels the request.
 func (p *proposal) wait(ctx context.Context) (Answer, error) {
 	select {
 	case o := <-p.done:
@@ -128,7 +129,7 @@ func (p *proposal) wait(ctx context.Context) (Answer, error) {
 	case <-p.n.ended:
 	}
 	select {
-	case o := <-p.done: // answered at the end of the loop
+	case o := <-p.done: // the loop may have answered just before it ended
 		return o.answer, o.err
 	default:
 		return Answer{}, fmt.Errorf("%w: ask another member", ErrStopping)
@@ -143,7 +144,7 @@ func (n *Node) withTimeout(ctx context.Context) (context.Context, context.Cancel
 	return context.WithTimeout(ctx, n.cfg.RequestTimeout)
 }
 
-// Barrier waits until this member has applied everything that was committed when it was called. A read that follows is
+// Barrier waits until this member has applied all entries that were committed at the time of the call. A read that follows is
 // linearizable.
 func (n *Node) Barrier(ctx context.Context) (Position, error) {
 	if !wait.Closed(n.started) {
@@ -178,8 +179,8 @@ func (n *Node) Barrier(ctx context.Context) (Position, error) {
 	}
 }
 
-// Decide proposes a decision of the driver's, if this member still leads in the term. The decision may be lost
-// silently.
+// Decide proposes a decision of the driver, if this member still leads in the given term. The decision may be lost without
+// an error, even if Decide returns true.
 func (n *Node) Decide(term uint64, cmd *queuepb.Command) bool {
 	if !n.Leads(term) {
 		return false

@@ -10,19 +10,19 @@ import (
 	"go.etcd.io/raft/v3/tracker"
 )
 
-// processReady carries out one round of what raft asks for. Every promise rests on its order:
+// processReady handles one raft.Ready. The guarantees of this package depend on the order of its steps:
 //
-//	send     what rests on nothing new: the leader's entries travel to the followers while it writes them itself
-//	save     entries, term and vote: one write and one sync
-//	send     what says that they are saved
-//	apply    what is committed, and answer the clients who wait for it
-//	advance
+//  1. Send the messages that do not depend on unsaved state. The leader thus replicates entries while it writes them itself.
+//  2. Save the entries, the term and the vote, with one write and one sync.
+//  3. Send the messages that acknowledge the saved state.
+//  4. Apply the committed entries, and answer the clients that wait for them.
+//  5. Advance raft.
 func (c *Core) processReady() error {
 	rd := c.raft.Ready()
 	before, after := c.splitMessages(rd)
 	c.send(before)
 	err := c.save(rd)
-	if (rd.MustSync || err != nil) && c.DataLost() { // a restart would not find what was saved, so nobody may rely on it
+	if (rd.MustSync || err != nil) && c.DataLost() { // a restart would not find the saved data, so do not acknowledge it
 		return nil
 	}
 	if err != nil {
@@ -40,11 +40,12 @@ func (c *Core) processReady() error {
 	return nil
 }
 
-// hasReady reports whether processReady has work. A round that found files missing is never finished, and none follows it.
+// hasReady reports whether processReady has work. Once files were found missing, the current Ready is never finished,
+// and hasReady stays false.
 func (c *Core) hasReady() bool { return !c.dataLost && c.raft.HasReady() }
 
-// splitMessages separates the messages that may leave before the save from those that rest on it: answers to votes and
-// appends, and everything while the term or the vote is new.
+// splitMessages separates the messages that may be sent before the save from the messages that must wait for the save.
+// Responses to votes and appends must wait. All messages must wait if rd has a new term, a new vote or a snapshot.
 func (c *Core) splitMessages(rd raft.Ready) (before, after []*raftpb.Message) {
 	if hs := rd.HardState; hs != nil && (vote{hs.GetTerm(), hs.GetVote()}) != c.saved || !raft.IsEmptySnap(rd.Snapshot) {
 		return nil, rd.Messages
@@ -60,8 +61,9 @@ func (c *Core) splitMessages(rd raft.Ready) (before, after []*raftpb.Message) {
 	return before, after
 }
 
-// save makes durable what raft wants to rely on. A hard state in which only the commit index moved is written without a
-// sync. Raft does not need it, but R14 does: a restarted member defends only what it knows to be committed.
+// save makes the snapshot, entries and hard state of rd durable. If only the commit index has changed, save writes the hard
+// state without a sync. Raft does not need that write, but R14 does: after a restart, a member protects only the entries
+// that it knows to be committed.
 func (c *Core) save(rd raft.Ready) error {
 	switch {
 	case !raft.IsEmptySnap(rd.Snapshot):
@@ -103,14 +105,15 @@ func (c *Core) send(messages []*raftpb.Message) {
 			c.raft.ReportUnreachable(m.GetTo())
 		}
 	}
-	runtime.Gosched() // the connections write these now, not after this goroutine's next sync
+	runtime.Gosched() // let the connections write the messages before this goroutine blocks in its next sync
 }
 
 // maxProbeBytes is the size above which a probe is sent without its entries.
 const maxProbeBytes = 16 << 10
 
 // shortenProbe removes the entries from a large append to a member whose log position is not known yet. Raft repeats that append
-// at every heartbeat until it is answered, and the copies would occupy a slow link for minutes. The entries follow the answer.
+// at every heartbeat until the member responds, and the copies would occupy a slow link for minutes. Raft sends the entries
+// after the response.
 func (c *Core) shortenProbe(m *raftpb.Message) {
 	size := 0
 	for _, e := range m.GetEntries() {
@@ -126,8 +129,8 @@ func (c *Core) shortenProbe(m *raftpb.Message) {
 	})
 }
 
-// postpone keeps an answer that repeats the last one until the next tick. The leader needs it only if that one was lost.
-// Otherwise followers would answer each commit index that they hear of.
+// postpone reports whether m repeats the last append response, and if so keeps m until the next tick. The leader needs m only if
+// the last response was lost. Without this delay, a follower would respond to every change of the commit index.
 func (c *Core) postpone(m *raftpb.Message) bool {
 	if m.GetType() != raftpb.MsgAppResp || m.GetReject() {
 		return false
@@ -141,7 +144,7 @@ func (c *Core) postpone(m *raftpb.Message) bool {
 	return true
 }
 
-// sendPostponed is called at every tick.
+// sendPostponed sends the response that postpone has kept, if any. It is called at every tick.
 func (c *Core) sendPostponed() {
 	if m := c.postponed; m != nil {
 		c.postponed = nil
@@ -149,9 +152,9 @@ func (c *Core) sendPostponed() {
 	}
 }
 
-// stepRaft passes on one of raft's messages.
+// stepRaft validates a raft message from another member, and passes the message to raft.
 func (c *Core) stepRaft(from uint64, m *raftpb.Message) error {
-	// A read index may be forwarded by a member that no longer leads, so it may come from another member than it names.
+	// A former leader may forward a read index request, so the member that delivers the request may differ from m.From.
 	forwarded := m.GetType() == raftpb.MsgReadIndex
 	if m.GetFrom() != from && !forwarded || m.GetTo() != c.id || raft.IsLocalMsg(m.GetType()) {
 		return fmt.Errorf("%w: %v from %d to %d", errFrame, m.GetType(), m.GetFrom(), m.GetTo())
@@ -170,7 +173,7 @@ func (c *Core) stepRaft(from uint64, m *raftpb.Message) error {
 	case m.GetType() == raftpb.MsgSnap:
 		c.snapshotAnnounced(m)
 		return nil
-	case forwarded && !c.lead.active: // see askReads; who asked asks again
+	case forwarded && !c.lead.active: // only an active leader may answer (see askReads); the sender retries
 		return nil
 	case c.tellRemoval(m):
 		return nil
@@ -186,8 +189,8 @@ func (c *Core) stepRaft(from uint64, m *raftpb.Message) error {
 	return err
 }
 
-// noteLeader compares leader and term with what raft knows. It is called as soon as they may have changed, before
-// anything is written or sent, so that the driver's context ends at once.
+// noteLeader updates c.leader and c.term from raft. It is called as soon as they may have changed, before anything is
+// written or sent, so that the driver's context is canceled immediately.
 func (c *Core) noteLeader() {
 	st := c.raft.BasicStatus()
 	leader, term := st.Lead, st.GetTerm()

@@ -13,7 +13,8 @@ import (
 	"printq/queue"
 )
 
-// submit makes a job of the document in the request. With wait, it answers once the job has ended or, with until, settled.
+// submit creates a job from the document in the request. If the request has the parameter wait, submit responds once the job
+// has ended. With until=settled, submit also responds once the job needs a person.
 func (h *Handler) submit(w *call.Response, r *nethttp.Request) error {
 	t, err := newSubmission(r)
 	if err != nil {
@@ -69,7 +70,7 @@ func (h *Handler) receiveRequest(w *call.Response, r *nethttp.Request, t *submis
 	} else {
 		doc, err = h.receive(r.Context(), first, r.ContentLength, t)
 	}
-	if err != nil && !errors.Is(err, node.ErrFormat) { // a failed upload may still be reading
+	if err != nil && !errors.Is(err, node.ErrFormat) { // a failed upload may still be reading through first
 		return nil, err
 	}
 	return doc, t.noteEnvelope(r, first.head[:first.n], err)
@@ -78,7 +79,7 @@ func (h *Handler) receiveRequest(w *call.Response, r *nethttp.Request, t *submis
 // checkPrinter reports a misspelled printer or an unsupported format before the client has sent a large document.
 func (h *Handler) checkPrinter(t *submission) error {
 	_, err := h.node.Printer(t.printer)
-	if err == nil && t.to.Edition == 0 { // otherwise the document's beginning decides
+	if err == nil && t.to.Edition == 0 { // later editions check the format against the document's first bytes
 		err = h.node.Takes(t.printer, formatOf(t.Declared))
 	}
 	if err != nil {
@@ -87,7 +88,8 @@ func (h *Handler) checkPrinter(t *submission) error {
 	return nil
 }
 
-// keyLookup returns the ifUsed of a request. It waits for one barrier, however many documents are refused.
+// keyLookup returns the function for submission.ifUsed, which drops a refusal if the idempotency key has already created a job.
+// The function waits for only one read barrier, however many documents of the request are refused.
 func (h *Handler) keyLookup(ctx context.Context) func(key string, refusal error) error {
 	var waited bool
 	var behind error
@@ -96,7 +98,7 @@ func (h *Handler) keyLookup(ctx context.Context) func(key string, refusal error)
 			_, behind = h.Barrier(ctx)
 			waited = true
 		}
-		if behind != nil { // a refusal would tell the client that there is no job
+		if behind != nil { // the job may exist, but a refusal would tell the client that it does not
 			return behind
 		}
 		return intake.IfUsed(h.node, access.From(ctx).Name, key, refusal)

@@ -9,22 +9,24 @@ import (
 	"printq/internal/wait"
 )
 
-// Gaps notices long pauses between the bytes of a request. During one, the client may time out with data still unsent. Its close then
-// arrives right behind that data, and looks prompt. The server cannot tell who has caused a pause: it may be stopped inside a read.
+// Gaps detects long pauses between the bytes of a request. During a pause, the client may time out and close the connection
+// while some of its data is still unsent. The close then arrives directly after that data, as if the client had closed without
+// waiting for a response (see PromptClose). The server cannot tell which side caused a pause, because the server's own process
+// may have been suspended during a read.
 type Gaps struct {
 	mu       sync.Mutex // guards the fields below
 	lastRead time.Time
 	resumed  time.Time // the end of the first long pause
 }
 
-// Begin forgets earlier pauses, and measures from t.
+// Begin forgets earlier pauses, and measures the next pause from t.
 func (g *Gaps) Begin(t time.Time) {
 	g.mu.Lock()
 	defer g.mu.Unlock()
 	g.lastRead, g.resumed = t, time.Time{}
 }
 
-// Note is called after each read.
+// Note records a read. The caller must call Note after each read.
 func (g *Gaps) Note() {
 	g.mu.Lock()
 	defer g.mu.Unlock()
@@ -42,17 +44,19 @@ func (g *Gaps) Idle() time.Duration {
 	return time.Since(g.lastRead)
 }
 
-// Backlog reports whether data of this age has arrived after a long pause.
+// Backlog reports whether data that arrived age ago came after a long pause, with a tolerance of CloseLag.
 func (g *Gaps) Backlog(age time.Duration) bool {
 	g.mu.Lock()
 	defer g.mu.Unlock()
 	return !g.resumed.IsZero() && age < time.Since(g.resumed)+CloseLag
 }
 
-// MayHideClose reports whether the server has left data in c unread for a long time. The client's close may be queued behind that data.
+// MayHideClose reports whether c has unread data, and the last read was more than PromptClose ago. The client's close may be
+// queued behind that data.
 func (g *Gaps) MayHideClose(c net.Conn) bool { return g.Idle() > PromptClose && hasUnread(c) }
 
-// AwaitQueuedClose lets a close arrive that may have waited behind the data.
+// AwaitQueuedClose gives a close that was queued behind the data time to arrive. If there was a long pause, it sleeps until
+// CloseLag after the last read, or until ctx ends.
 func (g *Gaps) AwaitQueuedClose(ctx context.Context) {
 	if g.Backlog(0) {
 		_ = wait.Sleep(ctx, CloseLag-g.Idle())
