@@ -72,6 +72,7 @@ func TestCancelAtThePanelAroundAFailover(t *testing.T) {
 // playAtPanel submits jobs, pauses the printer during the seventh label, and follows a story. Steps that are joined by + are simultaneous.
 func (x *route) playAtPanel(jobs []string, story string) {
 	s, z := &shift{route: x}, x.zebra
+	z.Feed() // printq sees whether this printer counts feeds
 	x.submitSheets(1, 2, 0)
 	time.Sleep(30 * time.Second)
 	for _, doc := range jobs {

@@ -38,6 +38,9 @@ func TestFeedStandsInForNoCanceledLabel(t *testing.T) {
 		}
 		for _, cancels := range []bool{false, true} {
 			withCounter(t, fmt.Sprint(name, ", canceled ", cancels), model, func(x *route) {
+				if cancels {
+					x.zebra.Feed() // printq sees that this printer counts feeds
+				}
 				x.submitSheets(1, 1, 0)
 				x.wantResult(1, "confirmed")
 				c.stop(x)
@@ -166,6 +169,7 @@ func TestFeedStandsInForNoInheritedLabel(t *testing.T) {
 		},
 	} {
 		withCounter(t, name, model, func(x *route) {
+			x.zebra.Feed() // printq sees that this printer counts feeds
 			x.submitSheets(1, 1, 0)
 			x.wantResult(1, "confirmed")
 			x.zebra.DuringPage(3, x.zebra.Offline)
@@ -194,6 +198,9 @@ func TestFeedStandsInForNoInheritedLabelInPeelOffMode(t *testing.T) {
 	model := func(o *emulator.Options) { o.Thermal.CountsFeeds, o.Thermal.PeelTime = true, 8*time.Second }
 	for cancels, want := range map[bool]string{false: "confirmed", true: sentUnwatched} {
 		withCounter(t, want, model, func(x *route) {
+			if cancels {
+				x.zebra.Feed() // printq sees that this printer counts feeds
+			}
 			x.submitSheets(1, 1, 0)
 			x.wantResult(1, "confirmed")
 			x.submitZPL("^XA^FDa^FS^PQ3^XZ")

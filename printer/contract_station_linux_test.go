@@ -36,6 +36,7 @@ type defaultPrinter struct {
 	job           func(first, last int) string // replaces sheet if a job is more than its sheets
 	ttl           time.Duration                // of each job
 	oneSheet      bool                         // in each job
+	onWiFi        bool                         // see wiFi
 	asksAfterKill bool                         // it reports only on the leader's connection, and has no counter
 }
 
@@ -66,9 +67,14 @@ var defaultPrinters = []defaultPrinter{
 // At a site, a socket printer is behind a real print head. For an IPP printer, the agent only forwards connections, so it is left out.
 type station struct {
 	shift
-	printer    defaultPrinter
-	pageTime   time.Duration
-	engine     *emulator.Engine
+	printer  defaultPrinter
+	pageTime time.Duration
+	engine   *emulator.Engine
+	power    interface {
+		PowerOff()
+		PowerOn() error
+	}
+	wiFi       *wiFi // nil: a cable
 	line       *line // of the leader
 	stopDriver func()
 
@@ -82,6 +88,7 @@ type station struct {
 type line struct {
 	port *zebraRig
 	idle *os.File
+	wiFi *wiFi
 
 	mu    sync.Mutex // guards what follows
 	down  bool
@@ -93,7 +100,7 @@ func (s *station) newLine() *line {
 	if err != nil {
 		s.t.Fatal(err)
 	}
-	l := &line{port: s.zebraRig, idle: os.NewFile(uintptr(fd), "idle")}
+	l := &line{port: s.zebraRig, wiFi: s.wiFi, idle: os.NewFile(uintptr(fd), "idle")}
 	s.t.Cleanup(func() { l.idle.Close() })
 	return l
 }
@@ -111,6 +118,9 @@ func (l *line) dial(context.Context, reach.Ports, string, time.Duration) (net.Co
 	here, there := net.Pipe()
 	l.port.conns <- there
 	l.conns = append(l.conns, here)
+	if l.wiFi != nil {
+		here = wiFiConn{here, l.wiFi}
+	}
 	return acknowledgedConn{here, l.idle}, nil
 }
 
@@ -137,6 +147,10 @@ func atStation(t *testing.T, p defaultPrinter, way string, version uint32, seed 
 		s := &station{printer: p}
 		s.route = &route{zebraRig: newFakeLogAt(t, version).listen(), way: way, uri: p.uri, dir: t.TempDir()}
 		s.random, s.ledUntil = rand.New(rand.NewPCG(seed, 0)), map[uint64]time.Time{}
+		if p.onWiFi {
+			s.wiFi = &wiFi{random: rand.New(rand.NewPCG(seed, 1)), end: time.Now()}
+			t.Cleanup(func() { time.Sleep(time.Minute) }) // for the data that is held up
+		}
 		defer s.switchOn().Close()
 		s.startLeader()
 		defer s.killLeader()
@@ -161,13 +175,13 @@ func (s *station) switchOn() io.Closer {
 	s.pageTime = s.between(max(model.PageTime, 200*time.Millisecond), 2*time.Second)
 	if s.speaksIPP() {
 		p := emulator.NewIPP(emulator.IPPOptions{PageTime: s.pageTime, Mechanics: model.Mechanics})
-		s.engine = &p.Engine
+		s.engine, s.power = &p.Engine, p
 		go p.Serve(&spoolerRig{conns: s.conns, closed: s.closed, close: s.close})
 		return p
 	}
 	model.PageTime, model.Thermal.Count = s.pageTime, 1000
 	s.zebra = emulator.NewJetDirect(model)
-	s.engine = &s.zebra.Engine
+	s.engine, s.power = &s.zebra.Engine, s.zebra
 	go s.zebra.Serve(s.zebraRig)
 	return s.zebra
 }

@@ -136,7 +136,7 @@ func (s *station) finishJobs() {
 // attendUntil resolves doubts truthfully until done returns true. It fails if a job is completed before its sheets are out.
 func (s *station) attendUntil(interval time.Duration, done func() bool) {
 	for began := time.Now(); !done(); time.Sleep(interval) {
-		if time.Since(began) > 10*time.Minute {
+		if time.Since(began) > 10*(time.Minute+s.printer.model.Thermal.PeelTime) {
 			s.t.Fatalf("the printer has stalled: %s: %s", s.shown(), s.drive().Detail)
 		}
 		for s.ended < len(s.sizes) && s.attendTo(uint64(s.ended+1)) {

@@ -91,7 +91,7 @@ func (p *planner) watch() {
 	default:
 		g.reach(p.position(w))
 	}
-	counts := g.job != 0 && !queue.Blocking(p.drive.Reason)
+	counts := g.job != 0 && !queue.Blocking(p.drive.Reason) && p.drive.Reason != queue.LabelWaiting // that wait has its own limit
 	if g.run(p.now, counts); counts && w != nil {
 		p.wake(p.now.Add(watchInterval))
 	}

@@ -87,6 +87,9 @@ const Resetting = "resetting-report"
 // Delivering is the reason of a device that has been sent a job, but has not closed the connection yet.
 const Delivering = "delivering-report"
 
+// LabelWaiting is the reason of a label printer in peel-off mode that continues as soon as somebody takes its label.
+const LabelWaiting = "label-waiting-report"
+
 // Blocking reports whether a device with this reason cannot print. Reasons that end in -warning or -report are only
 // notices (RFC 8011 section 5.4.12).
 func Blocking(reason string) bool {

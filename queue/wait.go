@@ -40,6 +40,7 @@ const (
 	waitRendering  = "rendering"
 	waitResetting  = "resetting"
 	waitDelivering = "delivering"
+	waitLabel      = "label-waiting"
 )
 
 // A wait is the classification of a job. It is zero for one that prints without delay, or has ended.
@@ -137,6 +138,8 @@ func (d *device) delay(j *job) string {
 		return waitResetting
 	case d.Reason == Delivering:
 		return waitDelivering
+	case d.Reason == LabelWaiting:
+		return waitLabel
 	}
 	return ""
 }

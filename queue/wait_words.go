@@ -68,6 +68,7 @@ var causes = map[string]struct {
 	waitRendering:   {"a page takes long to render", nil},
 	waitResetting:   {"resetting the printer after an interrupted job", nil},
 	waitDelivering:  {"waiting for the printer to read the job", nil},
+	waitLabel:       {"waiting until the printed label is taken", nil},
 }
 
 // Waits returns the sentence of [State.Wait].

@@ -22,10 +22,10 @@ type Job struct {
 	PagesPerSet int
 	// Continues means that an earlier job at the device has printed the job's beginning, and its banner.
 	Continues bool
-	// Torn means that an earlier attempt may have left a part of a receipt on the roll, which has to be cut off first.
+	// Torn means that an earlier attempt may have left a part of a receipt, sheet or label in the printer, which has to be ended first.
 	Torn bool
-	// TornBytes, with Torn, is the most that an image in that receipt may lack, unless printq has rendered it.
-	// Both also apply to a sheet or label at a port. There, 0 means that the attempt ended between two units.
+	// TornBytes, with Torn, is the most that an image in that part may lack, unless printq has rendered it.
+	// For a sheet or label at a port, 0 means that the attempt ended between two units.
 	TornBytes int64
 	// TornFormat, with Torn, is the media type of the document that may have been cut off. It is empty if none is recorded.
 	TornFormat string

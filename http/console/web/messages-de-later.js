@@ -107,6 +107,7 @@ export default {
     "drawing-page": "Eine Seite braucht länger",
     resetting: "Wird nach einem Abbruch zurückgesetzt",
     delivering: "Der Drucker liest den Auftrag noch",
+    "label-waiting": "Bitte das Etikett abnehmen",
   },
 
   "job.name": "Auftrag {id}",
@@ -217,6 +218,7 @@ export default {
     rendering: "eine Seite braucht länger",
     resetting: "Drucker wird nach einem Abbruch zurückgesetzt",
     delivering: "Drucker liest den Auftrag noch",
+    "label-waiting": "Etikett muss abgenommen werden",
     turn: "auf frühere Aufträge",
     unprintable: "konnte nicht gedruckt werden",
     other: "{summary}",

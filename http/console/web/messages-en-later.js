@@ -94,6 +94,7 @@ export default {
     rendering: "a page is slow to render",
     resetting: "resetting after an interrupted job",
     delivering: "the printer is still reading the job",
+    "label-waiting": "take the printed label",
     turn: "for the jobs before it",
     unprintable: "could not be printed",
     other: "{summary}",

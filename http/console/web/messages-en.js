@@ -183,6 +183,7 @@ export default {
     "drawing-page": "A page is slow to render",
     resetting: "Resetting after an interrupted job",
     delivering: "The printer is still reading the job",
+    "label-waiting": "Take the printed label",
   },
 
   "job.name": "Job {id}",

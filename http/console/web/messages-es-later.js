@@ -107,6 +107,7 @@ export default {
     "drawing-page": "Una página tarda en procesarse",
     resetting: "Restableciendo tras una interrupción",
     delivering: "La impresora aún lee el trabajo",
+    "label-waiting": "Retire la etiqueta impresa",
   },
 
   "job.name": "Trabajo {id}",
@@ -217,6 +218,7 @@ export default {
     rendering: "una página tarda en procesarse",
     resetting: "restableciendo tras una interrupción",
     delivering: "la impresora aún lee el trabajo",
+    "label-waiting": "hay que retirar la etiqueta",
     turn: "de los trabajos anteriores",
     unprintable: "no se ha podido imprimir",
     other: "{summary}",

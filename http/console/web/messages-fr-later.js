@@ -108,6 +108,7 @@ export default {
     "drawing-page": "Une page est longue à préparer",
     resetting: "Réinitialisation après une interruption",
     delivering: "Lecture des données en cours",
+    "label-waiting": "Retirez l’étiquette imprimée",
   },
 
   "job.name": "Tâche {id}",
@@ -218,6 +219,7 @@ export default {
     rendering: "une page est longue à préparer",
     resetting: "réinitialisation après une interruption",
     delivering: "l’imprimante lit encore la tâche",
+    "label-waiting": "l’étiquette doit être retirée",
     turn: "des tâches précédentes",
     unprintable: "impression impossible",
     other: "{summary}",

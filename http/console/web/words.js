@@ -166,7 +166,7 @@ export function trouble(p) {
 
 export const isAway = (p) => p.state === "stopped" && /^(timed-out|connecting-to-device|shutdown)/.test(p.reason ?? "");
 
-const notices = ["toner-low", "marker-supply-low", "media-low", "media-empty", "marker-waste-almost-full", "opc-near-eol", "drawing-page", "resetting", "delivering"];
+const notices = ["toner-low", "marker-supply-low", "media-low", "media-empty", "marker-waste-almost-full", "opc-near-eol", "drawing-page", "resetting", "delivering", "label-waiting"];
 
 /** What a printer that works has to say; "": nothing. */
 export function notice(p) {

@@ -23,7 +23,9 @@ func (u Underway) Error() string { return u.Err.Error() }
 func (u Underway) Unwrap() error { return u.Err }
 
 // IsDelay reports whether a device's reason describes a harmless delay. The driver clears it when the operation ends.
-func IsDelay(reason string) bool { return reason == queue.Resetting || reason == queue.Delivering }
+func IsDelay(reason string) bool {
+	return reason == queue.Resetting || reason == queue.Delivering || reason == queue.LabelWaiting
+}
 
 type key struct{}
 

@@ -69,6 +69,7 @@ func (l *labelPrinter) Open(ctx context.Context, o device.Opening, state *device
 func (l *labelPrinter) awaitBatch(ctx context.Context, o device.Opening) error {
 	in := &l.d.drain
 	in.singles, in.Cleared, in.batch = o.Batch != nil && o.Batch.Due > 0 && !o.Force, o.Cleared, o.Batch
+	in.exactCount = l.d.countsOnlyPaper()
 	if wait.Closed(o.Discard) {
 		in.batch = nil
 	}
@@ -93,7 +94,6 @@ func (l *labelPrinter) Sent(s *send.Window, _ int) error {
 	if l.bounds.addUnit(s.Labels()); l.run.active {
 		l.run.sent, l.run.askedBefore, l.idle = append(l.run.sent, time.Now()), l.asked, labels.Idleness{}
 	}
-	l.excuseTransfer(l.c.Written())
 	l.expectEnd()
 	return nil
 }
@@ -232,14 +232,14 @@ func (l *labelPrinter) receive(s zpl.Status) {
 	if ours {
 		l.noteProgress()
 		if l.run.several() && !l.d.countsLabels() { // that it was busy says nothing about the last unit
-			l.idle.Note(s.Idle() && l.run.shown(asked) == len(l.run.sent), true)
+			l.idle.Note(finished(s) && l.run.shown(asked) == len(l.run.sent), true)
 		} else {
-			l.idle.Note(s.Idle(), hasLabels(s))
+			l.idle.Note(finished(s), hasLabels(s) || s.Waiting)
 		}
 		l.lost = l.lost || l.lacksFormat() || !l.d.countsLabels() && l.d.NeverShown(l.idle, int64(l.bounds.Labels))
 		l.expectEnd()
 	}
-	if s.Idle() || l.watchesPause() || l.run.active && (!s.Stopped() || l.run.several()) && 2*l.interval > labels.IdleInterval {
+	if finished(s) && l.bounds.Labels > 0 || s.Idle() || l.sighted.panel.pause.awaitsCount() || l.run.active && (!s.Stopped() || l.run.several()) && 2*l.interval > labels.IdleInterval {
 		l.interval = labels.IdleInterval
 	} else if s.Reason() == send.LabelWaits { // to see the next label print
 		l.interval = send.SettleInterval
@@ -295,7 +295,7 @@ func (l *labelPrinter) awaitReady(s *send.Window) error {
 		case running && status.Idle():
 			l.d.NoteEmpty()
 			l.idle, l.firstAnswer, l.interruptions = labels.Idleness{}, time.Time{}, 0
-			l.sighted, l.lost = sighting{asked: time.Now(), panel: panelWatch{since: time.Now(), written: l.c.Written()}}, false
+			l.sighted, l.lost = sighting{asked: time.Now(), panel: panelWatch{since: time.Now()}}, false
 			l.run = labelRun{active: s.Extends, reach: labelReach{asked: time.Now()}}
 			l.interval = 0 // ask again right after the label
 			s.Start()

@@ -1,12 +1,14 @@
 package zebra_test
 
 import (
+	"errors"
 	"net"
 	"slices"
 	"testing"
 	"time"
 
 	"printq/printer/device"
+	"printq/printer/stream/internal/send"
 	. "printq/printer/stream/internal/streamtest"
 	"printq/printer/stream/internal/zebra"
 	"printq/printer/zpl"
@@ -42,26 +44,30 @@ func TestRefillBetweenTwoQueries(t *testing.T) {
 	})
 }
 
+// A label that waits to be taken is out. It stops the printer only when it has held up the next job for long.
 func TestWaitingLabelIsNormalAtFirst(t *testing.T) {
-	for wait, stops := range map[time.Duration]bool{10 * time.Second: false, time.Minute: true} {
+	for wait, want := range map[time.Duration]string{3 * time.Second: "", time.Minute: queue.LabelWaiting, time.Hour: send.LabelWaits} {
 		p := new(FakeLabelPrinter)
-		present := func() {
-			p.Set(func() { p.Status.Waiting = true })
-			time.AfterFunc(wait, func() { p.Set(func() { p.Status.Waiting = false }) })
-		}
-		WithLabelPrinter(t, p, 3, func(t *testing.T, d *Device, job device.Job) {
-			for n := range 3 {
-				w, stopped := Window(job, n, n+1, func(n int) (device.Piece, error) { present(); return Label(n) }), false
-				w.Waits = func(reason, _ string) { stopped = stopped || reason == "output-area-full" }
-				if WantOut(t, d, w); stopped != stops {
-					t.Errorf("label %d waits for %v: stopped is %v", n+1, wait, stopped)
+		WithLabelPrinter(t, p, 1, func(t *testing.T, d *Device, job device.Job) {
+			taken := time.Now().Add(wait)
+			w := Window(job, 0, 1, func(n int) (device.Piece, error) {
+				p.Set(func() { p.Status.Waiting = true })
+				time.AfterFunc(wait, func() { p.Set(func() { p.Status.Waiting = false }) })
+				return Label(n)
+			})
+			w.Waits = func(reason, _ string) { t.Errorf("the label's own job waits: %s", reason) }
+			WantOut(t, d, w)
+			reason := ""
+			for time.Now().Before(taken) && reason != send.LabelWaits {
+				_, err := d.Ready(t.Context(), job)
+				if trouble, ok := errors.AsType[*device.Trouble](err); ok {
+					reason = trouble.Reason
 				}
 			}
-			present()
-			defer d.Printer.Abort()
-			if _, err := d.Ready(t.Context(), job); (err != nil) != stops {
-				t.Errorf("a label waits for %v before a job: %v", wait, err)
+			if reason != want {
+				t.Errorf("a label waits for %v: the next job waits for %q, want %q", wait, reason, want)
 			}
+			time.Sleep(wait)
 		})
 	}
 }

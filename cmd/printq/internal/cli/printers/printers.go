@@ -132,7 +132,9 @@ func StoppedWhy(p *api.Printer) string {
 	return cmp.Or(trouble, delays[p.Reason], p.Reason)
 }
 
-var delays = map[string]string{queue.Resetting: "resetting after an interrupted job", queue.Delivering: "still reading the job"}
+var delays = map[string]string{
+	queue.Resetting: "resetting after an interrupted job", queue.Delivering: "still reading the job", queue.LabelWaiting: "a label waits to be taken",
+}
 
 func isToAdopt(d api.Device) bool { return d.Stopped }
 

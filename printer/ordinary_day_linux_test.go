@@ -1,0 +1,386 @@
+package printer
+
+import (
+	"context"
+	"fmt"
+	"math"
+	"math/rand/v2"
+	"net"
+	"slices"
+	"sync"
+	"sync/atomic"
+	"testing"
+	"time"
+
+	"printq/integration/emulator"
+	"printq/integration/testsize"
+	"printq/internal/wait"
+	"printq/printer/document"
+	"printq/queue"
+	"printq/queue/queuepb"
+)
+
+// A dayPrinter is a kind of printer with the options that printer add proposes.
+type dayPrinter struct {
+	defaultPrinter
+	confirms bool
+	programs []func(first, last int) string // other shapes of a job than defaultPrinter's
+	noPause  bool                           // it has no such key
+	peels    bool
+}
+
+// eachLabel returns a program that writes a header, and then the pattern for each label.
+func eachLabel(header, pattern string) func(first, last int) string {
+	return func(first, last int) string {
+		data := header
+		for n := first; n <= last; n++ {
+			data += fmt.Sprintf(pattern, n)
+		}
+		return data
+	}
+}
+
+// zebraPrograms are shaped like the output of ZebraDesigner, CUPS and a carrier's web service.
+var zebraPrograms = []func(first, last int) string{
+	eachLabel("\x10CT~~CD,~CC^~CT~\r\n^XA~TA000~JSN^LT0^MNW^MTD^PON^PMN^LH0,0^JMA^PR4,4~SD15^JUS^LRN^CI0^XZ\r\n",
+		"^XA\r\n^MMT\r\n^PW812\r\n^LL0406\r\n^LS0\r\n^FT40,80^A0N,28,28^FH\\^FDsheet%d^FS\r\n^PQ1,0,1,Y^XZ\r\n"),
+	eachLabel("", "~DGR:CUPS.GRF,1,1,\nFF\n^XA\n^POI\n^PW812\n^FO0,0^XGR:CUPS.GRF,1,1^FS^FDsheet%d^FS\n^XZ\n^XA\n^IDR:CUPS.GRF^FS\n^XZ\n"),
+	eachLabel("", "^XA^LRN^MNY^MFN,N^LH10,12^MCY^POI^PW812^CI27\n^FO15,7^A0N,20,24^FDsheet%d^FS\n^FO66,792^BY3^BCN,208,N,N,N,A^FD1Z999^FS\n^XZ\n"),
+}
+
+func dayPrinters() []dayPrinter {
+	zebra := dayPrinter{defaultPrinter: defaultPrinterNamed("zebra"), confirms: true, programs: zebraPrograms}
+	peeler := zebra
+	peeler.name, peeler.peels, peeler.model.PrintMode = "peeler", true, "1"
+	tsc := defaultPrinter{
+		name: "tsc", uri: stationSocket + "status=tspl&dpi=203", model: emulator.TSCTE210, format: document.TSPL,
+		sheet: "SIZE 2,1\r\nCLS\r\nTEXT 1,1,\"1\",0,1,1,\"sheet%d\"\r\nPRINT 1\r\n",
+	}
+	all := []dayPrinter{
+		zebra, peeler,
+		{defaultPrinter: tsc},
+		{defaultPrinter: defaultPrinterNamed("receipts"), confirms: true, noPause: true},
+		{defaultPrinter: defaultPrinterNamed("laser"), confirms: true},
+		{defaultPrinter: defaultPrinterNamed("uncounted")},
+		{defaultPrinter: defaultPrinterNamed("ipp"), confirms: true},
+	}
+	for _, star := range starPrinters {
+		all = append(all, dayPrinter{defaultPrinter: star, confirms: true, noPause: true})
+	}
+	return all
+}
+
+// A day is a station on Wi-Fi, with a person who attends to the printer.
+type day struct {
+	*station
+	dayPrinter
+	stopped atomic.Int64 // until when, in Unix seconds, an alarm is justified
+	alarm   atomic.Pointer[string]
+}
+
+// dayEvents are the events of class 1 in docs/internals/fault-model.md that happen daily. Late answers overlap with all of them.
+var dayEvents = []struct {
+	name   string
+	happen func(*day)
+}{
+	{"late answers", func(d *day) { d.orderSome() }},
+	{"roll change", func(d *day) {
+		if d.model.Thermal.Language == "" || d.random.IntN(2) == 0 {
+			d.orderSome()
+			d.stop(d.paperOut, d.paperIn) // the current sheet still comes out
+			return
+		}
+		d.stopped.Store(math.MaxInt64)
+		left := len(d.paper()) + d.random.IntN(7)
+		d.zebra.LoadRoll(left - len(d.paper())) // the roll ends inside a label or receipt
+		d.orderSheets()
+		d.awaitPaper(left)
+		time.Sleep(10*time.Second + d.model.Thermal.PeelTime)
+		d.stop(func() {}, d.paperIn)
+	}},
+	{"pause", func(d *day) {
+		d.orderSome()
+		if d.noPause {
+			return
+		} else if d.speaksIPP() {
+			d.stop(d.engine.Offline, d.engine.Online)
+		} else {
+			d.stop(d.zebra.Offline, d.zebra.Online)
+		}
+	}},
+	{"off between jobs", func(d *day) {
+		d.stop(func() { d.power.PowerOff(); d.order(1, false) }, func() { _ = d.power.PowerOn() }) // it has no port that could be taken
+		d.orderSome()
+	}},
+	{"cancel", func(d *day) {
+		first := len(d.sizes)
+		d.orderSome()
+		job := uint64(first + 1 + d.random.IntN(len(d.sizes)-first))
+		d.fact(&queuepb.Command{Body: &queuepb.Command_Cancel{Cancel: &queuepb.Cancel{Job: job}}})
+	}},
+	{"planned restart", func(d *day) {
+		d.orderSome()
+		if d.way == atShop && d.random.IntN(2) == 0 {
+			d.stopped.Store(math.MaxInt64) // the site is not connected
+			d.restartAgent()
+			d.stopped.Store(time.Now().Add(maxRetry).Unix())
+		} else {
+			d.restartLeader()
+		}
+	}},
+}
+
+// unknowable lists the events after which a printer cannot tell whether a page came out, so that caution is not needless.
+var unknowable = map[string]string{
+	"zebra, roll change: warning":  spoiledOrCanceled,
+	"peeler, roll change: warning": spoiledOrCanceled,
+	"tsc, roll change: question":   "The roll ends right after a label. The printer is idle after the refill, just as if somebody had canceled that label.",
+}
+
+const spoiledOrCanceled = "A label ends unseen around the stop, while the printer ignores ~HS. A spoiled label could replace a canceled one in the count."
+
+// orderSome submits eight sheets, and returns at a random moment at which some are still to print.
+func (d *day) orderSome() {
+	out := len(d.paper())
+	d.orderSheets()
+	d.awaitPaper(out + d.random.IntN(7))
+	time.Sleep(d.between(0, d.pageTime))
+}
+
+func (d *day) orderSheets() {
+	for left := 8; left > 0; {
+		sheets := 1
+		if !d.oneSheet && d.random.IntN(3) == 0 {
+			sheets += d.random.IntN(left)
+		}
+		d.station.printer.job = d.job
+		if n := d.random.IntN(len(d.programs) + 2); n < len(d.programs) {
+			d.station.printer.job = d.programs[n]
+			d.order(sheets, false)
+		} else {
+			d.order(sheets, d.batch != "" && n%2 == 0)
+		}
+		left -= sheets
+		time.Sleep(d.between(time.Millisecond, d.pageTime/2))
+	}
+}
+
+// awaitPaper waits until so many sheets are out. If they never are, finishEvent says why.
+func (d *day) awaitPaper(sheets int) {
+	for until := time.Now().Add(time.Hour); len(d.paper()) < sheets && time.Now().Before(until); {
+		time.Sleep(d.pageTime / 2)
+	}
+}
+
+func (d *day) paperOut() {
+	if d.speaksIPP() {
+		d.engine.PaperOut()
+	} else {
+		d.zebra.PaperOut()
+	}
+}
+
+func (d *day) paperIn() {
+	if d.speaksIPP() {
+		d.engine.PaperIn()
+	} else {
+		d.zebra.PaperIn()
+	}
+}
+
+// stop keeps the printer from printing for up to two minutes. An alarm is justified until printq has had time to notice the end.
+func (d *day) stop(begin, end func()) {
+	lasts := d.between(5*time.Second, 2*time.Minute)
+	d.stopped.Store(time.Now().Add(lasts + maxRetry + 15*time.Second).Unix())
+	begin()
+	time.Sleep(lasts)
+	end()
+}
+
+// watchAlarms notes any alarm that the printer does not justify.
+func (d *day) watchAlarms(ctx context.Context) {
+	for wait.Sleep(ctx, time.Second) == nil {
+		d.mu.Lock()
+		for _, a := range d.state.Alarms("p") {
+			if time.Now().Unix() > d.stopped.Load() && a.Need != "in-doubt" {
+				d.alarm.Store(new(fmt.Sprint(a.Need, ": ", d.state.Drive(1).Reason, ": ", d.state.Drive(1).Detail)))
+			}
+		}
+		d.mu.Unlock()
+	}
+}
+
+// finishEvent waits until all jobs have ended, and checks their paper. It returns what has interrupted a person, by kind.
+func (d *day) finishEvent() map[string][]string {
+	first, found := d.ended, map[string][]string{}
+	for d.ended < len(d.sizes) {
+		next := d.ended + 1
+		d.attendUntil(time.Second, func() bool { return d.ended >= next })
+	}
+	time.Sleep(20*time.Second + d.model.Thermal.PeelTime) // for a sheet that prints twice
+	paper := d.paper()[d.checked:]
+	if !slices.IsSorted(paper) && len(d.questions) == 0 {
+		d.t.Errorf("the sheets are mixed: %v", paper)
+	}
+	d.checked += len(paper)
+	for id := uint64(first + 1); id <= uint64(d.ended); id++ {
+		other := func(sheet uint64) bool { return sheet/100 != id }
+		j, got, want := d.jobRecord(id), slices.DeleteFunc(slices.Clone(paper), other), slices.DeleteFunc(slices.Clone(d.ordered), other)
+		canceled, result := queue.JobState(j.State) == queue.Canceled, fmt.Sprint("job ", id, " is ", describeJob(j))
+		if canceled {
+			want = want[:min(len(got), len(want))]
+		}
+		switch {
+		case !slices.Equal(got, want):
+			d.t.Errorf("%s, with the sheets %v, want %v", result, got, want)
+		case canceled, len(d.questions) > 0:
+		case slices.ContainsFunc(j.Warnings, func(w *queuepb.Warning) bool { return w.Code != "cancel-too-late" }):
+			found["warning"] = append(found["warning"], result)
+		case d.confirms && queue.OutputOf(j) != "confirmed":
+			found["only sent"] = append(found["only sent"], result)
+		}
+	}
+	found["question"], d.questions = d.questions, nil
+	if alarm := d.alarm.Swap(nil); alarm != nil {
+		found["alarm"] = []string{*alarm}
+	}
+	return found
+}
+
+// TestOrdinaryDay drives each kind of printer through days that should need nobody, and counts what interrupts a person.
+func TestOrdinaryDay(t *testing.T) {
+	t.Parallel()
+	days, printers := 1, dayPrinters()
+	if testsize.Long() {
+		days = 14 // over 10,000 jobs in all
+	} else if testsize.Full() {
+		days = 2
+	}
+	for i, p := range printers {
+		for j, way := range []string{direct, atShop} {
+			t.Run(p.name+"/"+way, func(t *testing.T) {
+				testsize.Sample(t, "day", 2*i+j, 7)
+				jobs, counts := 0, map[string]int{}
+				for seed := range uint64(days) {
+					jobs += p.spendDay(t, way, seed, counts)
+				}
+				t.Logf("%d jobs; %v", jobs, counts)
+			})
+		}
+	}
+}
+
+// spendDay adds the interruptions of one day to counts, and returns the number of its jobs.
+func (p dayPrinter) spendDay(t *testing.T, way string, seed uint64, counts map[string]int) (jobs int) {
+	if p.peels {
+		p.model.Thermal.PeelTime = []time.Duration{25 * time.Second, 3 * time.Second, 8 * time.Second}[seed%3]
+	}
+	p.model.Thermal.CountsSpoiled = seed%2 == 0 // Zebra's guide leaves that open
+	p.onWiFi = true
+	atStation(t, p.defaultPrinter, way, queue.Version, seed, func(s *station) {
+		d := &day{station: s, dayPrinter: p}
+		ctx, cancel := context.WithCancel(s.t.Context())
+		defer cancel()
+		go d.watchAlarms(ctx)
+		for _, i := range slices.Concat([]int{0}, s.random.Perm(len(dayEvents))) {
+			e := dayEvents[i]
+			e.happen(d)
+			for kind, cases := range d.finishEvent() {
+				if len(cases) == 0 {
+					continue
+				}
+				counts[e.name+": "+kind] += len(cases)
+				if unknowable[p.name+", "+e.name+": "+kind] == "" {
+					t.Errorf("seed %d, %v a sheet, %s: needless %s: %q", seed, s.pageTime, e.name, kind, cases)
+				}
+			}
+		}
+		jobs = len(s.sizes)
+	})
+	return jobs
+}
+
+// A wiFi holds up the data of all connections for up to two seconds, every few seconds. Half of the stalls delay only the answers.
+type wiFi struct {
+	mu         sync.Mutex // guards what follows
+	random     *rand.Rand
+	begin, end time.Time // of the current or next stall
+	bothWays   bool
+}
+
+// delay returns how long data has to wait now.
+func (w *wiFi) delay(toPrinter bool) time.Duration {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	now := time.Now()
+	for !w.end.After(now) {
+		w.begin = w.end.Add(time.Second + time.Duration(w.random.Int64N(int64(10*time.Second))))
+		w.end, w.bothWays = w.begin.Add(time.Duration(w.random.Int64N(int64(2*time.Second)))), w.random.IntN(2) == 0
+	}
+	if now.Before(w.begin) || toPrinter && !w.bothWays {
+		return 0
+	}
+	return w.end.Sub(now)
+}
+
+// A wiFiConn is a connection through a wiFi.
+type wiFiConn struct {
+	net.Conn
+	wiFi *wiFi
+}
+
+func (c wiFiConn) Read(p []byte) (int, error) {
+	n, err := c.Conn.Read(p)
+	time.Sleep(c.wiFi.delay(false))
+	return n, err
+}
+
+func (c wiFiConn) Write(p []byte) (int, error) {
+	time.Sleep(c.wiFi.delay(true))
+	return c.Conn.Write(p)
+}
+
+// A label can wait for long without an alarm. Its job is completed at once. Only jobs that it holds up for a quarter of an hour get one.
+func TestLabelWaitsToBeTaken(t *testing.T) {
+	t.Parallel()
+	withCounter(t, "peeler", func(o *emulator.Options) { o.PrintMode, o.Thermal.PeelTime = "1", 20*time.Minute }, func(x *route) {
+		x.submitSheets(1, 1, 0)
+		x.shows("confirmed")
+		x.submitSheets(2, 2, 0)
+		for range 14 * 60 {
+			time.Sleep(time.Second)
+			if got := x.shown(); got != "confirmed, processing" {
+				x.t.Fatalf("got %s", got)
+			}
+		}
+		expect(x.t, x.drive().Reason, queue.LabelWaiting)
+		time.Sleep(time.Minute)
+		x.shows("confirmed, stopped, ALARM printer-stopped output-area-full")
+		time.Sleep(3 * time.Minute)
+		x.shows("confirmed")
+		x.wantSheets(2, 0)
+		time.Sleep(20 * time.Minute) // the emulator's timer
+	})
+}
+
+// An exact count confirms the labels, however late the answers are, unless the printer is known to count feeds.
+func TestLateAnswersOfAZebra(t *testing.T) {
+	t.Parallel()
+	for feeds, want := range map[bool]string{false: "confirmed", true: sentUnwatched} {
+		for _, stall := range []time.Duration{1300 * time.Millisecond, 8 * time.Second} {
+			if feeds && stall > 5*time.Second { // the printer could even have restarted
+				continue
+			}
+			withCounter(t, fmt.Sprint(stall, ", counts feeds ", feeds), func(o *emulator.Options) { o.Thermal.CountsFeeds = feeds }, func(x *route) {
+				x.submitSheets(1, 2, 0)
+				x.wantResult(1, "confirmed")
+				x.zebra.Feed()
+				x.submitSheets(3, 14, 0)
+				x.awaitSheets(6)
+				x.onWrite.Store(new(func(data string) string { x.onWrite.Store(nil); time.Sleep(stall); return data }))
+				x.wantResult(2, want)
+				x.wantSheets(14, 0)
+			})
+		}
+	}
+}
