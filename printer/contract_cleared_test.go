@@ -19,7 +19,8 @@ func (x *route) failSender() {
 }
 
 // Somebody cancels the eighth label, and a feed may make up the count. A failover does not reduce the doubt to a warning,
-// and no label overtakes the missing one. Without the cancel, a batch continues, but single labels are in doubt, too.
+// and no label overtakes the missing one. Without the cancel, a batch continues, but single labels are in doubt, too,
+// if the printer counts feeds.
 func TestCancelAtThePanelAroundAFailover(t *testing.T) {
 	t.Parallel()
 	var labels []string
@@ -37,7 +38,7 @@ func TestCancelAtThePanelAroundAFailover(t *testing.T) {
 			o.Thermal.CountsFeeds, o.PageTime = true, 600*time.Millisecond
 			counters[counter](o)
 		}
-		withCounter(t, shape+"/"+counter+"/"+story, model, func(x *route) { x.playAtPanel(jobs[shape], story) })
+		withCounter(t, shape+"/"+counter+"/"+story, model, func(x *route) { x.playAtPanel(jobs[shape], story, counter == "exact") })
 	}
 	run("batch", "counts feeds", "rest cancel failover rest feed resume")
 	run("batch", "counts feeds", "rest failover rest cancel failover rest feed resume")
@@ -70,7 +71,8 @@ func TestCancelAtThePanelAroundAFailover(t *testing.T) {
 }
 
 // playAtPanel submits jobs, pauses the printer during the seventh label, and follows a story. Steps that are joined by + are simultaneous.
-func (x *route) playAtPanel(jobs []string, story string) {
+// An exact count needs no question without a cancel. It shows a cancel only after the later labels have printed.
+func (x *route) playAtPanel(jobs []string, story string, exact bool) {
 	s, z := &shift{route: x}, x.zebra
 	z.Feed() // printq sees whether this printer counts feeds
 	x.submitSheets(1, 2, 0)
@@ -96,7 +98,7 @@ func (x *route) playAtPanel(jobs []string, story string) {
 		time.Sleep(fastestKeys)
 	}
 	time.Sleep(time.Minute)
-	doubt, asks := false, strings.Contains(story, "cancel") || !strings.Contains(jobs[0], "^PQ")
+	doubt, asks := false, strings.Contains(story, "cancel") || !strings.Contains(jobs[0], "^PQ") && !exact
 	for i := range jobs {
 		doubt = doubt || s.jobRecord(uint64(2+i)).InDoubt != nil
 	}
@@ -104,7 +106,7 @@ func (x *route) playAtPanel(jobs []string, story string) {
 	if strings.HasSuffix(story, "resume+failover") {
 		most++ // a label begins before the successor can drop it
 	}
-	if doubt != asks || asks && len(x.sheets()) > most {
+	if doubt != asks || asks && !exact && len(x.sheets()) > most {
 		x.t.Errorf("in doubt: %v, and the labels are %v", doubt, x.sheets())
 	}
 }

@@ -14,7 +14,7 @@ import (
 	"printq/queue"
 )
 
-// panelCounters returns the emulated label counters. Each also counts feeds and spoiled labels, unless it says otherwise.
+// panelCounters returns the emulated label counters. Each may also count feeds and spoiled labels, unless it says otherwise.
 func panelCounters() map[string]func(*emulator.Options) {
 	all := map[string]func(*emulator.Options){
 		"exact":           func(o *emulator.Options) { o.Thermal.CountsFeeds, o.Thermal.CountsSpoiled = false, false },
@@ -87,7 +87,8 @@ func (s *shift) submitRandomLabels() map[uint64][]uint64 {
 	return want
 }
 
-// Whatever somebody presses at a Zebra's panel, no label is doubled, and none is missing without a warning or a doubt.
+// Whatever somebody presses at a Zebra's panel, no label is doubled, and none is missing without a warning or a doubt,
+// unless the printer has no true count and printq could not see the stop.
 // If the count is trusted and printq could watch the stop, a warning is not enough. A pause or a roll change alone needs no operator.
 func TestRandomKeysAtThePanel(t *testing.T) {
 	t.Parallel()
@@ -102,7 +103,7 @@ func TestRandomKeysAtThePanel(t *testing.T) {
 			testsize.Sample(t, "keys", seed, 16)
 			random, p := rand.New(rand.NewPCG(uint64(seed), 0)), contractPrinters["count"]
 			m := &p.model
-			m.Thermal.CountsFeeds, m.Thermal.CountsSpoiled, m.SilentWhenStopped = true, true, random.IntN(2) == 0
+			m.Thermal.CountsFeeds, m.Thermal.CountsSpoiled, m.SilentWhenStopped = random.IntN(4) == 0, true, random.IntN(2) == 0
 			m.PageTime, m.Thermal.ParseTime = 200*time.Millisecond<<random.IntN(4), time.Duration(random.IntN(2))*100*time.Millisecond
 			if p.options.CountLabels, p.options.AutoWindow = counters[name] != nil, name != "status=zpl"; p.options.CountLabels {
 				counters[name](m)
@@ -110,8 +111,8 @@ func TestRandomKeysAtThePanel(t *testing.T) {
 			onWay(t, []string{direct, direct, direct, atShop}[random.IntN(4)], p.model, p.options, func(x *route) {
 				s, anyKeys := &shift{route: x, random: random}, random.IntN(6) > 0
 				x.submitSheets(1, 2, 0)
-				if time.Sleep(30 * time.Second); random.IntN(4) == 0 {
-					x.zebra.Feed() // printq learns whether that counts
+				if time.Sleep(30 * time.Second); m.Thermal.CountsFeeds {
+					x.zebra.Feed() // printq sees that this counts
 					time.Sleep(30 * time.Second)
 				}
 				want, hidden := s.submitRandomLabels(), anyKeys && random.IntN(4) == 0
@@ -138,7 +139,9 @@ func TestRandomKeysAtThePanel(t *testing.T) {
 				time.Sleep(time.Minute)
 				for job := uint64(2); want[job] != nil; job++ {
 					j, got := s.jobRecord(job), slices.DeleteFunc(x.sheets(), func(sheet uint64) bool { return sheet/100 != job })
-					if fault := judgeLabels(j, got, want[job], anyKeys, watched); fault != "" {
+					fault := judgeLabels(j, got, want[job], anyKeys, watched)
+					unseen := hidden && (!p.options.CountLabels || wrongCounters[name] != nil) // no true count, and no stop to see
+					if fault != "" && !(fault == "missing" && unseen) {
 						x.t.Fatalf("%s: job %d is %s, with the labels %v of %v, each in %v, after %q", fault, job, describeJob(j), got, want[job], m.PageTime, s.story)
 					}
 				}
