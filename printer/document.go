@@ -35,7 +35,8 @@ type documentReader struct {
 	units    *unitReader // nil: none were read
 	token    queue.Token // of the claim under which they were read
 	run      runReader
-	rewrites bool // see Operation.rewritesLabels
+	rewrites bool   // see Operation.rewritesLabels
+	pulses   []byte // see cutPulses
 
 	renderer *render.Renderer
 	drawn    *render.Document // nil: its pages cannot be drawn
@@ -73,9 +74,13 @@ func (r *documentReader) open(ctx context.Context, d *Driver, op *Operation) err
 		return fmt.Errorf("document of job %d: %w", w.Job, err)
 	}
 	r.job, r.document, r.layout, r.rewrites = w.Job, document, op.Layout, op.rewritesLabels()
+	if err := r.cutPulses(op); err != nil {
+		r.close()
+		return fmt.Errorf("document of job %d: %w", w.Job, err)
+	}
 	if d.options.Renderer != nil && draws(w.Format) {
 		r.renderer = d.options.Renderer
-		r.drawn = r.renderer.Document(document, document.Size())
+		r.drawn = r.renderer.Document(r.document, r.document.Size())
 		r.drawn.Paper, r.drawn.Label = paper, op.forLabels()
 		if w.Edition > 0 {
 			r.drawn.Format = w.Format

@@ -154,11 +154,13 @@ func (d *drawer) close() {
 	d.running.Wait()
 }
 
-// forLabels reports whether the operation's pages would be drawn for a label or receipt printer.
-func (op *Operation) forLabels() bool {
-	drawing := op.Drawing
-	if drawing == nil && op.inspection != nil {
-		drawing = op.inspection.drawing
+// rendering returns how the operation's pages would be drawn. It is zero if they would not.
+func (op *Operation) rendering() device.Drawing {
+	if op.Drawing == nil && op.inspection != nil {
+		return valueOf(op.inspection.drawing)
 	}
-	return drawing != nil && drawing.Roll()
+	return valueOf(op.Drawing)
 }
+
+// forLabels reports whether the operation's pages would be drawn for a label or receipt printer.
+func (op *Operation) forLabels() bool { return op.rendering().Roll() }

@@ -157,13 +157,21 @@ func (r *documentReader) writeUnit(ctx context.Context, op *Operation, unit int,
 	if op.Drawing == nil {
 		return r.drawn.Extract(ctx, w.Sheets.On(unit), to)
 	}
-	if err := r.drawUnit(ctx, op, unit, to); err != nil || !op.Drawing.Cut || unit < w.Units && !w.Order().Uncollated() {
+	if err := r.drawUnit(ctx, op, unit, to); err != nil || unit < w.Units && !w.Order().Uncollated() {
 		return err
 	}
-	e, err := encoder(op.Drawing, w, 1)
-	if err == nil {
-		_, err = to.Write(e.Footer())
+	var end []byte
+	if op.Drawing.Cut {
+		e, err := encoder(op.Drawing, w, 1)
+		if err != nil {
+			return err
+		}
+		end = e.Footer()
 	}
+	if unit == w.Units {
+		end = append(end, r.pulses...)
+	}
+	_, err := to.Write(end)
 	return err
 }
 

@@ -21,7 +21,7 @@ type Thermal struct {
 	StartDelays [3]time.Duration
 	// NoPhases makes a QL on the network look idle while it prints.
 	NoPhases bool
-	// Old ignores the newer queries: getvar and setvar, GS ( H, and ESC ! S.
+	// Old ignores the newer queries: getvar and setvar, GS ( H, ESC GS ETX, and ESC ! S.
 	Old bool
 	// PrintsQueries prints those queries as text. With Options.NoStatus, it also prints DLE EOT.
 	PrintsQueries bool

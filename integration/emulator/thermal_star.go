@@ -2,6 +2,7 @@ package emulator
 
 import (
 	"bytes"
+	"slices"
 	"strings"
 )
 
@@ -36,6 +37,8 @@ type starReader struct {
 	discarding      bool // the printer has stopped in such a document; its timeout is not emulated
 	droppable       map[*task]bool
 	greeted         *session
+	mute            bool  // see MuteCounter
+	pulses          []int // the drawers that were opened
 }
 
 func (e *starReader) is(language string) bool { return e.p.options.Thermal.Language == language }
@@ -102,9 +105,13 @@ func (e *starReader) obey(from *session, c string) {
 	case is("\x1b\x1ea"):
 		e.inTurn(func() { e.automatic, e.reported = c[3]&1 != 0, e.status("") })
 	case is("\x1b\x1d\x03"):
-		if !e.p.options.Thermal.Old {
+		if !e.p.options.Thermal.Old && !e.mute {
 			e.obeyCounter(from, c)
 		}
+	case c == "\a", c == "\x1c":
+		e.inTurn(func() { e.pulses = append(e.pulses, 1) })
+	case c == "\x19", c == "\x1a":
+		e.inTurn(func() { e.pulses = append(e.pulses, 2) })
 	case !e.is("StarGraphic"):
 		e.page = append(e.page, c...)
 		if e.inked = e.inked || c[0] > ' ' || is("\x1b\x1dS") || is("\x1bb") || is("\x1bk"); is("\x1bd") {
@@ -177,6 +184,17 @@ func (p *JetDirect) RestartCounter() { p.SetCounter(0) }
 // SetCounter sets a Star printer's counter.
 func (p *JetDirect) SetCounter(n byte) {
 	p.change(func() { p.thermal.reader.(*starReader).counter = n })
+}
+
+// MuteCounter makes a Star printer leave ESC GS ETX unanswered, as it seems to while it is busy or inside an image.
+func (p *JetDirect) MuteCounter(mute bool) {
+	p.change(func() { p.thermal.reader.(*starReader).mute = mute })
+}
+
+// Drawers returns the number of the cash drawer, 1 or 2, for each pulse that a Star printer has sent.
+func (p *JetDirect) Drawers() (opened []int) {
+	p.change(func() { opened = slices.Clone(p.thermal.reader.(*starReader).pulses) })
+	return opened
 }
 
 func (e *starReader) inTurn(command func()) { e.add(&task{size: 1, command: command}) }

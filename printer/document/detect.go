@@ -182,10 +182,11 @@ func (d detector) check(format string) error {
 		}
 	}
 	remedy := "; " + rawRemedy
-	if format == ESCPOS && d.speaksStar() { // it would print garbage, or nothing
-		remedy = ""
-	} else if format == language.StarPRNT && d.speaksStar() {
-		remedy = "; if the printer has Line Mode (TSP650, TSP700II or FVP10, but not TSP100), set speaks=star,starprnt in its device URI"
+	if isReceipt(format) && d.speaksStar() { // with raw, it would print garbage, or nothing
+		remedy = "; in the application, change the printer type to " + strings.Join(names, " or ")
+	}
+	if format == language.StarPRNT && d.speaksStar() {
+		remedy += "; if the printer has Line Mode (TSP650, TSP700II or FVP10, but not TSP100), set speaks=star,starprnt in its device URI"
 	}
 	return unreadable("it is %s; send %s, an image or text%s", nameOf(format), strings.Join(append(names, "PDF"), ", "), remedy)
 }

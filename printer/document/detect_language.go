@@ -13,7 +13,7 @@ import (
 const (
 	dle, esc, fs, gs, rs = 0x10, 0x1b, 0x1c, 0x1d, 0x1e
 
-	pclReset = "\x1bE"
+	pclReset, ansiSequence = "\x1bE", "\x1b["
 )
 
 var (
@@ -145,7 +145,7 @@ var (
 func (d detector) escapeLanguage(head []byte) string {
 	at := indexAny(head, string([]byte{dle, esc, fs, gs}))
 	if at < 0 {
-		return ""
+		return d.starLanguage(head)
 	}
 	before, commands := bytes.Trim(head[:at], "\x00"), head[at:]
 	switch star := d.starLanguage(head); {

@@ -161,7 +161,7 @@ func (d detector) finish(format string, pjl header, count *Counter, tail []byte)
 	case format == Text && isReceipt(d.escapeLanguage(tail)): // the only command of a long receipt may be the cut
 		info = Info{Format: d.escapeLanguage(tail), Units: 1}
 		err = d.check(info.Format)
-	case isStar(format) && !d.raw && hasESCPOS(count.scan): // despite its declared type, or its beginning
+	case isStar(format) && !d.raw && d.hasESCPOS(count.scan): // despite its declared type, or its beginning
 		info, err = Info{Format: ESCPOS, Units: 1}, d.check(ESCPOS)
 	case format == Text:
 		separable = count.units < MaxUnits

@@ -20,22 +20,23 @@ type Scanner struct {
 	// Discards means that it tells the printer to drop its rest after an error, and Clears that it resets the counter of ESC GS ETX.
 	Discards, Clears bool
 
-	pending             string // the beginning of a command
-	skip                int64  // bytes of its data that are still to come
-	longest             int64  // the size of the longest command
-	unknown             bool
-	raster, buffered    bool // the printer is in raster mode, and has rows to print
-	keepEnd, keepFF     bool // the end of a raster document or of its page does not cut
-	inked, inLine       bool
-	afterGS, foreignCut bool // the last byte was GS; the document has GS V, the cut of ESC/POS
-	cuts, lines         int
-	show                func(text string) // gets the content, with "" for an image; may be nil
+	pending          string // the beginning of a command
+	skip             int64  // bytes of its data that are still to come
+	longest          int64  // the size of the longest command
+	unknown          bool
+	raster, buffered bool // the printer is in raster mode, and has rows to print
+	keepEnd, keepFF  bool // the end of a raster document or of its page does not cut
+	inked, inLine    bool
+	last             byte // the previous byte, if it was outside of a command
+	suspect          bool // see SeemsForeign
+	cuts, lines      int
+	show             func(text string) // gets the content, with "" for an image; may be nil
 }
 
 // Write never fails.
 func (s *Scanner) Write(p []byte) (int, error) {
 	for i := 0; i < len(p); i++ {
-		s.foreignCut, s.afterGS = s.foreignCut || s.afterGS && p[i] == 'V' && !s.Native, false
+		s.suspect, s.last = s.suspect || !s.Native && strings.IndexByte(foreignAfter(s.last), p[i]) >= 0, 0
 		switch b := p[i]; {
 		case s.skip > 0:
 			n := min(s.skip, int64(len(p)-i))
@@ -43,7 +44,9 @@ func (s *Scanner) Write(p []byte) (int, error) {
 		case s.pending != "", b == 0x1b, s.raster && (b == 'b' || b == 'k'):
 			s.extend(s.pending + string(p[i:i+1]))
 		case b == 0x10, b == 0x1d:
-			s.Foreign, s.unknown, s.afterGS = s.Foreign || !s.unknown, true, b == 0x1d
+			s.Foreign, s.unknown, s.last = s.Foreign || !s.unknown, true, b
+		case b == 0x1c:
+			s.last = b
 		case !s.raster && (b >= ' ' || b == '\n' || b == '\t'):
 			if s.inLine = b != '\n'; !s.inLine {
 				s.lines++
@@ -53,6 +56,20 @@ func (s *Scanner) Write(p []byte) (int, error) {
 	}
 	return len(p), nil
 }
+
+// foreignAfter returns the bytes that make a common ESC/POS command of GS or FS.
+func foreignAfter(b byte) string {
+	switch b {
+	case 0x1d:
+		return "V!v(k"
+	case 0x1c: // at a Star, it opens the drawer
+		return ".&p"
+	}
+	return ""
+}
+
+// SeemsForeign is like Foreign, but also accepts weaker signs in a document that has none of Star's own commands.
+func (s *Scanner) SeemsForeign() bool { return s.Foreign || s.suspect }
 
 func (s *Scanner) content(text string, inks bool) {
 	if inks {
@@ -68,6 +85,8 @@ func (s *Scanner) extend(c string) {
 	switch c {
 	case escGS, esc + "\x1e", esc + "*r", esc + "\x07", esc + "d2", Cut:
 		s.Native = s.Native || !s.unknown
+	case esc + "!", esc + "{", esc + "m", esc + "*\x00", esc + "*\x01", esc + "* ", esc + "*!", esc + "p", esc + "t": // Star has the last two only for Kanji
+		s.suspect = s.suspect || !s.Native
 	}
 	switch f := formOf(c); {
 	case f.size == 0, len(c) > maxCommand:
@@ -149,7 +168,7 @@ func (s *Scanner) Finish() (rest []byte, spoiled bool) {
 	rest, data := s.lacks()
 	rest = append(rest, make([]byte, data)...)
 	_, _ = s.Write(rest)
-	torn, end := (len(rest) > 0 || s.Foreign || s.foreignCut) && s.inked, ""
+	torn, end := (len(rest) > 0 || s.SeemsForeign()) && s.inked, ""
 	switch {
 	case s.raster && torn && (s.keepEnd || !s.buffered): // leaving raster mode would not cut
 		end = quitRaster + RasterCut

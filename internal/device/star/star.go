@@ -6,6 +6,7 @@ package star
 
 import (
 	"bytes"
+	"regexp"
 	"slices"
 )
 
@@ -36,6 +37,18 @@ const (
 
 // AskProcessed returns the query that is answered, with the same ID of two bytes, once everything before it is printed.
 func AskProcessed(id string) string { return endCounter + "\x01" + id }
+
+// pulse matches ESC @, ESC BEL and BEL anywhere. EM, SUB and FS count only at either end, because SUB also replaces unknown characters.
+var pulse = regexp.MustCompile(`^(?:\x1b@)?([\x19\x1a\x1c])|\x1b@|(\x1b\a(?s:..)|\a)|([\a\x19\x1a\x1c]+)(\s*)$`)
+
+// CutPulses separates the commands for the cash drawers from a text, and drops resets. All models obey those commands outside
+// of raster mode (Graphic Mode Command Specifications, "External Device Drive").
+func CutPulses(document []byte) (text, pulses []byte) {
+	for _, m := range pulse.FindAllSubmatch(document, -1) {
+		pulses = append(pulses, slices.Concat(m[1:4]...)...)
+	}
+	return pulse.ReplaceAll(document, []byte("$4")), pulses
+}
 
 // WithoutCut changes a result of [Scanner.Finish] so that the receipt stays on the roll.
 func WithoutCut(rest []byte) []byte {

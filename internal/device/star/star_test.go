@@ -73,3 +73,16 @@ func TestWithoutCut(t *testing.T) {
 		}
 	}
 }
+
+func TestCutPulses(t *testing.T) {
+	for doc, want := range map[string][2]string{
+		"tea\n\x1b\a\x0b\n\a":      {"tea\n", "\x1b\a\x0b\n\a"},
+		"\x1b@\x1ctea\n\x1a\a\r\n": {"tea\n\r\n", "\x1c\x1a\a"},
+		"caf\xe9\n\athanks\n":      {"caf\xe9\nthanks\n", "\a"},
+		"caf\x1a au lait\n":        {"caf\x1a au lait\n", ""},
+	} {
+		if text, pulses := CutPulses([]byte(doc)); string(text) != want[0] || string(pulses) != want[1] {
+			t.Errorf("%q: got %q and %q, want %q", doc, text, pulses, want)
+		}
+	}
+}

@@ -1,0 +1,36 @@
+package printer
+
+import (
+	"bytes"
+	"io"
+
+	"printq/internal/device/dialect"
+	"printq/internal/device/language"
+	"printq/internal/device/star"
+	"printq/internal/text/charset"
+	"printq/internal/ticket"
+	"printq/printer/document"
+	"printq/queue"
+)
+
+// maxTillText is the size of the longest text that is searched for drawer commands, in bytes.
+const maxTillText = 1 << 20
+
+// cutPulses takes the commands for the cash drawer out of a text that is rendered for a Star printer. writeUnit sends them after each copy.
+func (r *documentReader) cutPulses(op *Operation) error {
+	w := op.Work
+	forStar := language.Of(op.rendering().Format).Dialect == dialect.Star.Name
+	if !forStar || w.Format != document.Text || w.Edition < queue.Edition(queue.DailyVersion) || r.document.Size() > maxTillText {
+		return nil
+	}
+	text, err := io.ReadAll(io.NewSectionReader(r.document, 0, r.document.Size()))
+	if name, _ := charset.Sniff(text, w.Options[ticket.Charset]); err != nil || name != "" && name != "utf-8" { // any byte may be a letter
+		return err
+	}
+	text, r.pulses = star.CutPulses(text)
+	r.document = struct {
+		*bytes.Reader
+		io.Closer
+	}{bytes.NewReader(text), r.document}
+	return nil
+}
