@@ -59,6 +59,14 @@ func (x starRoute) wantDoubt() {
 	}
 }
 
+func (x starRoute) wantConfirmations(confirms bool, warnings int) {
+	x.t.Helper()
+	d, n := x.drive(), strings.Count(x.warned.String(), `msg="receipts are not confirmed"`)
+	if d.Confirms != confirms || strings.Contains(d.About, "has never answered") == confirms || n != warnings {
+		x.t.Errorf("%d warnings, confirms: %t, %s; want %d and %t", n, d.Confirms, d.About, warnings, confirms)
+	}
+}
+
 func TestContractStar(t *testing.T) {
 	t.Parallel()
 	const stopped = "stopped, ALARM printer-stopped "
@@ -161,6 +169,53 @@ func TestContractStar(t *testing.T) {
 	})
 	old := starPrinters[0]
 	old.model.Thermal.Old = true
+	atStars(t, "query is ignored", []defaultPrinter{old}, func(x starRoute) {
+		x.send(x.receipt(1), x.receipt(2))
+		x.shows("sent")
+		x.lead()
+		time.Sleep(2 * time.Hour)
+		begun := time.Now()
+		x.send(x.receipt(3))
+		x.shows("sent")
+		x.wantSheets(3, 0)
+		x.wantNeverStopped()
+		x.wantConfirmations(false, 1)
+		if p := x.zebra.Pages(); len(p) == 3 && p[2].Time.Sub(begun) > 2*time.Second {
+			x.t.Errorf("the last receipt took %v", p[2].Time.Sub(begun))
+		}
+	})
+	// The printer tells its state, but answers nothing else for a while.
+	busy := func(x starRoute, d time.Duration) {
+		x.zebra.MuteCounter(true)
+		time.AfterFunc(d, func() { x.zebra.MuteCounter(false) })
+	}
+	atStars(t, "busy later", starPrinters, func(x starRoute) {
+		x.send(x.receipt(1))
+		x.shows("confirmed")
+		x.lead()
+		busy(x, 5*time.Minute)
+		x.send(x.receipt(2))
+		time.Sleep(6 * time.Minute)
+		x.shows("confirmed")
+		x.wantConfirmations(true, 0)
+	})
+	atStars(t, "slow at first", starPrinters, func(x starRoute) {
+		busy(x, 8*time.Second)
+		x.send(x.receipt(1))
+		x.shows("confirmed")
+		x.wantConfirmations(true, 0)
+	})
+	atStars(t, "busy at first", starPrinters, func(x starRoute) {
+		busy(x, 50*time.Second)
+		x.send(x.receipt(1))
+		x.shows("sent")
+		x.send(x.receipt(2)) // the printer answers during this job
+		x.shows("sent")
+		x.send(x.receipt(3), x.receipt(4))
+		x.shows("sent, confirmed")
+		x.wantSheets(4, 0)
+		x.wantConfirmations(true, 1)
+	})
 	old.uri += "&confirm=off"
 	atStars(t, "no confirmation", []defaultPrinter{old}, func(x starRoute) {
 		x.send(x.receipt(1), x.receipt(2))

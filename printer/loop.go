@@ -72,11 +72,15 @@ func (l *loop) revoke(leadership int) {
 	}
 }
 
-// warnOfDistrust warns when the log first says that a label count is not trusted. A later leader sees no change, and stays silent.
+// warnOfDistrust warns when the log first says that a printer's reports are not used. A later leader sees no change, and stays silent.
 func (l *loop) warnOfDistrust(before, now queue.Drive) {
-	if strings.HasSuffix(now.About, promise.CountDistrusted) && !strings.HasSuffix(before.About, promise.CountDistrusted) {
-		l.options.Logger.Warn("label count is not trusted", "printer", now.Printer, "device", now.URI, "detail", promise.CountDistrusted)
+	warn := func(message, detail string) {
+		if strings.HasSuffix(now.About, detail) && !strings.HasSuffix(before.About, detail) {
+			l.options.Logger.Warn(message, "printer", now.Printer, "device", now.URI, "detail", detail)
+		}
 	}
+	warn("label count is not trusted", promise.CountDistrusted)
+	warn("receipts are not confirmed", promise.NeverAnswered)
 }
 
 func (l *loop) changed(drives []queue.Drive) {

@@ -36,6 +36,9 @@ const (
 	CountDistrusted
 	// PagesAddUp means that the printer has reported each page of a window, and that its counter has shown them all at once.
 	PagesAddUp
+	// AnswersInOrder means that a Star printer has answered ESC GS ETX, and NeverAnswered that it is driven without that query until it does.
+	AnswersInOrder
+	NeverAnswered
 )
 
 // MayCountOthers reports whether a rise of the counter may be another host's paper, so that it confirms nothing. A counter that

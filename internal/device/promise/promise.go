@@ -54,6 +54,9 @@ const UncountedLabels = "a label printer that answers ~HS: a label is out when t
 const CountDistrusted = "printq does not trust its label count, which is missing or did not match the labels, so it works as with window=auto: " +
 	"printq printer check tests the count, and printq printer adopt tries it again"
 
+// NeverAnswered ends the description of a Star printer that is driven as with confirm=off. It must not change either.
+const NeverAnswered = "it has never answered ESC GS ETX, so its jobs are only sent; printq confirms them as soon as it does"
+
 // Given returns the promise at a device with this description, whose class and feedback alone would give p.
 func (p Promise) Given(about string) Promise {
 	if p == WholeJob && strings.Contains(about, ServerOnlySends) {
