@@ -22,6 +22,7 @@ type place struct {
 	page  image.Rectangle // may reach beyond the paper
 	clip  image.Rectangle // what may be printed of it
 	scale float64         // dots per point
+	inset bool            // the page has given way to the margins of a Brother QL
 }
 
 // IPP's values of orientation-requested.
@@ -184,7 +185,20 @@ func (s Sheet) place(c content, cell, paper image.Rectangle, across bool) place 
 		at = at.Add(cell.Size().Sub(shown.Size()).Div(2))
 	}
 	p.page = image.Rectangle{Max: c.page.pixels(p.scale)}.Add(at)
+	const rounding = 1 // dot
+	losesInk := c.ink.Width > 0 && !c.ink.dots(p.scale).Add(at).In(p.clip.Inset(-rounding))
+	if losesInk && s.Scaling != "none" && s.keepsSize(c, across) {
+		p.moveInto(c, p.clip.Inset(rounding))
+	}
 	return p
+}
+
+// moveInto shrinks and moves a page no more than it takes to bring all its ink into an area. Barcodes stay as large as possible.
+func (p *place) moveInto(c content, area image.Rectangle) {
+	p.scale, p.inset = min(p.scale, float64(area.Dx())/c.ink.Width, float64(area.Dy())/c.ink.Height), true
+	size, ink := c.page.pixels(p.scale), c.ink.dots(p.scale)
+	at, least, most := p.page.Min.Add(p.page.Size().Sub(size).Div(2)), area.Min.Sub(ink.Min), area.Max.Sub(ink.Max)
+	p.page = image.Rectangle{Max: size}.Add(image.Pt(max(least.X, min(at.X, most.X)), max(least.Y, min(at.Y, most.Y))))
 }
 
 // dots returns where a box is in a picture of its page.

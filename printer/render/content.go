@@ -22,6 +22,8 @@ type content struct {
 	cropped bool
 	// sizeless says that the page is an image whose size on paper is not known.
 	sizeless bool
+	// ink is measured only for a page that a Brother QL would print at full size.
+	ink box
 }
 
 func whole(page Size) content { return content{page: page, box: box{Size: page}} }
@@ -39,7 +41,8 @@ func (e *engine) measure(s Sheet, page int) (content, error) {
 		crop = crop || dotForDot && s.automatic() && !s.holds(c) // carriers pad their labels with white
 	}
 	trim := s.receipt() && !c.sizeless && !s.TopLeft && !s.landscape() && c.Width > points(s.Width)
-	if !crop && !trim {
+	onQL := s.QL != "" && (s.keepsSize(c, false) || s.keepsSize(c, true))
+	if !crop && !trim && !onQL {
 		return c, nil
 	}
 	switch ink, err := e.ink(s, page, c.page); {
@@ -47,6 +50,8 @@ func (e *engine) measure(s Sheet, page int) (content, error) {
 		return c, err
 	case crop:
 		c.box, c.cropped = ink, true
+	case onQL:
+		c.ink = ink
 	default: // A receipt's page is as wide as the paper, and the printer's line is narrower. Blank margins go first.
 		c.Width, c.cropped = max(points(s.Width), ink.Width), true
 		c.x = min(max((c.page.Width-c.Width)/2, ink.x+ink.Width-c.Width), ink.x)

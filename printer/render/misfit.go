@@ -96,7 +96,7 @@ func (e *engine) misfit(paper Sheet) (Misfit, error) {
 	expected := !s.automatic() || c.sizeless || isImage && !s.Roll() // nobody prints a photo to scale
 	scaled := m.Percent < noticeable && !expected
 	visible := p.clip.Inset(-s.dots(70)) // ink is measured to a point
-	if !scaled && (m.Percent != 100 || p.page.In(visible) || e.blankOutside(s, m.Page, c.page, visible.Sub(p.page.Min), p.scale)) {
+	if p.inset || !scaled && (m.Percent != 100 || p.page.In(visible) || e.blankOutside(s, m.Page, c.page, visible.Sub(p.page.Min), p.scale)) {
 		return Misfit{}, nil
 	}
 	ink, err := e.ink(s, m.Page, c.page)

@@ -2,8 +2,10 @@ package encode_test
 
 import (
 	"bytes"
+	"cmp"
 	"fmt"
 	"image"
+	"image/draw"
 	"image/png"
 	"os"
 	"os/exec"
@@ -13,6 +15,7 @@ import (
 
 	"github.com/makiuchi-d/gozxing"
 	"github.com/makiuchi-d/gozxing/oned"
+	"github.com/makiuchi-d/gozxing/qrcode"
 
 	"printq/integration/emulator"
 	"printq/internal/device/language"
@@ -25,9 +28,11 @@ import (
 )
 
 // qlPage returns a PDF of 62 x 29 mm with some content.
-func qlPage(content string) []byte {
+func qlPage(content string) []byte { return qlPageOf(175.75, 82.2, content) }
+
+func qlPageOf(width, height float64, content string) []byte {
 	return rendertest.Assemble("/Root 1 0 R", "<< /Type /Catalog /Pages 2 0 R >>", "<< /Type /Pages /Count 1 /Kids [3 0 R] >>",
-		"<< /Type /Page /Parent 2 0 R /MediaBox [0 0 175.75 82.2] /Contents 4 0 R >>",
+		fmt.Sprintf("<< /Type /Page /Parent 2 0 R /MediaBox [0 0 %.2f %.2f] /Contents 4 0 R >>", width, height),
 		fmt.Sprintf("<< /Length %d >>\nstream\n%s\nendstream", len(content), content))
 }
 
@@ -106,12 +111,20 @@ func TestQLReadersOnPtouch(t *testing.T) {
 }
 
 // renderQL returns the label of a document, and whether it gets a warning.
-func renderQL(t *testing.T, r *render.Renderer, document []byte, printer string) ([]byte, bool) {
+func renderQL(t *testing.T, r *render.Renderer, document []byte, printer string, scaling ...string) ([]byte, bool) {
 	d, _ := device.Drawing{Setup: encode.Setup{Format: language.QL, DPI: ql.DPI, QL: printer}}.Loaded(ql.Parse(printer).Roll.Media())
 	doc, sheet := r.Document(bytes.NewReader(document), int64(len(document))), render.Sheet{Setup: d.Setup, Margin: d.Margin, Pages: []int{1}, PerSide: 1}
+	sheet.Scaling = cmp.Or(scaling...)
 	var label bytes.Buffer
 	if err := doc.Print(t.Context(), sheet, &label); err != nil {
 		t.Fatal(err)
+	}
+	preview, _, err := doc.Preview(t.Context(), sheet, 0, 0)
+	if err != nil {
+		t.Fatal(err)
+	}
+	if shown, printed := rendertest.Ink(preview.(*image.Gray)), rendertest.Ink(emulator.QLPicture(label.Bytes())); shown.Size() != printed.Size() {
+		t.Errorf("%s: the preview has ink at %v, and the label at %v", printer, shown, printed)
 	}
 	misfits, err := doc.Misfits(t.Context(), sheet)
 	if err != nil {
@@ -130,8 +143,52 @@ func TestQLPages(t *testing.T) {
 			t.Errorf("%s: the page gets a warning", printer)
 		}
 	}
-	if _, warns := renderQL(t, r, qlPage("20 2 50 50 re f"), "QL-700 62x29"); !warns {
-		t.Error("ink outside the printable area gets no warning")
+}
+
+// Each page has the size of its label, and a QR code that reaches into the printer's margins.
+func TestQLKeepsInk(t *testing.T) {
+	const text, mm = "https://example.com/part/4711", 72 / 25.4
+	r := testrenderer.Borrow(t)
+	code, err := qrcode.NewQRCodeWriter().Encode(text, gozxing.BarcodeFormat_QR_CODE, 0, 0, map[gozxing.EncodeHintType]any{gozxing.EncodeHintType_MARGIN: 0})
+	if err != nil {
+		t.Fatal(err)
+	}
+	for printer, c := range map[string]struct {
+		width, height, side float64 // of the page and of the code, in millimeters
+		dots                int     // of the printed code
+	}{
+		"QL-700 62x29":    {62, 29, 28, 269},
+		"QL-700 17x54":    {54, 17, 16, 163},
+		"QL-700 29x90":    {90, 29, 20, 236}, // it is only moved
+		"QL-700 23x23":    {23, 23, 22, 200},
+		"QL-700 29x0":     {29, 40, 28, 304},
+		"QL-1100 104x164": {103, 164, 50, 591},
+	} {
+		content, module := "", c.side*mm/float64(code.GetWidth())
+		for i := range code.GetWidth() * code.GetWidth() {
+			if x, y := i%code.GetWidth(), i/code.GetWidth(); code.Get(x, y) {
+				content += fmt.Sprintf("%.3f %.3f %.3f %.3[3]f re ", mm/2+float64(x)*module, mm/2+c.side*mm-float64(y+1)*module, module)
+			}
+		}
+		label, warns := renderQL(t, r, qlPageOf(c.width*mm, c.height*mm, content+"f"), printer)
+		picture := emulator.QLPicture(label)
+		ink := rendertest.Ink(picture)
+		if off := ink.Size().Sub(image.Pt(c.dots, c.dots)); warns || !off.In(image.Rect(-3, -3, 4, 4)) {
+			t.Errorf("%s: the code has %v dots, want %d; warning: %t", printer, ink.Size(), c.dots, warns)
+		}
+		paper := image.NewGray(image.Rectangle{Max: ink.Size().Add(image.Pt(36, 36))}) // with the narrowest margins
+		draw.Draw(paper, paper.Rect, image.White, image.Point{}, draw.Src)
+		draw.Draw(paper, paper.Rect.Inset(18), picture, ink.Min, draw.Src)
+		bitmap, _ := gozxing.NewBinaryBitmapFromImage(paper)
+		if got, err := qrcode.NewQRCodeReader().Decode(bitmap, nil); err != nil || got.GetText() != text {
+			t.Errorf("%s: the code is %v: %v", printer, got, err)
+		}
+	}
+	if _, warns := renderQL(t, r, qlPage("20 2 50 50 re f"), "QL-700 62x29", "none"); !warns {
+		t.Error("ink that print-scaling=none cuts off gets no warning")
+	}
+	if _, warns := renderQL(t, r, qlPageOf(100*mm, 50*mm, "2 2 50 50 re f"), "QL-700 62x29"); !warns {
+		t.Error("a page that is larger than the label gets no warning")
 	}
 }
 
