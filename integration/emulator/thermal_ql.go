@@ -54,7 +54,7 @@ func qlLength(c []byte) int {
 	case c[0] != 0x1b:
 		return 3 + int(c[2])
 	}
-	return map[string]int{"iS": 3, "ia": 4, "i!": 4, "iM": 4, "iA": 4, "iK": 4, "id": 5, "iz": 13}[string(c[1:3])]
+	return map[string]int{"iS": 3, "ia": 4, "i!": 4, "iM": 4, "iA": 4, "iK": 4, "iJ": 4, "id": 5, "iz": 13}[string(c[1:3])]
 }
 
 // read takes a byte, and returns the command that it completes, if any.

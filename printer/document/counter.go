@@ -5,6 +5,7 @@ import (
 	"regexp"
 
 	"printq/internal/device/language"
+	"printq/internal/device/ql"
 )
 
 // MaxUnits is the largest number of units that a document is cut into; a document with more is a single unit.
@@ -55,8 +56,10 @@ func newScanner(edition uint32, format string) scanner {
 	case PCL:
 		return &whole{count: new(pclCounter)}
 	case language.QL:
-		if edition >= layersEdition {
+		if edition > layersEdition {
 			return new(qlScanner)
+		} else if edition == layersEdition {
+			return &qlScanner{Scanner: ql.Scanner{Unknown: ql.RowDensity}}
 		}
 	case JPEG, PNG:
 		return &whole{count: fixed(1)}

@@ -39,3 +39,14 @@ func TestQLDocuments(t *testing.T) {
 		}
 	}
 }
+
+// Members that know only edition 5 cannot split a job of the QL-700's driver.
+func TestQL700Driver(t *testing.T) {
+	const label = "\x1biz\x86\x0a\x3e\x00\x01\x00\x00\x00\x00\x00\x1bid\x23\x00\x1biJ\x01g\x11\x01\xf0"
+	for _, edition := range []uint32{5, 6} {
+		_, found, err := Read(strings.NewReader(label+"\x0c"+label+"\x1a"), Hints{Edition: edition, Speaks: []string{language.QL, OctetStream}}, io.ReadAll)
+		if accepted := err == nil && found.Units == 2; accepted != (edition == 6) {
+			t.Errorf("edition %d: %d units, %v", edition, found.Units, err)
+		}
+	}
+}

@@ -59,6 +59,8 @@ func (p Printer) header(rows int) []byte {
 	var kind, feed, mode byte = dieCut, 0, cutAtEnd
 	if p.Roll.Length == 0 {
 		kind, feed = tape, FeedRows
+	} else if p.Roll.size().length == 12 && p.Model != "QL-650TD" && p.Model != "QL-1050" && p.Model != "QL-1060N" {
+		feed = FeedRows // as Brother's drivers do for the smallest round label (joffs/ql-unidrv, driver/src/ql_raster.cpp)
 	}
 	if p.Roll.Red {
 		mode |= twoColors

@@ -12,7 +12,7 @@ type Page struct {
 // modes holds the commands that stay in effect until a reset. A command that was not sent is empty.
 type modes struct {
 	info, various, cutEvery, expanded, margin, compression string
-	transfer, density, media                               string // only some drivers send these
+	transfer, density, rowDensity, media                   string // only some drivers send these
 }
 
 // named returns the field for a command, or nil.
@@ -34,6 +34,8 @@ func (m *modes) named(name string) *string {
 		return &m.transfer
 	case "\x1biD":
 		return &m.density
+	case RowDensity:
+		return &m.rowDensity
 	case "\x1biUw":
 		return &m.media
 	}
@@ -50,7 +52,7 @@ func (p Printer) Around(page Page) (before, after []byte) {
 	if p.hasCutter() || page.various+page.expanded != "" {
 		before = append(before, page.cutting()...)
 	}
-	before = append(before, page.margin+page.compression...)
+	before = append(before, page.margin+page.rowDensity+page.compression...)
 	if page.compression == "" && p.model().compresses {
 		before = append(before, uncompressed...)
 	}

@@ -19,6 +19,16 @@ func TestFor(t *testing.T) {
 		{"QL-700 62x29", 8000, 6200, "62mm continuous tape (6200,8000)"},
 		{"QL-800 62x0 red=true", 6200, 2900, "62mm black-and-red tape (6200,2900)"},
 		{"QL-1100 62x0", 10160, 15240, "102x152mm labels (10200,15200)"},
+		{"QL-1100 104x164", 10160, 15240, "103x164mm labels (10300,16400)"},
+		{"QL-1100 104x164", 15000, 10000, "103x164mm labels (10300,16400)"},
+		{"QL-1100 102x153", 10000, 15000, "102x152mm labels (10200,15200)"},
+		{"QL-1100 104x0", 10160, 15240, "103mm continuous tape (10300,15240)"},
+		{"QL-1100 104x0", 10160, 0, "103mm continuous tape (10300,0)"},
+		{"QL-1100 104x164", 10160, 5080, "102x51mm labels (10200,5100)"},
+		{"QL-1100 102x153", 10300, 16400, "103x164mm labels (10300,16400)"},
+		{"QL-700 24x24", 2300, 2300, "23x23mm labels (2300,2300)"},
+		{"QL-700 54x29", 5200, 2900, "52x29mm labels (5200,2900)"},
+		{"QL-700 62x100", 6000, 8600, "60x86mm labels (6000,8600)"},
 		{"QL-700 62x0", 10160, 15240, ""},
 		{"QL-700 62x0", 6200, 200000, ""},
 		{"QL-700 62x0", 6200, 300, ""},
@@ -48,6 +58,7 @@ func TestRollsFitTheirHeads(t *testing.T) {
 func TestHeader(t *testing.T) {
 	for printer, want := range map[string]string{
 		"QL-500 62x29":         "1b697a4e0b3e1d0f0100000000" + "1b69640000" + "67005a000f",
+		"QL-500 12x12":         "1b697a4e0b0c0c5e0000000000" + "1b69642300",
 		"QL-800 62x0 red=true": "1b6961011b692100" + "1b697a4e0a3e00960000000000" + "1b694d401b6941011b694b09" + "1b69642300" + "77015a000f",
 	} {
 		label := Parse(printer).Label(image.Pt(732, 100), func(int, int) bool { return true })
@@ -81,6 +92,7 @@ func TestScannerReadsOtherPrograms(t *testing.T) {
 		"LPrint":        Reset + "\x1biS" + rasterMode + "\x1biD\x03" + twice(info+uncompressed+rows+"\x1biM\x40"),
 		"a driver":      Reset + twice(rasterMode+notify+"\x1biUJ\x00\x0c"+strings.Repeat("?", 12)+label) + "\x1bia\xff",
 		"a long job ID": Reset + twice("\x1biUJ\x00\x14"+strings.Repeat("?", 20)+label),
+		"the QL-700's":  Reset + twice(rasterMode+strings.Replace(label, "M\x02", "\x1biJ\x01", 1)),
 		"a baud rate":   Reset + "\x1biB\x80\x04" + twice(label),
 	} {
 		s := Scanner{Loaded: Roll{Width: 62}}
@@ -91,6 +103,9 @@ func TestScannerReadsOtherPrograms(t *testing.T) {
 		for _, p := range pages {
 			if !strings.HasPrefix(data[p.Off:][:p.Len], rows) || argument(p.various, 0) != autoCut {
 				t.Errorf("%s: got %+v", program, p)
+			}
+			if before, _ := Parse("QL-700").Around(p); strings.Contains(string(before), "\x1biJ\x01") != strings.Contains(data, "\x1biJ") {
+				t.Errorf("%s: label %d begins with %q", program, p.Number, before)
 			}
 		}
 	}

@@ -77,6 +77,13 @@ func nearest(width, length int) (best size) {
 	return best
 }
 
+// suits reports whether the size is at most 3% wider and 10% longer than one in hundredths of a millimeter, and no smaller.
+// That covers 4x6in and 100x150mm on the largest labels, but no two rolls that are for different uses.
+func (s size) suits(width, length int) bool {
+	w, l := 100*s.width, 100*s.length
+	return width <= w && 100*w <= 103*width && length <= l && 100*l <= 110*length
+}
+
 func (r Roll) size() size { return nearest(100*r.Width, 100*r.Length) }
 
 // Known reports whether labels can be rendered for the roll.
@@ -108,6 +115,9 @@ func (r Roll) String() string {
 func (p Printer) For(width, length int) (needed Printer, label image.Point) {
 	for _, way := range [][3]int{{width, length, 0}, {length, width, 0}, {width, 0, length}, {length, 0, width}} {
 		s, cutAt := nearest(way[0], way[1]), way[2]
+		if p.Roll.size().suits(way[0], way[1]) {
+			s = p.Roll.size()
+		}
 		switch on := image.Pt(100*s.width, 100*s.length+cutAt); {
 		case !p.takes(s), cutAt > MaxLength, cutAt > 0 && cutAt*DPI/2540 <= 2*FeedRows:
 		case s == p.Roll.size():

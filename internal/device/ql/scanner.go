@@ -23,7 +23,9 @@ func Begins(data []byte) bool {
 type Scanner struct {
 	// Loaded is set by the caller. Needed is the first other roll that a label asks for, or zero.
 	Loaded, Needed Roll
-	Labels         int
+	// Unknown is set by the caller to a command that the Scanner must not know, as an earlier release did not.
+	Unknown string
+	Labels  int
 	// Named reports that ESC i z has named a roll, which no other language does.
 	Named bool
 	// PrintTime estimates how long a slow model takes for the labels so far.
@@ -43,11 +45,15 @@ type Scanner struct {
 // These make up Scanner.PrintTime. They amount to 85 mm/s in black, and 21 mm/s in two colors, where each row is sent twice.
 const cutTime, rowTime, colorRowTime = time.Second, time.Millisecond, 2 * time.Millisecond
 
+// RowDensity is a command of Brother's driver for the QL-700, which also puts the density of each row into the row's first argument.
+// No manual has it (joffs/ql-unidrv, driver/src/ql_raster.cpp).
+const RowDensity = "\x1biJ"
+
 // lengths has the length of each command by its beginning. The data of a row or of a job ID is not included.
 var lengths = map[string]int{
 	"\x00": 1, "\x0c": 1, "\x1a": 1, "Z": 1, "M": 2, "g": 3, "w": 3, "\x1b": 2, "\x1b@": 2, "\x1bi": 3, "\x1biS": 3, "\x1biz": 13, "\x1bid": 5,
 	"\x1bia": 4, "\x1bi!": 4, "\x1biM": 4, "\x1biA": 4, "\x1biK": 4, "\x1biU": 4, "\x1biUJ": 6, "\x1biUw": 132,
-	"\x1biD": 4, "\x1biR": 4, "\x1biB": 5,
+	"\x1biD": 4, "\x1biR": 4, "\x1biB": 5, RowDensity: 4,
 }
 
 // Scan takes the next bytes, and returns the labels that end in them.
@@ -58,10 +64,10 @@ func (s *Scanner) Scan(data []byte) (pages []Page) {
 		for len(name) < len(s.command) && bytes.HasPrefix([]byte("\x1biU"), name) {
 			name = s.command[:len(name)+1]
 		}
-		switch lengths[string(name)] {
-		case 0:
+		switch length := lengths[string(name)]; {
+		case length == 0, string(name) == s.Unknown:
 			s.Err = fmt.Errorf("it has an unknown Brother raster command (% X) at byte %d", name, s.off)
-		case len(s.command):
+		case length == len(s.command):
 			pages = s.obey(string(name), pages)
 			s.off, s.command = s.off+int64(len(s.command)+s.skip), s.command[:0]
 		}
