@@ -31,6 +31,7 @@ type qlLink struct {
 	uri     string
 	model   emulator.Options
 	printer atomic.Pointer[emulator.JetDirect]
+	wifi    wifi // if set, it replaces loopback
 }
 
 func newQLLink(t *testing.T, kind string) *qlLink {
@@ -78,6 +79,9 @@ func (q *qlLink) run(t *testing.T, way string, scenario func(*route)) {
 		}
 		x, d := l.plugInAt(link.uri, link.model)
 		link.printer.Store(x.zebra)
+		if link.wifi != nil {
+			link.wifi.carrySNMP(d, link.printer.Load)
+		}
 		return x, d
 	}
 	onURI(t, way, q.uri, plugIn, func(x *route) {

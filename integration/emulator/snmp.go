@@ -72,3 +72,6 @@ func (p *JetDirect) snmpObject(oid string) (gosnmp.Asn1BER, any) {
 	}
 	return gosnmp.NoSuchObject, nil
 }
+
+// RestartAgent makes the uptime begin again. Unlike PowerOff, it leaves connections open, as a real power cut does.
+func (p *JetDirect) RestartAgent() { p.change(func() { p.started = time.Now() }) }

@@ -30,6 +30,9 @@ const (
 
 // An Agent is the SNMP agent of a printer. It takes one call at a time. A nil Agent is never asked.
 type Agent struct {
+	// Tap replaces each socket, so that tests can delay and lose datagrams in virtual time. It may be nil.
+	Tap func(net.Conn) net.Conn
+
 	host   string
 	ip     string // of the host; empty: it is looked up
 	port   uint16
@@ -82,15 +85,17 @@ func (a *Agent) ask(ctx context.Context) (*queue.Condition, error) {
 }
 
 // Octets returns the value of an object, or nil. A caller that asks often passes the host's IP address, which saves the DNS lookup.
+// It waits four seconds, because a printer on Wi-Fi loses requests and answers late. Unlike other calls, several may overlap.
 func (a *Agent) Octets(ctx context.Context, ip, oid string) []byte {
 	if a == nil {
 		return nil
 	}
-	c, done, err := (&Agent{host: a.host, ip: ip, port: a.port, policy: a.policy}).connect(ctx)
+	c, done, err := (&Agent{Tap: a.Tap, host: a.host, ip: ip, port: a.port, policy: a.policy}).connect(ctx)
 	if err != nil {
 		return nil
 	}
 	defer done()
+	c.Timeout, c.Retries = timeout/2, 7 // a late answer to an earlier request counts
 	value, _ := get[[]byte](c, oid)
 	return value
 }
@@ -117,6 +122,8 @@ func (a *Agent) connect(ctx context.Context) (*gosnmp.GoSNMP, func(), error) {
 	}
 	if err := client.Connect(); err != nil {
 		return nil, nil, err
+	} else if a.Tap != nil {
+		client.Conn = a.Tap(client.Conn)
 	}
 	conn := client.Conn
 	stop := context.AfterFunc(ctx, func() { _ = conn.Close() })
