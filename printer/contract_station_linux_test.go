@@ -36,7 +36,7 @@ type defaultPrinter struct {
 	job           func(first, last int) string // replaces sheet if a job is more than its sheets
 	ttl           time.Duration                // of each job
 	oneSheet      bool                         // in each job
-	onWiFi        bool                         // see wiFi
+	onWiFi        bool                         // see stalls
 	asksAfterKill bool                         // it reports only on the leader's connection, and has no counter
 }
 
@@ -74,8 +74,8 @@ type station struct {
 		PowerOff()
 		PowerOn() error
 	}
-	wiFi       *wiFi // nil: a cable
-	line       *line // of the leader
+	wiFi       *stalls // nil: a cable
+	line       *line   // of the leader
 	stopDriver func()
 
 	ordered, printed []uint64 // sheets, numbered as in a shift
@@ -88,7 +88,7 @@ type station struct {
 type line struct {
 	port *zebraRig
 	idle *os.File
-	wiFi *wiFi
+	wiFi *stalls
 
 	mu    sync.Mutex // guards what follows
 	down  bool
@@ -106,7 +106,11 @@ func (s *station) newLine() *line {
 }
 
 func (l *line) open(uri string) (device.Device, error) {
-	return Opener{Policy: reach.Unlimited().At("pipes", l.dial)}.Open(uri)
+	d, err := Opener{Policy: reach.Unlimited().At("pipes", l.dial)}.Open(uri)
+	if err == nil && l.wiFi != nil && strings.Contains(uri, "snmp=on") {
+		wifi(l.wiFi.datagram).carrySNMP(d.(*stream.Device), func() *emulator.JetDirect { return l.port.zebra })
+	}
+	return d, err
 }
 
 func (l *line) dial(context.Context, reach.Ports, string, time.Duration) (net.Conn, error) {
@@ -119,7 +123,7 @@ func (l *line) dial(context.Context, reach.Ports, string, time.Duration) (net.Co
 	l.port.conns <- there
 	l.conns = append(l.conns, here)
 	if l.wiFi != nil {
-		here = wiFiConn{here, l.wiFi}
+		here = stallingConn{here, l.wiFi}
 	}
 	return acknowledgedConn{here, l.idle}, nil
 }
@@ -148,7 +152,7 @@ func atStation(t *testing.T, p defaultPrinter, way string, version uint32, seed 
 		s.route = &route{zebraRig: newFakeLogAt(t, version).listen(), way: way, uri: p.uri, dir: t.TempDir()}
 		s.random, s.ledUntil = rand.New(rand.NewPCG(seed, 0)), map[uint64]time.Time{}
 		if p.onWiFi {
-			s.wiFi = &wiFi{random: rand.New(rand.NewPCG(seed, 1)), end: time.Now()}
+			s.wiFi = &stalls{random: rand.New(rand.NewPCG(seed, 1)), end: time.Now()}
 			t.Cleanup(func() { time.Sleep(time.Minute) }) // for the data that is held up
 		}
 		defer s.switchOn().Close()
