@@ -13,6 +13,7 @@ import (
 	"printq/printer/document"
 	"printq/printer/internal/motion"
 	"printq/printer/stream"
+	"printq/printer/stream/internal/send"
 	. "printq/printer/stream/internal/streamtest"
 )
 
@@ -41,7 +42,7 @@ func (p *slowPort) cancel(t *testing.T, job device.Job, unit string) (received s
 		d := NewDevice("port", func(context.Context) (stream.Conn, error) { return host, nil }, p.options)
 		_, err := d.Ready(t.Context(), job)
 		Must(t, err)
-		d.Printer.Conn().AtPort = true
+		d.Printer.Conn().AtPort, d.Printer.Speaks = true, p.options.Speaks
 		w := Window(job, 0, job.Units, func(int) (device.Piece, error) { return Piece(unit), nil })
 		w.Stop, w.Discard = stop, stop
 		time.AfterFunc(time.Second, func() { close(stop) })
@@ -66,6 +67,25 @@ func TestCanceledPostScriptAtPort(t *testing.T) {
 		job, p := TextJob(1), slowPort{options: stream.Options{PJL: stream.Off}}
 		job.Format, job.Pages, job.KeepsTorn = document.PostScript, c.pages, c.keepsTorn
 		if got, sent := p.cancel(t, job, data); strings.Contains(got, data) == c.stops || sent.Unclear != c.stops {
+			t.Errorf("%s: the printer has %d of %d bytes: %+v", name, len(got), len(data), sent)
+		}
+	}
+}
+
+func TestCanceledDocumentWithoutAResetAtPort(t *testing.T) {
+	for name, c := range map[string]struct {
+		size   int
+		speaks []string
+		stops  bool
+	}{
+		"small":          {send.MaxWholeUnit, nil, false},
+		"large":          {send.MaxWholeUnit + 1, nil, true},
+		"known language": {90 << 10, []string{"pcl"}, true},
+	} {
+		data := "\x1b@" + strings.Repeat("a", c.size-2)
+		job, p := TextJob(1), slowPort{options: stream.Options{PJL: stream.Off, Speaks: c.speaks}}
+		job.Format, job.Pages, job.KeepsTorn = document.OctetStream, 0, true
+		if got, sent := p.cancel(t, job, data); (got != data) != c.stops || sent.Unclear != c.stops || (sent.Out == 0) != c.stops {
 			t.Errorf("%s: the printer has %d of %d bytes: %+v", name, len(got), len(data), sent)
 		}
 	}
