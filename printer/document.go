@@ -35,8 +35,9 @@ type documentReader struct {
 	units    *unitReader // nil: none were read
 	token    queue.Token // of the claim under which they were read
 	run      runReader
-	rewrites bool   // see Operation.rewritesLabels
-	pulses   []byte // see cutPulses
+	rewrites bool     // see Operation.rewritesLabels
+	pulses   []byte   // see cutPulses
+	cleared  clearing // outlasts the document
 
 	renderer *render.Renderer
 	drawn    *render.Document // nil: its pages cannot be drawn
@@ -53,7 +54,7 @@ func (r *documentReader) close() {
 	if r.document != nil {
 		_ = r.document.Close() // it was only read
 	}
-	*r = documentReader{}
+	*r = documentReader{cleared: r.cleared}
 }
 
 func (r *documentReader) open(ctx context.Context, d *Driver, op *Operation) error {
@@ -68,7 +69,7 @@ func (r *documentReader) open(ctx context.Context, d *Driver, op *Operation) err
 	}
 	document, err := d.log.Document(ctx, w)
 	if err == nil && w.Edition > 0 {
-		document, err = payloadOf(op, document)
+		document, err = payloadOf(op, document, r.cleared.precedes(op))
 	}
 	if err != nil {
 		return fmt.Errorf("document of job %d: %w", w.Job, err)
@@ -90,13 +91,13 @@ func (r *documentReader) open(ctx context.Context, d *Driver, op *Operation) err
 }
 
 // payloadOf returns a document without the PJL or junk around it, and with its labels rewritten if that applies.
-// After an error, stored is closed.
-func payloadOf(op *Operation, stored Document) (Document, error) {
+// blank is as in labelrun.Rewrite. After an error, stored is closed.
+func payloadOf(op *Operation, stored Document, blank bool) (Document, error) {
 	w := op.Work
 	part, err := document.PayloadEdition(w.Edition, w.Format, op.framed && !setting.Raw(w.Options), stored, stored.Size())
 	var rewritten *io.SectionReader
 	if err == nil && op.rewritesLabels() {
-		rewritten, err = labelrun.Rewrite(io.NewSectionReader(stored, part.Off, part.Len))
+		rewritten, err = labelrun.Rewrite(io.NewSectionReader(stored, part.Off, part.Len), blank)
 	}
 	if err != nil {
 		return nil, errors.Join(err, stored.Close())

@@ -2,6 +2,7 @@ package printer
 
 import (
 	"context"
+	"fmt"
 	"math"
 	"time"
 
@@ -91,10 +92,14 @@ func (r *documentReader) completeRun(ctx context.Context, d *Driver, op *Operati
 		}
 		r.run = runReader{attempt: op.Work.Attempt, labelUnits: units}
 	}
+	outOfTurn := n > op.Work.Start+1 && (n != r.run.last+1 || r.token != op.Token)
 	r.run.last = n
 	if r.run.quantity != nil {
 		settings := r.run.settingsOf(n)
 		single := r.run.quantity(n) == 1 && settings != labelrun.Alone
+		if r.run.downloads && outOfTurn { // the unit repeats the downloads, and the head may still be printing the units before it
+			settings += fmt.Sprint(" again at ", n)
+		}
 		run.OneLabel = single && settings == ""
 		if single {
 			run.Settings = settings

@@ -134,6 +134,8 @@ type labelUnits struct {
 	alone    bool
 	// overwrites is labelrun.Labels.Overwrites. Such a document is sent one unit at a time in place of a fixed window.
 	overwrites bool
+	// downloads, keeps and clears are as in labelrun.Labels.
+	downloads, keeps, clears bool
 }
 
 func (l labelUnits) settingsOf(unit int) string {
@@ -154,7 +156,25 @@ func (r *documentReader) quantities(ctx context.Context, d *Driver, op *Operatio
 	if err := r.open(ctx, d, op); err != nil {
 		return labelUnits{}, err
 	}
-	return readQuantities(r.document, op.Work)
+	units, err := readQuantities(r.document, op.Work)
+	switch {
+	case units.keeps:
+		r.cleared = clearing{}
+	case units.clears && r.cleared.token != op.Token:
+		r.cleared = clearing{op.Token, op.Work.Job}
+	}
+	return units, err
+}
+
+// A clearing names the job that has cleared the printer's background with ^MCY, if no job has set one since then.
+type clearing struct {
+	token queue.Token
+	job   uint64
+}
+
+// precedes reports whether the operation's job finds the printer without a background. A new claim knows nothing about that.
+func (c clearing) precedes(op *Operation) bool {
+	return c.job != 0 && c.job != op.Work.Job && c.token == op.Token
 }
 
 func readQuantities(doc Document, w *queue.Work) (labelUnits, error) {
@@ -167,7 +187,7 @@ func readQuantities(doc Document, w *queue.Work) (labelUnits, error) {
 		return labelUnits{}, fmt.Errorf("document of job %d: %w", w.Job, err)
 	}
 	if labels.Len() != units.total { // it prints nothing, or has too many labels to be split
-		return labelUnits{}, nil
+		return labelUnits{keeps: labels.Keeps}, nil
 	}
 	number := func(unit int) int {
 		n := units.page(units.order.At(unit))
@@ -185,9 +205,15 @@ func readQuantities(doc Document, w *queue.Work) (labelUnits, error) {
 			}
 			return labels.Quantity(number(unit))
 		},
-		settings: func(unit int) string { return labels.Settings(number(unit), jumps, len(options) > 0) },
-		alone:    labels.Recalls, // other labels would hide that the printer lacks the stored format
+		settings: func(unit int) string {
+			settings := labels.Settings(number(unit), jumps, len(options) > 0)
+			if settings == labelrun.Alone || !labels.Downloads() {
+				return settings
+			}
+			return fmt.Sprintf("%s download %d.%d", settings, w.Attempt, (unit-1)/w.Units) // each attempt and each copy sends it again
+		},
+		alone: labels.Recalls, // other labels would hide that the printer lacks the stored format
 
-		overwrites: labels.Overwrites,
+		overwrites: labels.Overwrites, downloads: labels.Downloads(), keeps: labels.Keeps, clears: labels.Clears,
 	}, nil
 }

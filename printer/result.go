@@ -264,7 +264,8 @@ func (c *Core) succeeded(now time.Time, op *Operation, r Result) {
 	case CloseAttempt:
 		c.attemptClosed(op, r.Mark)
 	case ReadyDevice:
-		c.session.ready, c.takeover = readiness{op.Work.Attempt, op.From, op.Pages, r.Ready, labelUnits{r.Quantity, r.Settings, r.Alone, r.overwrites}}, takeover{}
+		labels := labelUnits{quantity: r.Quantity, settings: r.Settings, alone: r.Alone, overwrites: r.overwrites}
+		c.session.ready, c.takeover = readiness{op.Work.Attempt, op.From, op.Pages, r.Ready, labels}, takeover{}
 		if c.checkLateLabel(); op.Follows {
 			c.readyToFollow(op.Work)
 		}

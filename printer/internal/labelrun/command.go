@@ -10,6 +10,7 @@ import (
 	"bytes"
 	"io"
 	"regexp"
+	"slices"
 	"strings"
 )
 
@@ -33,9 +34,9 @@ type command struct {
 func (c command) end() int64 { return c.at + int64(len(c.text)) }
 
 // eachCommand calls visit until it returns false. It returns bufio.ErrTooLong at a command that is larger than maxCommand.
-func eachCommand(doc io.Reader, visit func(command) bool) error {
+func eachCommand(doc *io.SectionReader, visit func(command) bool) error {
 	scan := bufio.NewScanner(doc)
-	scan.Buffer(make([]byte, 32<<10), maxCommand)
+	scan.Buffer(make([]byte, min(doc.Size()+1, 32<<10)), maxCommand) // most documents are one small label
 	scan.Split(splitCommands)
 	for c := (command{}); scan.Scan(); {
 		c = command{at: c.end(), text: scan.Bytes(), head: headOf(scan.Bytes())}
@@ -85,6 +86,7 @@ type effect int
 const (
 	inOrder effect = iota // nothing: it waits for its turn, or is not a command
 	sets                  // it changes a setting on arrival, and repeating it does nothing
+	stores                // it stores or erases an object on arrival
 	harms                 // anything
 )
 
@@ -93,6 +95,8 @@ var (
 	immediateSetting = regexp.MustCompile(`^(~(SD|TA|JS|MD)[-0-9A-Z]{1,4}|[~^](CC\^|CT~|CD,))$`)
 	// The name of each control command has two letters. The escape sequences of a Data Matrix, such as ~1 and ~d029, do not.
 	controlName = regexp.MustCompile(`^~[A-Z ]{2}`)
+
+	storingCommands = []string{"~DB", "~DE", "~DG", "~DS", "~DT", "~DU", "~DY", "~EF", "~EG"}
 )
 
 func (c command) effect() effect {
@@ -105,6 +109,8 @@ func (c command) effect() effect {
 		return inOrder
 	case immediateSetting.MatchString(c.head):
 		return sets
+	case slices.Contains(storingCommands, c.name):
+		return stores
 	case !c.hasTilde(), controlName.MatchString(c.name):
 		return harms
 	}

@@ -15,7 +15,7 @@ var write = flag.Bool("write", false, "rewrite the table in docs/internals/what-
 
 func TestTable(t *testing.T) {
 	var f facts
-	inputs := decisiontest.Combinations(&f, decisiontest.Flags(&f.harmful, &f.controls, &f.obscure, &f.changes, &f.jumps, &f.extraFormat, &f.hasSettings))
+	inputs := decisiontest.Combinations(&f, decisiontest.Flags(&f.harmful, &f.controls, &f.obscure, &f.changes, &f.downloads, &f.jumps, &f.extraFormat, &f.hasSettings))
 	decisiontest.Check(t, table, inputs, func(v verdict, _ facts) verdict { return v })
 	results := [...]string{joins: "sent ahead", joinsSame: "sent ahead if the run began with the same settings", printsAlone: "prints alone"}
 	decisiontest.Page(t, "../../../docs/internals/what-came-out.md", "labelrun", *write, table, func(v verdict) string { return results[v] })
@@ -26,12 +26,14 @@ func reader(doc string) *io.SectionReader {
 }
 
 const (
-	label  = "^XA^FDa^FS^XZ"
-	header = "^XA~TA000^PW400~SD15^JUS^XZ\r\n"
-	store  = "~DGR:CUPS.GRF,6,2,\nJF:8,"
-	draw   = "^XA\n^POI\n^FO0,0^XGR:CUPS.GRF,1,1^FS\n^XZ\n"
-	remove = "^XA\n^IDR:CUPS.GRF^FS\n^XZ\n"
-	inline = "^XA\n^POI\n^FO0,0^GFA,6,6,2,JF:8,^FS\n^XZ\n"
+	label   = "^XA^FDa^FS^XZ"
+	header  = "^XA~TA000^PW400~SD15^JUS^XZ\r\n"
+	store   = "~DGR:CUPS.GRF,6,2,\nJF:8,"
+	draw    = "^XA\n^POI\n^FO0,0^XGR:CUPS.GRF,1,1^FS\n^XZ\n"
+	remove  = "^XA\n^IDR:CUPS.GRF^FS\n^XZ\n"
+	logo    = "~DGR:SSGFX000.GRF,1,1,FF\n"
+	seagull = "^XA\n^SZ2^JMA\n^MCY^PMN\n^XZ\n<xpml></page></xpml><xpml><page quantity='1' pitch='25.0 mm'></xpml>"
+	inline  = "^XA\n^POI\n^FO0,0^GFA,6,6,2,JF:8,^FS\n^XZ\n"
 )
 
 func TestSettings(t *testing.T) {
@@ -52,6 +54,13 @@ func TestSettings(t *testing.T) {
 		{"^XA^GFB,5,5,1,~SD15^FS^XZ", Alone},
 		{label + "\r\n! U1 setvar \"a\" \"b\"\r\n", Alone},
 		{store + draw + remove, Alone},
+		{logo + label + label + remove, "|"},
+		{"~JSN" + logo + label + label, "JSN|JSN"},
+		{header + logo + label + label, "alone|SD15 TA000"},
+		{label + logo + label, "alone|alone"},
+		{logo + label + label + "~EG", "alone|alone"},
+		{logo + "! U1 do" + label + label, "alone|alone"},
+		{"~DYE:A,B,T,1,,\x02" + label + label, "alone|alone"},
 		{"^XA^FX" + strings.Repeat("a", maxCommand) + "^XZ" + label, Alone},
 	} {
 		labels, err := Scan(reader(c[0]), 9)
@@ -89,6 +98,15 @@ var rewrites = [][2]string{
 		"~DGR:CUPS.GRF,108000,9000,,8,::::::::::" + draw + remove,
 		"^XA\n^POI\n^FO0,0^GFA,99000,99000,9000,,8,:::::::::^FS^MUd^FO0,11^GFA,9000,9000,9000,8,^FS\n^XZ\n",
 	},
+	{seagull + label, "^XA\n^SZ2^JMA\n^MCY^PMN\n^FDa^FS^XZ"},
+	{seagull + logo + logo + label + label + remove, logo + logo + "^XA\n^SZ2^JMA\n^MCY^PMN\n^FDa^FS^XZ" + label + remove},
+	{logo + header + label, logo + "^XA~TA000^PW400~SD15^JUS^FDa^FS^XZ"},
+	{seagull + "text" + label},
+	{seagull + label + logo + label},
+	{seagull + "~DYE:A,B,T,1,,a" + label},
+	{seagull + "^XA^MCN^FDa^FS^XZ"},
+	{strings.Replace(seagull, "SZ2", "SZ1", 1) + label},
+	{logo + label},
 	{label},
 	{header},
 	{"~HQES"},
@@ -111,12 +129,18 @@ var rewrites = [][2]string{
 
 func TestRewrite(t *testing.T) {
 	for _, c := range rewrites {
-		got, err := Rewrite(reader(c[0]))
+		got, err := Rewrite(reader(c[0]), true)
 		if err != nil || (got == nil) != (c[1] == "") {
 			t.Errorf("%q: rewritten is %v, error %v", c[0], got != nil, err)
 		} else if err := iotest.TestReader(cmp.Or(got, reader("")), []byte(c[1])); err != nil {
 			t.Errorf("%q: %v", c[0], err)
 		}
+	}
+}
+
+func TestHeaderThatClearsABackgroundStays(t *testing.T) {
+	if got, err := Rewrite(reader(seagull+label), false); got != nil || err != nil {
+		t.Errorf("rewritten is %v, error %v", got != nil, err)
 	}
 }
 
@@ -127,7 +151,7 @@ func FuzzRewriteKeepsUnits(f *testing.F) {
 	}
 	f.Fuzz(func(t *testing.T, doc string) {
 		before, _ := Scan(reader(doc), len(doc))
-		if rewritten, _ := Rewrite(reader(doc)); rewritten != nil {
+		if rewritten, _ := Rewrite(reader(doc), true); rewritten != nil {
 			if after, err := Scan(rewritten, len(doc)); err != nil || after.Len() != before.Len() {
 				t.Errorf("%d units became %d: %v", before.Len(), after.Len(), err)
 			}

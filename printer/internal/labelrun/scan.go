@@ -24,6 +24,8 @@ type Labels struct {
 	Recalls bool
 	// Overwrites means that a later label or copy may replace a stored object or an immediate setting that a waiting label needs.
 	Overwrites bool
+	// Keeps means that the document's last ^MC tells the printer to keep its image as a background. Clears means that it is ^MCY.
+	Keeps, Clears bool
 
 	document facts
 	units    []unit
@@ -37,6 +39,10 @@ type unit struct {
 
 // Len returns the number of units.
 func (l *Labels) Len() int { return len(l.units) }
+
+// Downloads reports whether the document stores objects. Settings does not say which unit carries them to the printer, because that
+// depends on where an attempt or a copy begins. The caller must keep such a unit from joining a run.
+func (l *Labels) Downloads() bool { return l.document.downloads }
 
 // Quantity returns how many labels a unit makes, or 0 if a count cannot confirm them. Units are numbered from 1.
 func (l *Labels) Quantity(number int) int { return int(l.units[number-1].quantity) }
@@ -65,10 +71,11 @@ func Scan(doc *io.SectionReader, limit int) (*Labels, error) {
 	}
 	if n := len(s.units); n > 0 { // the rest belongs to the last unit
 		last := &s.units[n-1]
-		last.extraFormat = last.extraFormat || s.formats > 0
+		endsRun := n > 1 && s.document.downloads // so a format that deletes the download has no label behind it
+		last.extraFormat = last.extraFormat || s.formats > 0 && !endsRun
 		s.document.harmful = s.document.harmful || s.settings != last.settings
 	}
-	s.Overwrites = s.Overwrites || s.document.changes || s.downloads && s.deletes
+	s.Overwrites = s.Overwrites || s.document.changes || s.document.downloads && s.deletes
 	return &s.Labels, err
 }
 
@@ -79,21 +86,22 @@ type scanner struct {
 	settings string            // those commands, sorted
 	own      map[string]bool   // the settings that the current unit has set
 	formats  int               // in the current unit
-
-	downloads, deletes bool // the document does that to stored objects
+	deletes  bool              // the document deletes a stored object
 }
 
 func (s *scanner) note(c command) {
 	f, effect := &s.document, c.effect()
 	f.controls, f.obscure = f.controls || c.hasTilde() || effect == sets, f.obscure || c.obscures()
-	switch c.name {
-	case "~DB", "~DE", "~DG", "~DS", "~DT", "~DU", "~DY", "~EF", "~EG":
-		s.downloads, s.Overwrites = true, s.Overwrites || len(s.units) > 0
-	case "^EG", "^ID":
+	switch {
+	case slices.Contains(storingCommands, c.name):
+		f.downloads, s.Overwrites = true, s.Overwrites || len(s.units) > 0
+	case c.name == "^EG", c.name == "^ID":
 		s.deletes = true
+	case c.name == "^MC":
+		s.Keeps, s.Clears = c.head != clearImage, c.head == clearImage
 	}
 	switch {
-	case effect == harms:
+	case effect == harms, effect == stores && len(s.units) > 0:
 		f.harmful = true
 	case effect == sets:
 		s.set(c.name[1:], c.head[1:])

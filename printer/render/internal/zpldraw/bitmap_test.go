@@ -72,7 +72,7 @@ func TestRewrittenDriverOutput(t *testing.T) {
 		rows, after, _ := strings.Cut(rest, "^XA")
 		for _, times := range []int{1, 20} { // the taller picture needs three graphic fields
 			doc := fmt.Sprintf("%s%d,51,%s^XA%s", before, times*10353, strings.Repeat(rows, times), after)
-			rewritten, err := labelrun.Rewrite(io.NewSectionReader(strings.NewReader(doc), 0, int64(len(doc))))
+			rewritten, err := labelrun.Rewrite(io.NewSectionReader(strings.NewReader(doc), 0, int64(len(doc))), false)
 			if rewritten == nil {
 				t.Fatalf("%s is not rewritten: %v", driver, err)
 			}
