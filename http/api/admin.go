@@ -300,6 +300,8 @@ type Cluster struct {
 	Commit  uint64 `json:"commit"`
 	// OthersLeader is the member that leads the others while the answering one is cut off and knows no leader.
 	OthersLeader uint64 `json:"others_leader,omitempty"`
+	// Starting says that the answering member has only just started, so its connections to the others may still be missing.
+	Starting bool `json:"starting,omitempty"`
 	// Version is the version of the cluster's rules, and Software that of the answering member's program.
 	Version uint32 `json:"version"`
 	// VersionHeld says that the version is not raised, although the members' programs may know a newer one.

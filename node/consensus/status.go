@@ -25,6 +25,8 @@ type ClusterStatus struct {
 	Members     []MemberStatus // by id
 	// The member that leads the others while this one knows no leader; 0: none.
 	OthersLeader uint64
+	// This member has only just started, so its connections may still be missing.
+	Starting bool
 	// How many more voters may fail while the rest can still elect a leader. If it is negative, so many have to come back.
 	Tolerates int
 	// The directions in which messages between running members do not arrive.
@@ -82,7 +84,7 @@ func (c *Core) Cluster() ClusterStatus {
 		Seq: c.queue.Seq(), Chain: hex.EncodeToString(chain[:]), Alarms: append(c.Alarms(), c.queue.ResetAlarms(c.membersTime())...),
 		KeyReach: c.queue.Stats().KeyReach,
 		Log:      c.queue.LogSettings(), OthersLeader: c.othersLeader(), Tolerates: c.tolerates(), BrokenLinks: c.brokenLinks(),
-		OldestWaiting: c.queue.OldestWaiting(), ClockCorrection: c.clock.correction,
+		OldestWaiting: c.queue.OldestWaiting(), ClockCorrection: c.clock.correction, Starting: c.ticks <= silentTicks,
 	}
 	for _, m := range c.queue.Members() {
 		if id := m.GetId(); queue.Belongs(m) {

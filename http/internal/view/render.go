@@ -267,7 +267,7 @@ func ClusterOf(s node.ClusterStatus, version string) api.Cluster {
 	c := api.Cluster{
 		Cluster: s.Cluster, ID: s.ID, Leader: s.Leader, Term: s.Term, Applied: s.Applied, Commit: s.Commit,
 		Version: s.Version, VersionHeld: s.VersionHeld, Software: version, Members: make([]api.Member, len(s.Members)),
-		OthersLeader: s.OthersLeader, Tolerates: s.Tolerates, OldestWaiting: s.OldestWaiting,
+		OthersLeader: s.OthersLeader, Starting: s.Starting, Tolerates: s.Tolerates, OldestWaiting: s.OldestWaiting,
 		Seq: s.Seq, Chain: s.Chain, Log: logSettingsOf(s.Log), Alarms: s.Alarms, Backup: s.Backup,
 	}
 	if s.Pinned.After(time.Now().Add(s.ClockCorrection)) {

@@ -151,7 +151,7 @@ func (s *status) completeMembers() {
 			continue
 		}
 		m := &v.Members[i]
-		starting := own.Cluster.Cluster == "" || own.Applied < own.Commit
+		starting := own.Starting || own.Cluster.Cluster == "" || own.Applied < own.Commit
 		apart := m.Connected && m.Lag < 0 // quarantined, which has its own alarm
 		m.Running = true
 		m.CutOff = v.Leader != 0 && m.ID != v.Leader && !starting && !apart && (own.Leader == 0 || !m.Connected)

@@ -71,8 +71,14 @@ func linkAlarms(v *api.Cluster) (list []string) {
 func (s *status) serverAlarms() (list []string) {
 	members := s.Cluster.Members
 	allUp := len(members) > 0 && !slices.ContainsFunc(members, func(m api.Member) bool { return isDown(s.Cluster, m) })
+	// A member closes its HTTP port before its connections to the others, so a silent server may be a member that is stopping.
+	allAnswered := !slices.ContainsFunc(members, func(m api.Member) bool {
+		return !slices.ContainsFunc(s.views, func(v view) bool { return v.err == nil && v.ID == m.ID })
+	})
 	for _, v := range s.views {
 		switch {
+		case errors.Is(v.err, client.ErrNoServer) && allUp && !allAnswered:
+			list = append(list, v.server+" does not answer, though all members are up: it may be restarting; if this lasts, compare it with the members' HTTP addresses")
 		case errors.Is(v.err, client.ErrNoServer) && allUp && s.fromLogin:
 			list = append(list, v.server+" does not answer, though all members are up: if it was replaced or removed, run printq login again")
 		case errors.Is(v.err, client.ErrNoServer) && allUp:

@@ -11,6 +11,7 @@ import (
 
 	"printq/cmd/printq/internal/cli"
 	"printq/http/api"
+	"printq/http/client"
 )
 
 // A hospital with 200 printers off and 10,000 jobs waiting, and other trouble besides.
@@ -102,5 +103,34 @@ func TestStatusHidesNoTroubleWithWaitingJobs(t *testing.T) {
 	const want = "p5 and p4: does not answer|p3: out of paper: load paper|p2: paper jam: clear the jam|and 2 other causes"
 	if got := strings.Join(stoppedByCause(list, 1), "|"); got != want {
 		t.Errorf("got %q, want %q", got, want)
+	}
+}
+
+func TestStatusWhileAMemberRestarts(t *testing.T) {
+	silent := view{server: "c", err: client.ErrNoServer}
+	third := func(starting bool) view { return view{Cluster: &api.Cluster{Cluster: "C", ID: 3, Starting: starting}} }
+	for _, c := range []struct {
+		name      string
+		connected bool // member 3, as the leader sees it
+		views     []view
+		advice    string
+	}{
+		{"stopping", true, []view{silent}, ""},
+		{"starting", false, []view{third(true)}, ""},
+		{"cut off", false, []view{third(false)}, "firewall"},
+		{"replaced", true, []view{silent, third(false)}, "--server"},
+	} {
+		v := &api.Cluster{Cluster: "C", ID: 1, Leader: 1}
+		for id := uint64(1); id <= 3; id++ {
+			v.Members = append(v.Members, api.Member{ID: id, Voter: true, Connected: id < 3 || c.connected, Running: id < 3 || c.connected})
+		}
+		s := &status{Cluster: v, views: append(c.views, view{Cluster: v}, view{Cluster: &api.Cluster{Cluster: "C", ID: 2, Leader: 1}})}
+		s.completeMembers()
+		alarms := strings.Join(s.alarms(true), "\n")
+		for _, advice := range []string{"firewall", "--server"} {
+			if strings.Contains(alarms, advice) != (advice == c.advice) {
+				t.Errorf("%s: %q", c.name, alarms)
+			}
+		}
 	}
 }
