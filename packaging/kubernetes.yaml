@@ -82,7 +82,7 @@ spec:
               value: $(POD).$(DOMAIN):8632
             - name: PRINTQ_HOST # the names that clients use
               value: printq printq.$(NAMESPACE) printq.$(NAMESPACE).svc printq.$(NAMESPACE).svc.cluster.local
-          resources:
+          resources: # with a memory limit, Kubernetes 1.28 and later kill the whole member if a renderer exceeds it
             requests: {memory: 1Gi} # with one renderer at work: see docs/operating/planning.md
           securityContext:
             readOnlyRootFilesystem: true

@@ -44,12 +44,15 @@ func openCOM(name string, o Options) (d Driver, baud int, err error) {
 	return h, int(line.BaudRate), nil
 }
 
-// setLine applies the options, and turns off all that would change the data. Character size and parity stay as the last program
-// has set them.
+// setLine applies the options, and turns off all that would change the data. With 8 data bits, the parity stays as the last
+// program has set it.
 func setLine(line *windows.DCB, o Options) {
 	// After a boot, a port has 1200 baud and 7 bits, whatever Device Manager shows (Microsoft KB 112841). Use the defaults of Linux.
 	if line.BaudRate == 0 || line.BaudRate == 1200 && line.ByteSize == 7 {
-		line.BaudRate, line.ByteSize, line.Parity, line.StopBits, line.Flags = 9600, 8, windows.NOPARITY, windows.ONESTOPBIT, dcbOutXOFF
+		line.BaudRate, line.Flags = 9600, dcbOutXOFF
+	}
+	if line.ByteSize != 8 { // fewer bits would corrupt images and accents
+		line.ByteSize, line.Parity, line.StopBits = 8, windows.NOPARITY, windows.ONESTOPBIT
 	}
 	flow, given := flowFlags[o.Flow]
 	if !given {

@@ -16,6 +16,7 @@ func TestSetLine(t *testing.T) {
 	}{
 		{afterBoot, Options{}, 9600, 0x1111},
 		{afterBoot, Options{Baud: 19200, Flow: "rtscts"}, 19200, 0x1015},
+		{windows.DCB{BaudRate: 9600, ByteSize: 7, Parity: windows.EVENPARITY}, Options{}, 9600, 0x1011},
 		{afterTill, Options{}, 38400, 0x1019},
 		{afterTill, Options{Flow: "none"}, 38400, 0x1011},
 	} {

@@ -15,7 +15,8 @@ type handle struct {
 	serial bool
 }
 
-// openHandle opens a device without sharing. It never creates a file.
+// openHandle opens a device, and never creates a file. It asks for no sharing, but the driver decides whether others can open the
+// device, too (Microsoft, "Specifying Exclusive Access to Device Objects").
 func openHandle(path string) (*handle, error) {
 	name, err := windows.UTF16PtrFromString(path)
 	if err != nil {

@@ -7,6 +7,7 @@ import (
 	"io"
 	"time"
 
+	"golang.org/x/sys/windows"
 	"golang.org/x/sys/windows/svc"
 )
 
@@ -38,13 +39,18 @@ func (s *Service) Run(serve func(ctx context.Context, log io.Writer) error, perm
 	return <-ended
 }
 
-// supervise answers the service manager while serve runs, and reports whether a stop was requested.
+// supervise answers the service manager and keeps the computer awake while serve runs. It reports whether a stop was requested.
 func (s *Service) supervise(serve func(context.Context, io.Writer) error, requests <-chan svc.ChangeRequest, states chan<- svc.Status) (requested bool, _ error) {
 	// This context ignores signals, because Go turns a user's logoff into SIGTERM.
 	ctx, cancel := context.WithCancel(context.Background())
 	defer cancel()
 	log := logFile(s.LogPath())
 	log.catchCrashes()
+	if request, err := keepAwake("printq is waiting for print jobs"); err != nil {
+		fmt.Fprintln(log, "printq: this computer may go to sleep:", err)
+	} else {
+		defer windows.CloseHandle(request)
+	}
 	states <- svc.Status{State: svc.Running, Accepts: svc.AcceptStop | svc.AcceptPreShutdown}
 	done := make(chan error, 1)
 	go func() { done <- serve(ctx, log) }()

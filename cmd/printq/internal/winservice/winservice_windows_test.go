@@ -110,3 +110,14 @@ func TestSlowStopReportsProgress(t *testing.T) {
 		}
 	})
 }
+
+// Wine accepts a power request, but has no sleep to prevent.
+func TestKeepAwake(t *testing.T) {
+	request, err := keepAwake("a test")
+	if err != nil {
+		t.Fatal(err)
+	}
+	if err := windows.CloseHandle(request); err != nil {
+		t.Error(err)
+	}
+}
