@@ -77,7 +77,8 @@ func TestAddAsksThePerson(t *testing.T) {
 	for typed, want := range map[string]string{
 		"1\n":                  "socket://192.0.2.7?speaks=pcl&pjl=off,",
 		"4\n\n":                "socket://192.0.2.7?speaks=zpl&poll=off,",
-		"2\n100 × 50 mm\n":     "socket://192.0.2.7?status=zpl&count=on&media=100x50mm,",
+		"2\n100 × 50 mm\n":     "socket://192.0.2.7?status=zpl&count=on&rewrite=on&media=100x50mm,",
+		"10\n":                 "socket://192.0.2.7?status=escpos&dpi=180,",
 		"99\nTSPL\nbig\n\n":    "socket://192.0.2.7?speaks=tspl,",
 		" 6 \r\n":              "socket://192.0.2.7?speaks=escpos&dpi=180,",
 		"":                     "",
@@ -100,7 +101,8 @@ func TestAddWarnsOfQueries(t *testing.T) {
 	s.lan.put("192.0.2.7", openPort)
 	s.lan.put("192.0.2.9", `{"found":true,"device":"socket://192.0.2.9?status=zpl"}`)
 	for args, want := range map[string]string{
-		"192.0.2.7 --kind zebra":                   "for its state",
+		"192.0.2.7 --kind zebra":                   "",
+		"192.0.2.7 --kind epson":                   "",
 		"192.0.2.7 --kind zpl":                     "",
 		"192.0.2.7 --kind office":                  "",
 		"192.0.2.9":                                "",
@@ -111,8 +113,8 @@ func TestAddWarnsOfQueries(t *testing.T) {
 		"socket://192.0.2.8?speaks=ZPL":            "add poll=off",
 		"socket://192.0.2.8?speaks=zpl,epl":        "",
 		"socket://192.0.2.8?speaks=escpos":         "",
-		"socket://192.0.2.8?status=tspl":           "for its state",
-		"socket://192.0.2.8?status=zpl --kind zpl": "for its state",
+		"socket://192.0.2.8?status=tspl":           "",
+		"socket://192.0.2.8?status=zpl --kind zpl": "",
 		"lpd://192.0.2.8/lp --kind zpl":            "",
 	} {
 		said := s.printq("printer add a --dry-run "+args, "")

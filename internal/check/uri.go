@@ -48,18 +48,17 @@ func spoken(options url.Values, known []string) (speaks []string) {
 	return speaks
 }
 
-// QueryWarning says which queries a URI has printq send without a job, and how to avoid them. It is empty if there are none.
+// QueryWarning says which queries a URI has printq send without a job, and how to avoid them. It is empty if there are none,
+// or if the URI asks for them with the option status: avoiding those queries would give up the printer's reports.
 func QueryWarning(uri string) string {
 	scheme, options, err := parseURI(uri)
-	if err != nil || scheme != "socket" || asksQL(options) {
+	if err != nil || scheme != "socket" || options.Has("status") {
 		return ""
 	}
 	const risk = ", also without a job. A printer that does not know the query may print it: "
 	speaks, pjl := spoken(options, nil), strings.ToLower(options.Get("pjl"))
 	thermal := len(speaks) > 0 && language.Named(speaks[0]).Roll()
 	switch {
-	case options.Has("status"):
-		return "printq asks this printer for its state" + risk + "to avoid that, use " + WithoutStatus(uri)
 	case pjl == "on", pjl == "auto", pjl == "listed":
 		return "printq asks this printer in PJL" + risk + "to avoid that, use pjl=off"
 	case pjl == "" && !thermal:

@@ -35,12 +35,13 @@ export const synonyms = {
 /** What a person can say about a printer, and the query of its socket: URI. */
 export const socketKinds = [
   { title: "Office printer (PCL)", query: "speaks=pcl&pjl=off" },
-  { title: "Zebra label printer (ZPL)", query: "status=zpl&count=on" },
+  { title: "Zebra label printer (ZPL)", query: "status=zpl&count=on&rewrite=on" },
   { title: "Other label printer, with TSPL", query: "speaks=tspl" },
   { title: "Other label printer, with ZPL", query: "speaks=zpl&poll=off" },
   { title: "Older label printer (EPL)", query: "speaks=epl" },
-  { title: "Receipt printer (ESC/POS)", query: "speaks=escpos&dpi=180" },
+  { title: "Other receipt printer (ESC/POS)", query: "speaks=escpos&dpi=180" },
   { title: "Star TSP100 to TSP100III, TSP650 or TSP700", query: "status=star" },
   { title: "Star mC-Print, mPOP or TSP100IV", query: "speaks=starprnt&status=star" },
   { title: "Brother QL label printer", query: "status=ql" },
+  { title: "Epson TM receipt printer", query: "status=escpos&dpi=180" },
 ];

@@ -95,6 +95,11 @@ func (h *Handler) patchCommand(name string, old *queue.Printer, body patch) (*qu
 	if err := v.merge(body); err != nil {
 		return nil, err
 	}
+	if len(v.DeviceSettings) > 0 {
+		if err := v.changeDevices(h.node.Cluster().Version); err != nil {
+			return nil, err
+		}
+	}
 	m := &queuepb.SetPrinter{Name: name, Info: v.Info, Location: v.Location, Condition: &queuepb.Precondition{Absent: true}}
 	if old != nil {
 		m.Condition = &queuepb.Precondition{Tags: []string{queue.TagOf(old)}}
@@ -139,18 +144,18 @@ func (v *patched) merge(body patch) error {
 		}
 	}
 	v.InDoubt = cmp.Or(v.InDoubt, "wait") // in a PUT, empty would keep hold
-	return v.changeDevices()
+	return nil
 }
 
 // changeDevices applies DeviceSettings to a copy of the devices.
-func (v *patched) changeDevices() (err error) {
+func (v *patched) changeDevices(version uint32) (err error) {
 	changed := slices.Clone(v.Devices)
 	for _, device := range slices.Sorted(maps.Keys(v.DeviceSettings)) {
 		i := slices.Index(v.Devices, device)
 		if i < 0 {
 			return call.Invalid("device_settings: the printer has no device %.200q: name each by its whole URI", uri.Redact(device))
 		}
-		if changed[i], err = devicefield.Change(device, v.DeviceSettings[device]); err != nil {
+		if changed[i], err = devicefield.Change(device, v.DeviceSettings[device], version); err != nil {
 			return call.AsInvalid(err)
 		}
 	}

@@ -50,11 +50,20 @@ func Dots(length, dpi int) int { return (length*dpi + 1270) / 2540 }
 
 // A Kind is what a person can say about a printer that does not tell its language.
 type Kind struct {
-	Name         string // the value of --kind
-	Title, Words string // for a menu, and for a sentence
-	Language     string // a keyword
-	Asked        bool   // all such printers answer status queries
-	Quiet        string // the URI option that is set to off, so that a socket gets no query that it might print
+	Name         string   // the value of --kind
+	Title, Words string   // for a menu, and for a sentence
+	Language     string   // a keyword
+	Asked        bool     // all such printers answer status queries
+	Extra        []string // URI options that build on those queries; the driver does without a feature that a model lacks
+	Quiet        string   // the URI option that is set to off, so that a socket gets no query that it might print
+}
+
+// KindNamed returns the kind with a name, or nil.
+func KindNamed(name string) *Kind {
+	if i := slices.IndexFunc(Kinds, func(k Kind) bool { return strings.EqualFold(k.Name, name) }); i >= 0 {
+		return &Kinds[i]
+	}
+	return nil
 }
 
 // Options returns the URI options of such a printer, as NAME=VALUE. The first names its language.
@@ -63,10 +72,8 @@ func (k Kind) Options(scheme string) []string {
 	switch dialect := Named(k.Language).Dialect; {
 	case asked && dialect != k.Language:
 		return []string{"speaks=" + k.Language, "status=" + dialect}
-	case asked && dialect != "zpl":
-		return []string{"status=" + dialect}
 	case asked:
-		return []string{"status=" + k.Language, "count=on"} // the driver does without a count that is missing
+		return append([]string{"status=" + dialect}, k.Extra...)
 	case k.Quiet != "" && scheme == "socket":
 		return []string{"speaks=" + k.Language, k.Quiet + "=off"}
 	}

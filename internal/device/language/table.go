@@ -80,15 +80,16 @@ var Table = []Language{
 	},
 }
 
-// Kinds are offered to people in this order.
+// Kinds are offered to people in this order. A new kind goes last, so that the numbers in the menu stay the same.
 var Kinds = []Kind{
 	{Name: "office", Language: "pcl", Quiet: "pjl", Title: "Office printer (PCL)", Words: "an office printer (PCL)"},
-	{Name: "zebra", Language: "zpl", Asked: true, Title: "Zebra label printer (ZPL)", Words: "a Zebra label printer (ZPL)"},
+	{Name: "zebra", Language: "zpl", Asked: true, Extra: []string{"count=on", "rewrite=on"}, Title: "Zebra label printer (ZPL)", Words: "a Zebra label printer (ZPL)"},
 	{Name: "tspl", Language: "tspl", Title: "Other label printer, with TSPL", Words: "another label printer, with TSPL, such as a TSC"},
 	{Name: "zpl", Language: "zpl", Quiet: "poll", Title: "Other label printer, with ZPL", Words: "another label printer, with ZPL"},
 	{Name: "epl", Language: "epl", Title: "Older label printer (EPL)", Words: "an older Zebra or Eltron label printer (EPL)"},
-	{Name: "receipt", Language: "escpos", Title: "Receipt printer (ESC/POS)", Words: "a receipt printer (ESC/POS)"},
+	{Name: "receipt", Language: "escpos", Title: "Other receipt printer (ESC/POS)", Words: "a receipt printer (ESC/POS), other than an Epson TM"},
 	{Name: "star", Language: "star", Asked: true, Title: "Star TSP100 to TSP100III, TSP650 or TSP700", Words: "a Star TSP100 to TSP100III, TSP650 or TSP700"},
 	{Name: "starprnt", Language: "starprnt", Asked: true, Title: "Star mC-Print, mPOP or TSP100IV", Words: "a Star mC-Print, mPOP or TSP100IV"},
 	{Name: "ql", Language: "ql", Asked: true, Title: "Brother QL label printer", Words: "a Brother QL label printer"},
+	{Name: "epson", Language: "escpos", Asked: true, Title: "Epson TM receipt printer", Words: "an Epson TM receipt printer"},
 }

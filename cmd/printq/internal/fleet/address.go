@@ -41,9 +41,9 @@ func (l *List) resolveAddresses(current map[string]*api.Printer, detect Detector
 			l.keepDevices(w, p)
 		case err != nil:
 			l.refuse(r, "%v", err)
-		case r.mayCount:
+		case r.rollDriver != "":
 			if stored := known(w.address(w.places[0]), w.site, own, byHost); stored != "" || p != nil {
-				r.Cells[deviceColumn] = withCounterOf(stored, w.places[0])
+				r.Cells[deviceColumn] = withQueriesOf(stored, w.places[0])
 				l.placeDevices(r, own)
 			} else {
 				wishes = append(wishes, w)
@@ -75,7 +75,7 @@ func wishOf(r *Row) (w wish, err error) {
 	w.Row = r
 	switch {
 	case r.Cells[aliasColumn] != "", isWindowsDevice(r.Cells[deviceColumn]):
-	case r.mayCount:
+	case r.rollDriver != "":
 		w.places = []string{r.Cells[deviceColumn]}
 	case addressCell.MatchString(r.Cells[deviceColumn]):
 		w.places, err = placesAt(strings.Join(strings.Fields(r.Cells[deviceColumn]), ","))

@@ -124,7 +124,9 @@ func (l *List) streamDevice(q *cupsQueue, address string, o backend) string {
 		return uri.With(address, "status", "ql")
 	}
 	options := l.languageOptions(q, uri.Scheme(address) == "socket")
-	q.mayCount = q.speaks == "zpl" && uri.Scheme(address) == "socket" && !o.noSNMP // detection uses SNMP
+	if kindOf(q.model) != nil && uri.Scheme(address) == "socket" {
+		q.rollDriver = q.model
+	}
 	if o.noSNMP {
 		options = append(options, "snmp=off")
 	}

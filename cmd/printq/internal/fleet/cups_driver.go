@@ -39,8 +39,8 @@ var qlDriver = regexp.MustCompile(`(?i)\bBrother.*\bQL-?\d`)
 // qlNeedsStatus is the warning for a QL that cannot be asked. The driver's paper size is no substitute, because a QL drops labels for another roll.
 const qlNeedsStatus = "printq renders for a Brother QL only if it knows the roll: turn on SNMP at the printer, and change the device to socket://HOST?status=ql"
 
-// rollOptions returns the options for the driver of a label or receipt printer. Other brands use Epson's and Zebra's drivers, and may
-// print status queries. A known Star model gets the queries, as it does from detection.
+// rollOptions returns the options that name the language of a label or receipt printer's driver. A known Star model also gets the
+// status queries, as it does from detection.
 func rollOptions(driver, speaks string, canAsk bool) []string {
 	languages := quirk.Languages(driver, "star")
 	if !slices.Contains(languages, speaks) {

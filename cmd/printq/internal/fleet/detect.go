@@ -59,7 +59,7 @@ func (w wish) address(place string) string {
 	if isBare(place) {
 		return place
 	}
-	if u, err := url.Parse(place); err == nil && u.Scheme == "socket" && (w.mayCount || w.ports && place == uri.Base(place)) {
+	if u, err := url.Parse(place); err == nil && u.Scheme == "socket" && (w.rollDriver != "" || w.ports && place == uri.Base(place)) {
 		return net.JoinHostPort(u.Hostname(), cmp.Or(u.Port(), uri.DefaultPort(u.Scheme)))
 	}
 	return ""
@@ -74,7 +74,7 @@ func (l *List) grant(wishes []wish, detect Detector) error {
 	for _, w := range wishes {
 		for _, place := range w.places {
 			at := siteHost{w.site, w.address(place)}
-			if _, asked := findings[at]; at.name != "" && !asked {
+			if _, asked := findings[at]; at.name != "" && !asked && uri.Get(place, "snmp") != "off" { // detection uses SNMP
 				findings[at], questions = Finding{}, append(questions, api.Detect{Address: at.name, Printer: w.Name, Site: w.site})
 			}
 		}
@@ -100,10 +100,8 @@ func (l *List) grantOne(w wish, findings map[siteHost]Finding) {
 		found := findings[siteHost{w.site, w.address(place)}]
 		uri, cause := found.device()
 		switch {
-		case w.mayCount:
-			if uri = withCounterOf(uri, place); uri == place {
-				l.warn(w.Place, "no label counter was detected, so its jobs cannot be confirmed: if it is a Zebra, add status=zpl&count=on to the device")
-			}
+		case w.rollDriver != "":
+			uri = l.withFinding(w.Row, place, found.Detection)
 		case uri != "":
 			uri = l.withModel(w.Row, uri, cmp.Or(found.Detection.Languages...))
 		case !isBare(place):
@@ -130,18 +128,6 @@ func (l *List) grantOne(w wish, findings map[siteHost]Finding) {
 		uris = append(uris, uri)
 	}
 	l.putAtSite(w.Row, w.site, uris)
-}
-
-// withCounterOf turns on the label counter and the rewriting of labels, if the URI found uses them. Other options stay as they are.
-func withCounterOf(found, device string) string {
-	if uri.Get(found, "count") != "on" {
-		return device
-	}
-	device = uri.WithAll(device, "status=zpl", "count=on")
-	if uri.Get(found, "rewrite") == "on" {
-		return uri.With(device, "rewrite", "on")
-	}
-	return device
 }
 
 func hasAutoWindow(device string) bool { return strings.EqualFold(uri.Get(device, "window"), "auto") }

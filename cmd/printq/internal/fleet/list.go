@@ -51,13 +51,15 @@ type Row struct {
 	members []string // of a CUPS class
 	isClass bool
 	refused bool
-	// mayCount marks a CUPS queue with a ZPL driver, whose printer may have a label counter.
-	mayCount bool
+	// rollDriver is the driver of a CUPS queue for a ZPL or ESC/POS printer on a socket, whose status options are still to be chosen.
+	rollDriver string
 }
 
 // A List is the printers of one or more files.
 type List struct {
 	Rows []*Row
+	// Version is the cluster version, which limits the options that Plan derives from a driver.
+	Version uint32
 	// Problems say why rows cannot be taken, and Warnings what is taken differently or left out.
 	Problems, Warnings []Remark
 }

@@ -112,6 +112,8 @@ func (l *List) withDriver(r *Row, device string) string {
 		return uri.With(device, "status", "ql")
 	case qlDriver.MatchString(driver):
 		l.warn(r.Place, qlNeedsStatus)
+	case kindOf(driver) != nil:
+		return l.withModel(r, l.withKind(r, device, driver), speaks)
 	case speaks != "":
 		return l.withModel(r, uri.WithAll(device, rollOptions(driver, speaks, scheme == "socket")...), speaks)
 	default:

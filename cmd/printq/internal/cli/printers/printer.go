@@ -105,12 +105,20 @@ func changePrinter(ctx context.Context, a *cli.App, c *client.Client, r *client.
 // needVersion says that the cluster is too old for something. An older member would only say that it does not understand the
 // request. If the version cannot be read, the request itself will show why.
 func needVersion(ctx context.Context, c *client.Client, what string, version uint32) error {
-	var cluster api.Cluster
-	if c.Get(ctx, "/v1/cluster", nil, &cluster) == nil && cluster.Version < version {
+	if has := clusterVersion(ctx, c); has < version {
 		return conflict("%s needs cluster version %d, and this cluster has %d: upgrade all members, and run printq version release if the version is held",
-			what, version, cluster.Version)
+			what, version, has)
 	}
 	return nil
+}
+
+// clusterVersion returns the cluster version. If the cluster does not tell, it returns the newest, and leaves the refusal to the server.
+func clusterVersion(ctx context.Context, c *client.Client) uint32 {
+	var cluster api.Cluster
+	if c.Get(ctx, "/v1/cluster", nil, &cluster) != nil {
+		return queue.Version
+	}
+	return cluster.Version
 }
 
 // checkLimits is needVersion for the settings that limit jobs.

@@ -53,13 +53,14 @@ also set --kind:
 
 ` + kindHelp() + `
 
-Of these kinds, only zebra uses status queries. Other brands may print those queries as text. Run
-printq printer check to test whether a printer supports queries, and to get a URI with stronger
-guarantees.
+The kinds zebra, epson, star, starprnt and ql use status queries, which other brands may print as
+text. For any other kind, run printq printer check to test whether the printer supports queries, and
+to get a URI with stronger guarantees.
 
 If nothing responds at ADDRESS, no printer is added. To add a printer that is turned off or has no
-network address, give a device URI instead. Some URIs make printq send status queries immediately,
-which the wrong printer may print as text. The command warns you about that, even with --dry-run.
+network address, give a device URI instead. Even without the option status, some URIs make printq
+send queries that the wrong printer may print as text. The command warns you about that, even with
+--dry-run.
 
 ` + deviceURIs + `
 
@@ -101,7 +102,7 @@ and sends jobs to it. ADDRESS can also be a device path on the agent's computer.
 }
 
 func addPrinter(ctx context.Context, a *cli.App, name, address string, patch api.PrinterPatch, f addFlags) error {
-	if f.kind != "" && findKind(f.kind) == nil {
+	if f.kind != "" && language.KindNamed(f.kind) == nil {
 		return cli.Usage("--kind must be %s, got %.64q", kindNames(), f.kind)
 	}
 	c, err := a.Client()
@@ -132,7 +133,7 @@ func addPrinter(ctx context.Context, a *cli.App, name, address string, patch api
 	} else if uri, err = fleet.AtSite(uri, f.site); err != nil {
 		return cli.Usage("%v", err)
 	}
-	if uri, err = completeDevice(ctx, a, uri, added.Detection, f); err != nil {
+	if uri, err = completeDevice(ctx, a, c, uri, added.Detection, f); err != nil {
 		return err
 	}
 	patch["devices"] = []string{uri}

@@ -11,6 +11,7 @@ import (
 	"printq/cmd/printq/internal/cli"
 	"printq/cmd/printq/internal/fleet"
 	"printq/http/api"
+	"printq/http/client"
 	"printq/internal/device/field"
 	"printq/internal/device/language"
 	"printq/internal/device/quirk"
@@ -18,14 +19,6 @@ import (
 	"printq/internal/ticket"
 	"printq/printer"
 )
-
-// findKind returns the kind with a name, or nil.
-func findKind(name string) *language.Kind {
-	if i := slices.IndexFunc(language.Kinds, func(k language.Kind) bool { return strings.EqualFold(k.Name, name) }); i >= 0 {
-		return &language.Kinds[i]
-	}
-	return nil
-}
 
 func kindNames() string {
 	var names []string
@@ -47,8 +40,8 @@ func kindHelp() string {
 func asksPerson(d *api.Detection) bool { return d != nil && d.Ask != "" && len(d.Candidates) > 0 }
 
 // completeDevice returns the URI with what the flags or the person say, and notes that in d, which is nil if a URI was given.
-func completeDevice(ctx context.Context, a *cli.App, device string, d *api.Detection, f addFlags) (_ string, err error) {
-	k, paper := findKind(f.kind), f.paper
+func completeDevice(ctx context.Context, a *cli.App, c *client.Client, device string, d *api.Detection, f addFlags) (_ string, err error) {
+	k, paper := language.KindNamed(f.kind), f.paper
 	switch {
 	case asksPerson(d):
 		device = uri.Base(d.Candidates[0].Device)
@@ -58,7 +51,7 @@ func completeDevice(ctx context.Context, a *cli.App, device string, d *api.Detec
 		if k == nil {
 			if !a.Interactive() && fleet.IsStar(d) {
 				return "", cli.Usage("a Star printer answers at %s, but its language is not known, so nothing was added: add --kind star for %s, or --kind starprnt for %s",
-					d.Address, findKind("star").Words, findKind("starprnt").Words)
+					d.Address, language.KindNamed("star").Words, language.KindNamed("starprnt").Words)
 			} else if !a.Interactive() {
 				return "", cli.Usage("a printer answers at %s, but does not tell its language, so nothing was added: say what it is with --kind %s", d.Address, kindNames())
 			}
@@ -80,7 +73,8 @@ func completeDevice(ctx context.Context, a *cli.App, device string, d *api.Detec
 		return "", cli.Usage("%s knows its language and paper: leave out --kind and --paper, and choose the paper with --default media=SIZE", device)
 	}
 	if k != nil {
-		options := k.Options(scheme)
+		options := field.KindOptions(*k, scheme, clusterVersion(ctx, c))
+		options = slices.DeleteFunc(options, func(o string) bool { return o == "rewrite=on" && uri.Has(device, "rewrite") })
 		if uri.Has(device, k.Quiet) || uri.Has(device, "status") || k.Asked && (uri.Has(device, "count") || uri.Has(device, "unit")) { // the person has chosen the queries
 			options = options[:1]
 		}
@@ -135,13 +129,13 @@ func parsePaper(typed string) (string, error) {
 func askKind(ctx context.Context, a *cli.App, why, paper string) (k *language.Kind, _ string, err error) {
 	fmt.Fprintln(a.Stderr, cli.Printable(why), "What is it?")
 	for i, k := range language.Kinds {
-		fmt.Fprintf(a.Stderr, "  %d  %s\n", i+1, k.Words)
+		fmt.Fprintf(a.Stderr, " %2d  %s\n", i+1, k.Words)
 	}
 	fmt.Fprintln(a.Stderr, "Its manual or its configuration page names the language. With the wrong one, it prints nonsense.")
 	err = a.Ask(ctx, "Number: ", "nothing was added", func(answer string) error {
 		if n, _ := strconv.Atoi(answer); n >= 1 && n <= len(language.Kinds) {
 			k = &language.Kinds[n-1]
-		} else if k = findKind(answer); k == nil {
+		} else if k = language.KindNamed(answer); k == nil {
 			return fmt.Errorf("want a number from 1 to %d", len(language.Kinds))
 		}
 		return nil

@@ -169,6 +169,7 @@ func planPrinters(ctx context.Context, a *cli.App, c *client.Client, list *fleet
 	if !f.noDetect {
 		detector = func(all []api.Detect) ([]fleet.Finding, error) { return detectAll(ctx, a, c, all) }
 	}
+	list.Version = clusterVersion(ctx, c)
 	return list.Plan(current.Printers, f.prune, detector, func(changes []api.PrinterChange) ([]api.PrinterCheck, error) {
 		return checkChanges(ctx, c, changes)
 	})
