@@ -108,8 +108,9 @@ func TestPackageContents(t *testing.T) {
 	s.run("tar -xf " + released(".tar.gz") + "; cmp printq_*/printq /usr/bin/printq; cmp printq_*/THIRD-PARTY-NOTICES /usr/share/doc/printq/THIRD-PARTY-NOTICES")
 	// Every architecture has the unit of a site's agent, whose computer is often an arm64 one.
 	s.run(`for deb in printq_*.deb; do
-		dpkg-deb -c $deb | grep -q /printq-site.service; rpm -qlp ${deb%.deb}.rpm | grep -q /printq-site.service
-		tar -tf ${deb%.deb}.tar.gz | grep -q /printq-site.service; done`)
+		for file in /printq-site.service /udev/rules.d/60-printq.rules; do
+		dpkg-deb -c $deb | grep -q $file; rpm -qlp ${deb%.deb}.rpm | grep -q $file
+		tar -tf ${deb%.deb}.tar.gz | grep -q $file; done; done`)
 
 	s.run("install -d -o nobody /home/nobody; cd /home/nobody; HOME=$PWD setpriv --reuid nobody --regid nogroup --clear-groups printq demo")
 

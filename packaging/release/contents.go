@@ -32,6 +32,7 @@ const docDir = "usr/share/doc/printq"
 // copied says where the packages install files and folders of the clone.
 var copied = []struct{ from, to string }{
 	{"packaging/systemd", "usr/lib/systemd/system"},
+	{"packaging/udev", "usr/lib/udev/rules.d"},
 	{"packaging/scripts/backup", "usr/libexec/printq/backup"},
 	{"packaging/config", "usr/share/printq"},
 	{"packaging/monitoring", "usr/share/printq/monitoring"},
@@ -49,11 +50,11 @@ var copied = []struct{ from, to string }{
 // forTests matches the files in those folders that are not shipped.
 var forTests = regexp.MustCompile(`\.go$|[._]test\.|/testdata/`)
 
-// forSites returns the unit and the configuration of a site's agent. Archives have them too: a small computer may run a
+// forSites returns the unit, the configuration and the udev rule of a site's agent. Archives have them too: a small computer may run a
 // distribution that takes neither deb nor rpm.
 func forSites(service []file) []file {
 	return slices.DeleteFunc(slices.Clone(service), func(f file) bool {
-		return !slices.Contains([]string{"printq-site.service", "site.toml"}, path.Base(f.path))
+		return !slices.Contains([]string{"printq-site.service", "site.toml", "60-printq.rules"}, path.Base(f.path))
 	})
 }
 

@@ -190,3 +190,33 @@ type testFile interface {
 	SyscallConn() (syscall.RawConn, error)
 	Discard()
 }
+
+func TestLastingNameOfAUSBPrinter(t *testing.T) {
+	root, err := filepath.EvalSymlinks(t.TempDir())
+	Must(t, err)
+	t.Chdir(root)
+	Must(t, errors.Join(os.MkdirAll("usb/by-id", 0o700), os.MkdirAll("usb/by-path/1", 0o700), os.MkdirAll("usb/by-path/2", 0o700),
+		os.WriteFile("usb/lp0", nil, 0o600), os.WriteFile("usb/lp1", nil, 0o600),
+		os.Symlink("../lp0", "usb/by-id/Till_7"), os.Symlink("../../lp0", "usb/by-path/1/Till_7")))
+	open := func(allowed, path string) error {
+		policy, err := reach.New(reach.Options{Paths: []string{filepath.Join(root, allowed)}})
+		Must(t, err)
+		p, err := transport.NewPort(filepath.Join(root, path), url.Values{}, policy)
+		Must(t, err)
+		c, err := p.Open(t.Context())
+		if err == nil {
+			c.Close()
+		}
+		return err
+	}
+	for _, link := range []string{"usb/by-id/Till_7", "usb/by-path/1/Till_7"} {
+		Must(t, open("usb", link)) // as a site's agent allows it
+		Must(t, open(link, link))  // as printq printer add advises
+	}
+
+	Must(t, os.Symlink("../../lp1", "usb/by-path/2/Till_7"))
+	if err := open("usb", "usb/by-id/Till_7"); !strings.Contains(fmt.Sprint(err), "by-path/2/Till_7") {
+		t.Errorf("with a second printer of the same serial number: %v", err)
+	}
+	Must(t, open("usb", "usb/by-path/1/Till_7"))
+}

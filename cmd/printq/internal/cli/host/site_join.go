@@ -204,7 +204,7 @@ func (j *siteJoin) joinAsService(ctx context.Context) error {
 	}
 	_, err = fmt.Fprintf(j.Stdout, "It is connected, and connects again whenever it starts. Leave it switched on.\n\n"+
 		"Nothing more is to be done here. An administrator of the cluster adds each printer by its address at this site:\n\n"+
-		"  printq printer add NAME ADDRESS --site %s\n", j.code.Site)
+		"  printq printer add NAME ADDRESS --site %s\n%s", j.code.Site, addCommands(linuxPorts("/"), j.code.Site))
 	return err
 }
 

@@ -3,10 +3,9 @@ package host
 import (
 	"cmp"
 	"fmt"
-	"io/fs"
 	"net/url"
 	"os"
-	"path"
+	"path/filepath"
 	"runtime"
 	"slices"
 	"strings"
@@ -14,6 +13,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"printq/cmd/printq/internal/cli"
+	"printq/internal/device/usbname"
 	"printq/internal/device/winport"
 )
 
@@ -29,6 +29,9 @@ func SitePortsCmd(a *cli.App) *cobra.Command {
 		Long: `List this computer's USB printers and serial ports, with their URIs for printq printer add. Run the
 command on the site's computer. It opens no port, and needs no connection to the cluster.
 
+On Linux, a USB printer is listed by its serial number, or else by its USB port. Unlike /dev/usb/lp0,
+those names stay the same after a restart. They need the udev rule from the printq package.
+
 USB on Windows is experimental.`,
 		Example: `  printq site ports
   printq printer add till file:/COM3 --site shop-17 --kind receipt`,
@@ -40,7 +43,7 @@ USB on Windows is experimental.`,
 				ports, err = winport.List()
 				advice = "Some manufacturers' drivers hide the printer: in Device Manager, it must use USB Printing Support or a virtual COM port."
 			} else {
-				ports = linuxPorts(os.DirFS("/"))
+				ports = linuxPorts("/")
 			}
 			if err != nil {
 				err = fmt.Errorf("list the ports: %w", err)
@@ -52,16 +55,29 @@ USB on Windows is experimental.`,
 	}
 }
 
-func linuxPorts(root fs.FS) (ports []winport.Port) {
+// linuxPorts returns the ports below a root directory, which ends with a slash.
+func linuxPorts(root string) (ports []winport.Port) {
 	for _, kind := range []struct{ pattern, description string }{
 		{"dev/usb/lp*", "USB printer"}, {"dev/serial/by-id/*", "USB serial port"}, {"dev/ttyS*", "serial port"}, {"dev/lp[0-9]", "parallel port"},
 	} {
-		names, _ := fs.Glob(root, kind.pattern) // the patterns are valid
+		names, _ := filepath.Glob(root + kind.pattern) // the patterns are valid
 		for _, name := range names {
-			if chip, _ := fs.ReadFile(root, "sys/class/tty/"+path.Base(name)+"/type"); string(chip) != "0\n" { // 0: no hardware
+			if chip, _ := os.ReadFile(root + "sys/class/tty/" + filepath.Base(name) + "/type"); string(chip) != "0\n" { // 0: no hardware
+				name = strings.TrimPrefix(usbname.Lasting(name), root)
 				ports = append(ports, winport.Port{URI: "file:/" + (&url.URL{Path: name}).EscapedPath(), Description: kind.description})
 			}
 		}
 	}
 	return ports
+}
+
+// addCommands returns the commands that add the USB printers among the ports, or "" if there are none.
+func addCommands(ports []winport.Port, site string) (text string) {
+	for _, p := range ports {
+		if strings.HasPrefix(p.URI, "file:/dev/usb/") {
+			text = cmp.Or(text, "\nFor the USB printers on this computer:\n\n")
+			text += fmt.Sprintf("  printq printer add NAME %s --site %s --kind KIND\n", cli.ShellWord(p.URI), site)
+		}
+	}
+	return text
 }

@@ -1,17 +1,34 @@
 package host
 
 import (
+	"errors"
 	"fmt"
+	"os"
+	"path/filepath"
+	"strings"
 	"testing"
-	"testing/fstest"
 )
 
 func TestLinuxPorts(t *testing.T) {
-	got := fmt.Sprint(linuxPorts(fstest.MapFS{
-		"dev/usb/lp0": {}, "dev/usb/hiddev0": {}, "dev/ttyS0": {}, "dev/ttyS1": {},
-		"sys/class/tty/ttyS0/type": {Data: []byte("4\n")}, "sys/class/tty/ttyS1/type": {Data: []byte("0\n")},
-	}))
-	if want := "[{file:/dev/usb/lp0 USB printer} {file:/dev/ttyS0 serial port}]"; got != want {
+	root := t.TempDir() + "/"
+	for name, content := range map[string]string{
+		"dev/usb/lp0": "", "dev/usb/lp1": "", "dev/usb/hiddev0": "", "dev/ttyS0": "", "dev/ttyS1": "",
+		"sys/class/tty/ttyS0/type": "4\n", "sys/class/tty/ttyS1/type": "0\n",
+	} {
+		if err := errors.Join(os.MkdirAll(filepath.Dir(root+name), 0o700), os.WriteFile(root+name, []byte(content), 0o600)); err != nil {
+			t.Fatal(err)
+		}
+	}
+	port := root + "dev/usb/by-path/usb-0:2"
+	if err := errors.Join(os.MkdirAll(port, 0o700), os.Symlink("../../lp1", port+"/POS#80")); err != nil {
+		t.Fatal(err)
+	}
+	ports := linuxPorts(root)
+	const lasting = "file:/dev/usb/by-path/usb-0:2/POS%2380"
+	if got, want := fmt.Sprint(ports), "[{file:/dev/usb/lp0 USB printer} {"+lasting+" USB printer} {file:/dev/ttyS0 serial port}]"; got != want {
 		t.Errorf("got %s, want %s", got, want)
+	}
+	if got := addCommands(ports, "shop"); !strings.Contains(got, lasting) || strings.Contains(got, "tty") || addCommands(ports[2:], "shop") != "" {
+		t.Errorf("site join proposes %s", got)
 	}
 }

@@ -65,11 +65,13 @@ send queries that the wrong printer may print as text. The command warns you abo
 ` + deviceURIs + `
 
 For a USB, parallel or serial printer on a member's machine, run the command on that machine. Give
-the device path as ADDRESS, such as /dev/usb/lp0. If the installed member is not allowed to use the
-path, the command shows how to allow it.
+the device path as ADDRESS, such as /dev/usb/lp0. For a USB printer, the command stores a name that
+stays the same after a restart. If the installed member is not allowed to use the path, the command
+shows how to allow it.
 
 For a printer at a remote site, add --site (see printq site). The site's agent detects the printer
-and sends jobs to it. ADDRESS can also be a device path on the agent's computer.`,
+and sends jobs to it. ADDRESS can also be a device path on the agent's computer, as listed there by
+printq site ports.`,
 		Example: `  printq printer add office 10.0.0.9 --location "2nd floor"
   printq printer add office 10.0.0.9 --dry-run
   printq printer add labels 10.0.0.7 --kind zebra --paper 100x50mm
@@ -146,6 +148,9 @@ func addPrinter(ctx context.Context, a *cli.App, name, address string, patch api
 		a.Warn("printer "+name, []api.Warning{{Message: warning}})
 	} else if isPortWithoutLanguage(uri) && isWindowsSite(ctx, c, f.site) {
 		a.Hint("printq cannot detect a printer on a port, so it does not know this printer's language. To name it, add the printer with --kind %s", kindNames())
+	}
+	if isNumberedUSB(uri) {
+		a.Hint("%s", usbAdvice(added.Printer, uri, localMember(ctx, a, c)))
 	}
 	if err := cli.PrintOne(a, added, added.write); err != nil {
 		return err

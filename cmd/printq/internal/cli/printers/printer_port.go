@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"io/fs"
+	"net/url"
 	"os"
 	"regexp"
 	"strconv"
@@ -14,7 +15,9 @@ import (
 	"printq/cmd/printq/internal/config"
 	"printq/http/api"
 	"printq/http/client"
+	"printq/internal/device/field"
 	"printq/internal/device/uri"
+	"printq/internal/device/usbname"
 	"printq/printer"
 	"printq/printer/reach"
 )
@@ -48,7 +51,54 @@ func portDevice(ctx context.Context, a *cli.App, c *client.Client, name, port st
 	if _, err := os.Stat(path); errors.Is(err, fs.ErrNotExist) {
 		a.Warn("printer "+name, []api.Warning{{Message: path + " does not exist: check the path, and that the printer is plugged in and switched on"}})
 	}
+	// An administrator who has allowed only the numbered path keeps it. printq printer show suggests the lasting name.
+	if lasting := withLastingName(device); lasting != device && (isAccepted(ctx, c, name, lasting) || !isAccepted(ctx, c, name, device)) {
+		device, path = lasting, usbname.Lasting(path)
+	}
 	return device, checkPortAllowed(ctx, a, c, name, device, path)
+}
+
+func isAccepted(ctx context.Context, c *client.Client, name, device string) bool {
+	checks, err := checkChanges(ctx, c, []api.PrinterChange{{Name: name, Patch: api.PrinterPatch{"devices": []string{device}}}})
+	return err == nil && checks[0].Problem == nil
+}
+
+// withLastingName replaces the numbered path of a USB printer on this machine with its lasting name, if it has one.
+func withLastingName(device string) string {
+	path := field.Address(device)
+	if !isNumberedUSB(device) {
+		return device
+	}
+	return strings.Replace(device, path, (&url.URL{Path: usbname.Lasting(path)}).EscapedPath(), 1)
+}
+
+func isNumberedUSB(device string) bool {
+	return uri.Scheme(device) == "file" && usbname.Numbered.MatchString(field.Address(device))
+}
+
+// usbAdvice suggests a lasting name for a USB printer with a numbered path. It is empty for any other device.
+// local is the ID of the member on this machine, or "".
+func usbAdvice(p *api.Printer, device, local string) string {
+	const risk = "After a restart or replugging, this path can lead to another USB printer. "
+	switch lasting := withLastingName(device); {
+	case !isNumberedUSB(device):
+		return ""
+	case lasting != device && local != "" && uri.Get(device, "member") == local:
+		return risk + "If the right printer is there now, use its lasting name: " + editCommand(p, device, lasting)
+	}
+	return risk + "Run printq site ports on the printer's computer, and set the lasting name that it lists with printq printer edit --address."
+}
+
+// localMember returns the ID of the member on this machine, or "" if the command does not use that member.
+func localMember(ctx context.Context, a *cli.App, c *client.Client) string {
+	if !a.UsesInstalledMember() {
+		return ""
+	}
+	v, err := c.Cluster(ctx)
+	if err != nil {
+		return ""
+	}
+	return strconv.FormatUint(v.ID, 10)
 }
 
 // checkPortAllowed prints the steps that let the installed member use a port, and returns an error, unless none are needed.

@@ -27,12 +27,13 @@ func newPrinterShowCmd(a *cli.App) *cobra.Command {
 			if err := c.Get(ctx, client.PrinterPath(name), nil, p); err != nil {
 				return err
 			}
-			return cli.PrintOne(a, p, func(w io.Writer) { printerFacts(w, p) })
+			return cli.PrintOne(a, p, func(w io.Writer) { printerFacts(w, p, localMember(ctx, a, c)) })
 		}),
 	}
 }
 
-func printerFacts(w io.Writer, p *api.Printer) {
+// printerFacts describes a printer. local is the result of localMember.
+func printerFacts(w io.Writer, p *api.Printer, local string) {
 	cli.Fact(w, "printer", p.Name)
 	cli.Fact(w, "state", printerState(p))
 	cli.Fact(w, "why", StoppedWhy(p))
@@ -64,6 +65,7 @@ func printerFacts(w io.Writer, p *api.Printer) {
 		cli.Fact(w, "next step", queue.RestartStep(p.Name, p.Status[i].AwaitsRestart))
 		cli.Fact(w, "checked", lastCheck(p, &p.Status[i]))
 		cli.Fact(w, "advice", countAdvice(p, &p.Status[i]))
+		cli.Fact(w, "advice", usbAdvice(p, p.Status[i].URI, local))
 	}
 }
 

@@ -12,7 +12,7 @@ import (
 
 func TestShowHasLinesThatScriptsRead(t *testing.T) {
 	var out strings.Builder
-	printerFacts(&out, &api.Printer{Name: "p", ETag: `"abc"`, Status: []api.Device{{Class: "fenced"}}})
+	printerFacts(&out, &api.Printer{Name: "p", ETag: `"abc"`, Status: []api.Device{{Class: "fenced"}}}, "")
 	for _, want := range []string{"etag abc", "class fenced"} {
 		if !strings.Contains(strings.Join(strings.Fields(out.String()), " "), want) {
 			t.Errorf("no %q in\n%s", want, &out)
@@ -25,7 +25,7 @@ func TestPromiseBehindAnAgentMentionsDoubts(t *testing.T) {
 		p := &api.Printer{Devices: []string{device}, Status: []api.Device{{URI: device, PromiseKeyword: "exact"}}}
 		found := &api.Detection{Device: device, Candidates: []api.Candidate{{Device: device, Promise: "exact", Note: promise.Exact.Sentence()}}}
 		var shown, added strings.Builder
-		printerFacts(&shown, p)
+		printerFacts(&shown, p, "")
 		addition{p, found}.write(&added)
 		for _, out := range []string{shown.String(), added.String()} {
 			if strings.Contains(out, "pages in doubt") != want || strings.Contains(out, "none is lost") == want {
