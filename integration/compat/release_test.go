@@ -64,8 +64,8 @@ func TestReleases(t *testing.T) {
 	current := build{root, harness.Program()}
 	for _, r := range releases {
 		t.Run(r.name, func(t *testing.T) {
-			if r != releases[0] && r.version < 12 {
-				testsize.NeedLong(t, "the full run builds the oldest release, and those from 0.12 on")
+			if r != releases[0] && r.version != 12 && r != releases[len(releases)-1] {
+				testsize.NeedLong(t, "the full run builds the oldest release, 0.12 and the newest")
 			}
 			t.Parallel()
 			old := compile(t, r.checkout(t))
