@@ -3,6 +3,7 @@ package winservice
 import (
 	"bytes"
 	"context"
+	"errors"
 	"io"
 	"os"
 	"os/exec"
@@ -111,9 +112,11 @@ func TestSlowStopReportsProgress(t *testing.T) {
 	})
 }
 
-// Wine accepts a power request, but has no sleep to prevent.
 func TestKeepAwake(t *testing.T) {
 	request, err := keepAwake("a test")
+	if errors.Is(err, windows.ERROR_CALL_NOT_IMPLEMENTED) {
+		t.Skip("Wine 8 has no power requests")
+	}
 	if err != nil {
 		t.Fatal(err)
 	}
