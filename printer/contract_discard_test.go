@@ -144,6 +144,7 @@ func TestContractCancelAtThePanelAfterAFailover(t *testing.T) {
 	t.Parallel()
 	for _, delay := range []time.Duration{time.Second, 3500 * time.Millisecond, 8 * time.Second} {
 		withCounter(t, delay.String(), countsFeeds, func(x *route) {
+			x.zebra.Feed() // printq sees that this printer counts feeds
 			x.stopAt(9, x.zebra.Offline)
 			(&shift{route: x}).cutLine()
 			x.replaceSender()

@@ -179,8 +179,6 @@ func TestFaultsInTheWindowOfAHead(t *testing.T) {
 					}
 					// This Zebra ignores ~HS while it is empty, so a label of its window may have been canceled at its panel.
 					unwatched := name == "killed later" || strings.HasPrefix(name, "empty") && kind != "laser" && window > 1 && !doubt
-					// The printer is not asked while the agent waits for the rest of a fixed window.
-					unwatched = unwatched || kind == "window=4" && name == "cut line"
 					if w := x.firstJob().Warnings; (len(w) == 1 && w[0].Code == queue.WarningUnwatched) != unwatched {
 						x.t.Errorf("warnings: %v", w)
 					}

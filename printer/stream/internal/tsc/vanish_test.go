@@ -23,7 +23,7 @@ func withLabels(t *testing.T, count int64, atPort bool) (*conversation, *send.Wi
 	here, _ := net.Pipe()
 	c := d.Adopt(here)
 	c.AtPort = atPort
-	p := &conversation{Query: status.New(d.Printer.Printer, c), d: d, c: c, began: time.Now()}
+	p := &conversation{Query: status.New(d.Printer.Printer, c), d: d, c: c, began: time.Now(), askedBefore: time.Now()}
 	job := device.Job{Format: document.TSPL, Units: 1, Copies: 1}
 	if _, err := d.Accept(t.Context(), c, ready{p}, job); err != nil {
 		t.Fatal(err)
@@ -46,7 +46,9 @@ type ready struct{ *conversation }
 
 func (ready) Ready(context.Context, device.Job, *send.Terms) error { return nil }
 
-func TestSingleTSPLLabelVanishes(t *testing.T) {
+func TestSingleTSPLLabelVanishes(t *testing.T) { synctest.Test(t, singleLabelVanishes) }
+
+func singleLabelVanishes(t *testing.T) {
 	for before, want := range map[dialect.State]bool{{Fault: dialect.Condition{Reason: "media-empty"}}: true, {Paused: true}: false, {Waiting: true}: false} {
 		p, _ := withLabels(t, 1, false)
 		p.State, p.idle.Busy = before, true
@@ -77,6 +79,7 @@ func TestTSPLBatchVanishes(t *testing.T) {
 				p.Ask()
 			}
 			time.Sleep(c.took)
+			p.askedBefore = time.Now()
 			p.receive(c.now)
 			if p.lost != c.want {
 				t.Errorf("%+v: lost is %v", c, p.lost)
@@ -111,5 +114,16 @@ func TestLabelsVanishFromAPortDuringASleep(t *testing.T) {
 				t.Errorf("%s: lost is %t", name, p.lost)
 			}
 		})
+	}
+}
+
+// The label can have printed after the refill, while the answer was held up.
+func TestLateAnswerAfterARefill(t *testing.T) {
+	for atPort, want := range map[bool]bool{false: false, true: true} {
+		p, _ := withLabels(t, 1, atPort)
+		p.State, p.idle.Busy, p.askedBefore = dialect.State{Fault: dialect.Condition{Reason: "media-empty"}}, true, time.Now().Add(-time.Second)
+		if p.vanished(dialect.State{}) != want {
+			t.Errorf("at a serial port %t: vanished is %t", atPort, !want)
+		}
 	}
 }
