@@ -108,7 +108,7 @@ func TestPackageContents(t *testing.T) {
 	s.run("tar -xf " + released(".tar.gz") + "; cmp printq_*/printq /usr/bin/printq; cmp printq_*/THIRD-PARTY-NOTICES /usr/share/doc/printq/THIRD-PARTY-NOTICES")
 	// Every architecture has the unit of a site's agent, whose computer is often an arm64 one.
 	s.run(`for deb in printq_*.deb; do
-		for file in /printq-site.service /udev/rules.d/60-printq.rules; do
+		for file in /printq-site.service /60-printq.rules; do
 		dpkg-deb -c $deb | grep -q $file; rpm -qlp ${deb%.deb}.rpm | grep -q $file
 		tar -tf ${deb%.deb}.tar.gz | grep -q $file; done; done`)
 

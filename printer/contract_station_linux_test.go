@@ -123,7 +123,7 @@ func (l *line) dial(context.Context, reach.Ports, string, time.Duration) (net.Co
 	l.port.conns <- there
 	l.conns = append(l.conns, here)
 	if l.wiFi != nil {
-		here = stallingConn{here, l.wiFi}
+		here = l.wiFi.carry(here)
 	}
 	return acknowledgedConn{here, l.idle}, nil
 }
@@ -152,7 +152,7 @@ func atStation(t *testing.T, p defaultPrinter, way string, version uint32, seed 
 		s.route = &route{zebraRig: newFakeLogAt(t, version).listen(), way: way, uri: p.uri, dir: t.TempDir()}
 		s.random, s.ledUntil = rand.New(rand.NewPCG(seed, 0)), map[uint64]time.Time{}
 		if p.onWiFi {
-			s.wiFi = &stalls{random: rand.New(rand.NewPCG(seed, 1)), end: time.Now()}
+			s.wiFi = newStalls(seed)
 			t.Cleanup(func() { time.Sleep(time.Minute) }) // for the data that is held up
 		}
 		defer s.switchOn().Close()

@@ -1,8 +1,11 @@
 package printer
 
 import (
+	"bytes"
 	"context"
+	"errors"
 	"fmt"
+	"io"
 	"math"
 	"math/rand/v2"
 	"net"
@@ -155,6 +158,10 @@ var remaining = map[string]string{
 	"uncounted, cancel: alarm":        busyLaser,
 }
 
+// upsetBySlowDays lists the printers at which printq can still warn or raise a short alarm if every answer is over half a second late.
+// It then cannot test a Zebra's count while a label prints, and a job's first queries can outlast a timeout.
+var upsetBySlowDays = []string{"zebra", "peeler", "laser", "uncounted"}
+
 const busyLaser = "A laser answers no new query until the pages in its paper path are out. For those seconds, printq takes it for unreachable and unwatched."
 
 const spoiledOrCanceled = "A label ends unseen around the stop, while the printer ignores ~HS. A spoiled label could replace a canceled one in the count."
@@ -274,7 +281,7 @@ func TestOrdinaryDay(t *testing.T) {
 	if testsize.Long() {
 		days = 14 // over 10,000 jobs in all
 	} else if testsize.Full() {
-		days = 2
+		days = 3
 	}
 	for i, p := range printers {
 		for j, way := range []string{direct, atShop} {
@@ -309,10 +316,17 @@ func (p dayPrinter) spendDay(t *testing.T, way string, seed uint64, counts map[s
 				if len(cases) == 0 {
 					continue
 				}
-				counts[e.name+": "+kind] += len(cases)
-				if key := p.name + ", " + e.name + ": " + kind; unknowable[key] == "" && remaining[key] == "" {
+				key, verdict := p.name+", "+e.name+": "+kind, "needless"
+				switch {
+				case unknowable[key] != "":
+					verdict = "unknowable"
+				case remaining[key] != "":
+				case s.wiFi.slow() && kind != "question" && slices.Contains(upsetBySlowDays, p.name):
+					verdict = "needless on a slow day"
+				default:
 					t.Errorf("seed %d, %v a sheet, %s: needless %s: %q", seed, s.pageTime, e.name, kind, cases)
 				}
+				counts[verdict+": "+kind] += len(cases)
 			}
 		}
 		jobs = len(s.sizes)
@@ -322,12 +336,24 @@ func (p dayPrinter) spendDay(t *testing.T, way string, seed uint64, counts map[s
 
 // stalls are a Wi-Fi network. They hold up the data of all connections for up to two seconds, every few seconds. Half of the stalls delay only the answers.
 type stalls struct {
+	latency, jitter time.Duration // of every answer
+
 	mu         sync.Mutex // guards what follows
 	random     *rand.Rand
 	begin, end time.Time // of the current or next stall
 	bothWays   bool
 	datagrams  int
 }
+
+// newStalls returns the network of a day. On some days, all answers are late.
+func newStalls(seed uint64) *stalls {
+	const ms = time.Millisecond
+	day := [][2]time.Duration{{0, 0}, {120 * ms, 0}, {0, 1000 * ms}, {5 * ms, 30 * ms}, {1500 * ms, 0}, {0, 2000 * ms}, {600 * ms, 0}}[seed%7]
+	return &stalls{latency: day[0], jitter: day[1], random: rand.New(rand.NewPCG(seed, 1)), end: time.Now()}
+}
+
+// slow reports whether answers are late all day, and not only now and then.
+func (w *stalls) slow() bool { return w.latency+w.jitter > time.Second/2 }
 
 // delay returns how long data has to wait now.
 func (w *stalls) delay(toPrinter bool) time.Duration {
@@ -336,12 +362,16 @@ func (w *stalls) delay(toPrinter bool) time.Duration {
 	now := time.Now()
 	for !w.end.After(now) {
 		w.begin = w.end.Add(time.Second + time.Duration(w.random.Int64N(int64(10*time.Second))))
-		w.end, w.bothWays = w.begin.Add(time.Duration(w.random.Int64N(int64(2*time.Second)))), w.random.IntN(2) == 0
+		w.end, w.bothWays = w.begin.Add(time.Duration(w.random.Int64N(int64(2*time.Second)))), w.random.IntN(2) == 0 && !w.slow()
 	}
-	if now.Before(w.begin) || toPrinter && !w.bothWays {
-		return 0
+	var delay time.Duration
+	if !toPrinter {
+		delay = w.latency + time.Duration(w.random.Int64N(1+int64(w.jitter)))
 	}
-	return w.end.Sub(now)
+	if !now.Before(w.begin) && (w.bothWays || !toPrinter) {
+		delay = max(delay, w.end.Sub(now))
+	}
+	return delay
 }
 
 // datagram is a wifi for SNMP. It also loses one datagram in thirty.
@@ -359,14 +389,39 @@ func (w *stalls) datagram(toPrinter bool) time.Duration {
 // A stallingConn is a connection that stalls delay.
 type stallingConn struct {
 	net.Conn
-	wiFi *stalls
+	wiFi    *stalls
+	answers *io.PipeReader
 }
 
-func (c stallingConn) Read(p []byte) (int, error) {
-	n, err := c.Conn.Read(p)
-	time.Sleep(c.wiFi.delay(false))
-	return n, err
+func (w *stalls) carry(c net.Conn) net.Conn {
+	type answer struct {
+		data []byte
+		due  time.Time
+	}
+	underWay := make(chan answer, 1000)
+	go func() {
+		defer close(underWay)
+		for buffer := make([]byte, 4096); ; {
+			n, err := c.Read(buffer)
+			if err != nil {
+				return
+			}
+			underWay <- answer{bytes.Clone(buffer[:n]), time.Now().Add(w.delay(false))}
+		}
+	}()
+	from, to := io.Pipe()
+	go func() {
+		defer to.Close()
+		for a := range underWay {
+			time.Sleep(time.Until(a.due))
+			to.Write(a.data)
+		}
+	}()
+	return stallingConn{c, w, from}
 }
+
+func (c stallingConn) Read(p []byte) (int, error) { return c.answers.Read(p) }
+func (c stallingConn) Close() error               { return errors.Join(c.Conn.Close(), c.answers.Close()) }
 
 func (c stallingConn) Write(p []byte) (int, error) {
 	time.Sleep(c.wiFi.delay(true))
@@ -415,5 +470,20 @@ func TestLateAnswersOfAZebra(t *testing.T) {
 				x.wantSheets(14, 0)
 			})
 		}
+	}
+}
+
+// printq asks a silent printer with ~HQES. On a slow network that answer arrives after the next ~HS was sent.
+func TestZebraThatAlwaysAnswersLate(t *testing.T) {
+	t.Parallel()
+	p := defaultPrinterNamed("zebra")
+	p.onWiFi = true
+	for _, seed := range []uint64{1, 4} { // see newStalls
+		atStation(t, p, direct, queue.Version, seed, func(s *station) {
+			s.order(1, false)
+			s.order(12, false)
+			s.finishJobs()
+			expect(s.t, fmt.Sprint(s.resultOf(1), " ", s.resultOf(2), s.questions), "confirmed confirmed[]")
+		})
 	}
 }

@@ -26,7 +26,10 @@ export const kinds = [
   ["Custom device URI", "", ""],
 ];
 
-/** A kind's options without those that the cluster refuses until its upgrade is complete. */
+/**
+ * A kind's options without those that the cluster refuses until its upgrade is complete.
+ * @param {string} options
+ */
 export const allowed = (options) => (cluster.value?.version < 14 ? options.replace("&rewrite=on", "") : options);
 
 /**

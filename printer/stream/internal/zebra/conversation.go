@@ -196,6 +196,10 @@ func (l *labelPrinter) noteInterruption(s zpl.Status) {
 }
 
 func (l *labelPrinter) receive(s zpl.Status) {
+	if s.ErrorsOnly && !s.Stopped() && l.errorsAfter > 0 && l.answered >= l.errorsAfter {
+		l.errorsAfter = 0 // ~HS was only slow, so this says nothing about the next ~HS, which may already be under way
+		return
+	}
 	asked := cmp.Or(l.silentSince, l.lastAsked)
 	if l.noteInterruption(s); !s.ErrorsOnly && l.unanswered() {
 		l.noteRun(s, asked)
