@@ -125,6 +125,9 @@ func (r *roll) finish(ctx context.Context) {
 		}
 		if j.InDoubt != nil && j.State == "held" {
 			r.resolve(ctx, job, j)
+			if j.InDoubt.Together != nil {
+				r.resolveTogether(ctx, *j.InDoubt.Together)
+			}
 			continue
 		}
 		out, want := r.look(job), slices.Concat(job.units...)
@@ -158,5 +161,21 @@ func (r *roll) resolve(ctx context.Context, job *rollJob, j *api.Job) {
 	r.doubts, job.doubted = append(r.doubts, fmt.Sprintf("%s (%s)", j.InDoubt.Code, j.InDoubt.Why)), true
 	if err := r.c.Call(ctx, http.MethodPost, fmt.Sprintf("/v1/jobs/%d/resolve", j.ID), api.Resolve{Printed: &units, Doubt: j.InDoubt.ID}, nil); err != nil {
 		t.Fatal(err)
+	}
+}
+
+// resolveTogether resolves the other jobs of a doubt. After a possible cancel at the panel, no job prints until all are resolved.
+func (r *roll) resolveTogether(ctx context.Context, ids []uint64) {
+	for _, job := range r.pending[1:] {
+		if !slices.Contains(ids, job.id) {
+			continue
+		}
+		j, err := r.c.WaitJob(ctx, job.id, func(*api.Job) bool { return true })
+		if err != nil {
+			r.c.T.Fatal(err)
+		}
+		if j.InDoubt != nil && j.State == "held" {
+			r.resolve(ctx, job, j)
+		}
 	}
 }
