@@ -155,6 +155,7 @@ var remaining = map[string]string{
 	"laser, planned restart: warning": busyLaser,
 	"laser, planned restart: alarm":   busyLaser,
 	"laser, cancel: alarm":            busyLaser,
+	"ql, planned restart: question":   "A label has printed between two answers. The handover does not outlast the wait for that label to begin.",
 	"uncounted, cancel: alarm":        busyLaser,
 }
 
