@@ -8,7 +8,7 @@ type Tracker = interface {
 	Track(host, printer string) (done func(error))
 	// Waiting records a job, so that it raises the alarm if the member stops before done is called.
 	Waiting(host, printer string, sent time.Time) (done func())
-	// ResultIgnored records that a client of this protocol has left without its result. From then on, any crash raises the alarm,
+	// ResultIgnored records that a client of this protocol has left without its result. For a while, any crash then raises the alarm,
 	// because the next such job may not even have been read.
 	ResultIgnored(protocol string)
 }

@@ -30,7 +30,7 @@ type rawRecord struct {
 
 	mu      sync.Mutex
 	senders map[string]*rawSender // by senderName; guarded by mu
-	atRisk  []string              // senders whose jobs any crash may lose; guarded by mu
+	atRisk  map[string]time.Time  // when senders that read no result were last active; guarded by mu
 }
 
 type rawSender struct {
@@ -47,8 +47,10 @@ const (
 	// maxRawSenders lines fit into it. Further senders share the name otherSenders.
 	maxRawSenders = 250
 	otherSenders  = "from unknown senders"
-	// The system accepts connections for a member that hangs. So the file has this name, too, until an orderly stop.
+	// The system accepts connections for a member that hangs. So the file has this name, too, after recent raw jobs.
 	anySender = "from any sender"
+	// The file has this name from the opening of a raw port until an orderly stop. It is logged, but raises no alarm.
+	idlePort = anySender + " (idle)"
 	// Only a power failure loses a write before its sync, so a job does not wait for one.
 	rawSyncInterval = time.Second
 	rawTimeLayout   = "2006-01-02 15:04:05 UTC"
@@ -81,7 +83,7 @@ func kindOfJobs(lines []string) string {
 
 // openRawRecord reads what an earlier run has left at path.
 func openRawRecord(path string, logger *slog.Logger) *rawRecord {
-	r := &rawRecord{path: path, logger: logger, changed: make(chan struct{}, 1), senders: map[string]*rawSender{}}
+	r := &rawRecord{path: path, logger: logger, changed: make(chan struct{}, 1), senders: map[string]*rawSender{}, atRisk: map[string]time.Time{}}
 	b, err := os.ReadFile(path)
 	if err != nil && !errors.Is(err, fs.ErrNotExist) {
 		r.senders[otherSenders] = &rawSender{lost: losses{interrupted: true}, earlier: true}
@@ -96,12 +98,18 @@ func openRawRecord(path string, logger *slog.Logger) *rawRecord {
 		r.senders[name] = cmp.Or(r.senders[name], &rawSender{since: since, earlier: true})
 		r.senders[name].lost.add(lost)
 	}
+	if idle := r.senders[idlePort]; idle != nil { // the log names it like a port with traffic
+		delete(r.senders, idlePort)
+		if r.senders[anySender] == nil {
+			r.senders[anySender] = idle
+			defer delete(r.senders, anySender)
+		}
+	}
 	if len(r.senders) > 0 {
 		lines := r.lines(func(name string, s *rawSender) string { return senderLine(name, s.since) })
 		logger.Warn(kindOfJobs(lines)+" may not have been stored before this member stopped", "jobs", lines)
 		r.wake()
 	}
-	r.loadAtRisk()
 	return r
 }
 
@@ -130,6 +138,9 @@ func (r *rawRecord) begin(name string, sent time.Time) (done func(error)) {
 		r.mu.Lock()
 		defer r.mu.Unlock()
 		s.open--
+		if _, rawPort := r.atRisk[idlePort]; rawPort && !isIPPOrLPD(name) {
+			r.atRisk[anySender] = time.Now()
+		}
 		if errors.Is(err, ration.ErrCanceled) { // the sender has to know, but not to send it again
 			s = r.sender(name + " (canceled)")
 		}

@@ -94,18 +94,25 @@ func TestRawRecordAfterAHang(t *testing.T) {
 		r := restarted()
 		go r.run(ctx)
 		r.portOpened()
-		r.ResultIgnored("IPP")
+		wantRawAlarm(t, "killed before any job", restarted().alarms(nil), "")
+		r.Track("ward", "bands")(nil)
 		r.ResultIgnored("IPP")
 		time.Sleep(150 * time.Second)
 		wantRawAlarm(t, "running", r.alarms(nil), "")
 		wantRawAlarm(t, "killed", restarted().alarms(nil), "from any sender since 2000-01-01 00:02:00 UTC, "+
 			"from programs that send over IPP without reading the result since 2000-01-01 00:02:00 UTC")
+
+		time.Sleep(recentTraffic)
+		wantRawAlarm(t, "killed while idle", restarted().alarms(nil), "")
+		var log strings.Builder
+		openRawRecord(path, slog.New(slog.NewTextHandler(&log, nil)))
+		if want := `this member stopped" jobs="[from any sender since 2000-01-01 00:12:00 UTC]"`; !strings.Contains(log.String(), want) {
+			t.Errorf("the log says %q, want %q", &log, want)
+		}
+
+		r.Track("ward", "bands")(nil)
 		stop()
 		wantRawAlarm(t, "stopped in order", restarted().alarms(nil), "")
-		t.Cleanup(synctest.Wait) // for its last write
-		go restarted().run(t.Context())
-		wantRawAlarm(t, "killed before any job", restarted().alarms(nil),
-			"from programs that send over IPP without reading the result since 2000-01-01 00:02:00 UTC")
 	})
 }
 
