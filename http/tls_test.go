@@ -2,87 +2,17 @@ package http
 
 import (
 	"bufio"
-	"context"
 	"crypto/tls"
 	"io"
 	"net"
 	nethttp "net/http"
 	"net/http/httptest"
-	"runtime"
 	"strings"
 	"testing"
 	"time"
 
-	"printq/http/internal/call"
 	"printq/http/nodetest"
 )
-
-// With TLS, another request or an orderly close proves that the client has read the response. Closing only the client's
-// side of the TLS session does not.
-func TestWhenSeenWithTLS(t *testing.T) {
-	if runtime.GOOS != "linux" {
-		t.Skip("the system does not report what was acknowledged")
-	}
-	config := newTLS(t)
-	for name, c := range map[string]struct {
-		then func(t *testing.T, c *tls.Conn)
-		want bool
-	}{
-		"another request": {func(t *testing.T, c *tls.Conn) {
-			ippRequest(t, c)
-			readResponse(t, c)
-		}, true},
-		"orderly close": {func(t *testing.T, c *tls.Conn) { c.Close() }, true},
-		"close of one side": {func(t *testing.T, c *tls.Conn) {
-			c.CloseWrite()
-			io.Copy(io.Discard, c.NetConn())
-		}, false},
-	} {
-		t.Run(name, func(t *testing.T) {
-			read, first := make(chan bool, 8), true
-			s := newServer(t, nodetest.New("p"), func(o *Options) {
-				o.TLS = config
-				o.IPP = nethttp.HandlerFunc(func(w nethttp.ResponseWriter, r *nethttp.Request) {
-					if r.TLS == nil {
-						t.Error("the request does not have its TLS state")
-					}
-					if first {
-						w.(*call.Response).WhenSeen(func() { read <- true })
-						first = false
-					}
-					io.WriteString(w, "answer")
-				})
-			})
-			l, err := net.Listen("tcp", "127.0.0.1:0")
-			if err != nil {
-				t.Fatal(err)
-			}
-			ctx, stop := context.WithCancel(t.Context())
-			done := make(chan error, 1)
-			go func() { done <- s.Serve(ctx, l) }()
-			conn, err := tls.Dial("tcp", l.Addr().String(), &tls.Config{InsecureSkipVerify: true})
-			if err != nil {
-				t.Fatal(err)
-			}
-			ippRequest(t, conn)
-			readResponse(t, conn)
-			c.then(t, conn)
-			if c.want {
-				<-read
-			}
-			conn.Close()
-			stop()
-			if err := <-done; err != nil {
-				t.Error(err)
-			}
-			select {
-			case <-read:
-				t.Error("the response counts as read, or was counted twice")
-			default:
-			}
-		})
-	}
-}
 
 // newTLS returns what a member uses that clients call 127.0.0.1.
 func newTLS(t *testing.T) *tls.Config {
@@ -164,14 +94,6 @@ func TestOtherHostsNeedTLS(t *testing.T) {
 		if w.Code == 426 && (!strings.Contains(w.Body.String(), "https://127.0.0.1:8631") || !strings.Contains(w.Body.String(), "revoke") || w.Header().Get("Upgrade") == "") {
 			t.Errorf("%v %s", w.Header(), w.Body)
 		}
-	}
-}
-
-func ippRequest(t *testing.T, c net.Conn) {
-	t.Helper()
-	_, err := io.WriteString(c, strings.ReplaceAll("POST / HTTP/1.1|Host: 127.0.0.1|Content-Type: application/ipp|Content-Length: 2||hi", "|", "\r\n"))
-	if err != nil {
-		t.Fatal(err)
 	}
 }
 

@@ -11,26 +11,33 @@ import (
 	"time"
 
 	"github.com/OpenPrinting/goipp"
+
+	httpwire "printq/http/internal/wire"
 )
 
-// An idleConnection carries one request, and gives no proof that the response was read.
+// An idleConnection carries one request, and stays open.
 type idleConnection struct {
 	*httptest.ResponseRecorder
-	broken  bool
-	reset   bool
+	broken  bool // the response cannot be written
+	reset   bool // when left ends
+	left    context.Context
+	resets  bool // after the response
+	flushed bool
 	arrives time.Time
 }
 
-func (c *idleConnection) WhenSeen(func()) {}
-
-func (c *idleConnection) InTransit() func() (yes, broken bool) {
-	return func() (bool, bool) { return time.Now().Before(c.arrives), c.reset }
+func (c *idleConnection) Hangup() func() httpwire.Hangup {
+	return func() httpwire.Hangup {
+		reset := c.reset && c.left.Err() != nil || c.resets && c.flushed
+		return httpwire.Hangup{Reset: reset, InTransit: c.flushed && (reset || time.Now().Before(c.arrives))}
+	}
 }
 
 func (c *idleConnection) FlushError() error {
 	if c.broken {
 		return io.ErrClosedPipe
 	}
+	c.flushed = true
 	return nil
 }
 
@@ -50,33 +57,37 @@ func TestRepeatOrRetry(t *testing.T) {
 		"reset":                     {reset: true, prints: 2},
 		"member dies":               {dies: true, elsewhere: true, prints: 1},
 	} {
-		for _, op := range []goipp.Op{goipp.OpPrintJob, goipp.OpSendDocument} {
-			t.Run(name+"/"+op.String(), func(t *testing.T) {
+		for _, how := range []string{"Print-Job", "further document", "last document"} {
+			t.Run(name+"/"+how, func(t *testing.T) {
 				synctest.Test(t, func(t *testing.T) {
 					n := newNode("office")
-					h, m := handler(t, n), message(op, "office")
-					if op == goipp.OpSendDocument {
-						wantStatus(t, ask(t, h, goipp.OpCreateJob, "office"), goipp.StatusOk)
-						m = message(op, "office", integers("job-id", 1), boolean("last-document", false))
-					}
-					raw, err := m.EncodeBytes()
-					if err != nil {
-						t.Fatal(err)
-					}
+					h, job := handler(t, n), 0
 					if !c.dies {
 						go func(ctx context.Context, h *Handler) { _ = h.Run(ctx) }(t.Context(), h)
 					}
 					sendOver := func(w *idleConnection) {
+						m := message(goipp.OpPrintJob, "office")
+						if how == "last document" || how == "further document" && job == 0 {
+							wantStatus(t, ask(t, h, goipp.OpCreateJob, "office"), goipp.StatusOk)
+							job++
+						}
+						if job != 0 {
+							m = message(goipp.OpSendDocument, "office", integers("job-id", job), boolean("last-document", how == "last document"))
+						}
+						raw, err := m.EncodeBytes()
+						if err != nil {
+							t.Fatal(err)
+						}
 						w.ResponseRecorder = httptest.NewRecorder()
 						h.ServeHTTP(w, httptest.NewRequest(nethttp.MethodPost, "/", strings.NewReader(string(raw)+"label")))
 					}
-					sendOver(&idleConnection{broken: c.broken, reset: c.reset, arrives: time.Now().Add(c.transit)})
+					sendOver(&idleConnection{broken: c.broken, resets: c.reset, arrives: time.Now().Add(c.transit)})
 					if time.Sleep(c.pause); c.elsewhere {
 						h = handler(t, n)
 					}
 					began := time.Now()
 					sendOver(new(idleConnection))
-					if waited := time.Since(began); name == "delivered" && op == goipp.OpPrintJob && waited > 0 {
+					if waited := time.Since(began); name == "delivered" && how == "Print-Job" && waited > 0 {
 						t.Errorf("the repeat waited for %v", waited)
 					}
 					prints := 0
@@ -85,12 +96,8 @@ func TestRepeatOrRetry(t *testing.T) {
 							prints++
 						}
 					}
-					want := c.prints
-					if c.reset && op == goipp.OpSendDocument {
-						want = 1
-					}
-					if prints != want {
-						t.Errorf("%d jobs print, want %d", prints, want)
+					if prints != c.prints {
+						t.Errorf("%d jobs print, want %d", prints, c.prints)
 					}
 				})
 			})

@@ -155,13 +155,8 @@ func (h *Handler) ServeHTTP(w nethttp.ResponseWriter, r *nethttp.Request) {
 	}
 	q.base = baseOf(r)
 	q.forwardedHost, _, _ = strings.Cut(r.Header.Get("X-Forwarded-Host"), ",")
-	if w, ok := w.(interface{ WhenSeen(func()) }); ok {
-		q.whenSeen = w.WhenSeen
-	}
-	if w, ok := w.(interface {
-		InTransit() func() (yes, broken bool)
-	}); ok && q.whenSeen != nil {
-		q.inTransit = w.InTransit()
+	if w, ok := w.(interface{ Hangup() func() httpwire.Hangup }); ok {
+		from.state = w.Hangup()
 	}
 	if w, ok := w.(interface{ Connection() *sync.Map }); ok {
 		q.connection = w.Connection()
@@ -195,7 +190,7 @@ func (h *Handler) ServeHTTP(w nethttp.ResponseWriter, r *nethttp.Request) {
 
 // serveWatched serves a request unless it is refused already. Meanwhile, it watches the client of a Print-Job.
 func (h *Handler) serveWatched(r *nethttp.Request, q *request, refused error) (*response, error) {
-	if q.op == goipp.OpPrintJob && q.inTransit != nil {
+	if q.op == goipp.OpPrintJob && q.sender.state != nil {
 		ctx, stop := h.watch(q)
 		defer stop()
 		r = r.WithContext(ctx)

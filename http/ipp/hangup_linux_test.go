@@ -45,8 +45,7 @@ type wireResponse struct {
 }
 
 func (w wireResponse) Unwrap() nethttp.ResponseWriter { return w.ResponseWriter }
-func (w wireResponse) WhenSeen(f func())              { w.conn.WhenSeen(f) }
-func (w wireResponse) InTransit() func() (bool, bool) { return w.conn.InTransit }
+func (w wireResponse) Hangup() func() wire.Hangup     { return w.conn.Hangup }
 
 // A client announces a document with "Expect: 100-continue", and never reads the result.
 func TestWriteAndClose(t *testing.T) {

@@ -28,11 +28,7 @@ type request struct {
 	subscriptions []goipp.Attributes
 	// The document, if the operation has one.
 	body *bufio.Reader
-	// Calls its argument once the client is known to have read the response. nil if that cannot be known.
-	whenSeen func(func())
-	// inTransit reports whether the response has yet to reach the client's host; nil: deliveries are not followed.
-	inTransit func() (yes, broken bool)
-	// receipt is recorded once it has; zero: nothing is.
+	// receipt is recorded once the client has seen the response; zero: nothing is.
 	receipt receipt
 	// What is remembered between the requests of one connection, such as lastDocument. nil if nothing is.
 	connection *sync.Map

@@ -16,11 +16,10 @@ import (
 // seen collects the jobs whose clients have read the response to their document, until the log records it. Meanwhile, the same
 // document in another job is held as a possible duplicate.
 type seen struct {
-	mu         sync.Mutex // guards jobs and deliveries
-	jobs       []receipt
-	deliveries []*delivery
-	streak     atomic.Uint64 // for Submit.streak
-	ready      chan struct{} // has an element when there may be jobs
+	mu     sync.Mutex // guards jobs
+	jobs   []receipt
+	streak atomic.Uint64 // for Submit.streak
+	ready  chan struct{} // has an element when there may be jobs
 }
 
 // A receipt says that the response about a job has arrived, or only that about one document of an open job.
@@ -57,10 +56,10 @@ func (s *seen) take(n int) []receipt {
 	return jobs
 }
 
-// reportWhenSeen records the job once its client is known to have read the response to this request.
+// reportWhenSeen records the job once its client has seen the response to this request.
 func (h *Handler) reportWhenSeen(q *request, job uint64) {
-	if q.whenSeen != nil && h.options.DuplicateWindow > 0 {
-		q.whenSeen(func() { h.seen.add(receipt{job: job}) })
+	if q.sender.state != nil && h.options.DuplicateWindow > 0 {
+		q.receipt = receipt{job: job}
 	}
 }
 
@@ -117,7 +116,6 @@ func (h *Handler) Run(ctx context.Context) error {
 
 // recordSeen commits the collected jobs, and reports whether it could. If not, they are kept for the next time.
 func (h *Handler) recordSeen(ctx context.Context) bool {
-	h.seen.checkDeliveries()
 	for {
 		jobs := h.seen.take(queue.MaxSeen)
 		if len(jobs) == 0 {

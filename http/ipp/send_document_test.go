@@ -10,6 +10,7 @@ import (
 
 	"github.com/OpenPrinting/goipp"
 
+	httpwire "printq/http/internal/wire"
 	"printq/node"
 	"printq/queue"
 )
@@ -65,11 +66,10 @@ func TestUnknownOutcome(t *testing.T) {
 type connection struct {
 	*httptest.ResponseRecorder
 	kept sync.Map
-	seen []func()
 }
 
-func (c *connection) Connection() *sync.Map { return &c.kept }
-func (c *connection) WhenSeen(f func())     { c.seen = append(c.seen, f) }
+func (c *connection) Connection() *sync.Map          { return &c.kept }
+func (c *connection) Hangup() func() httpwire.Hangup { return new(idleConnection).Hangup() }
 
 func (c *connection) send(t *testing.T, h *Handler, op goipp.Op, document string, attrs ...goipp.Attribute) *goipp.Message {
 	t.Helper()
@@ -98,12 +98,8 @@ func TestEqualDocumentsOnOneConnection(t *testing.T) {
 	if len(jobs(n)) != 3 {
 		t.Errorf("there are %d documents, want 3", len(jobs(n)))
 	}
-	if len(c.seen) != 1 {
-		t.Fatalf("%d responses are watched, want only the last one", len(c.seen))
-	}
-	c.seen[0]()
-	if jobs := h.seen.take(9); !slices.Equal(jobs, []receipt{{job: 1}}) {
-		t.Errorf("seen jobs are %v, want [1]", jobs)
+	if seen := h.seen.take(9); !slices.Equal(seen, []receipt{{job: 1}}) {
+		t.Errorf("the receipts that wait are %v, want only that of the job", seen)
 	}
 }
 

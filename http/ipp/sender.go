@@ -18,17 +18,18 @@ import (
 // A sender reads the body of a request, and observes whether the client of a Print-Job waits for the response.
 type sender struct {
 	request *nethttp.Request
-	conn    *httpwire.Conn // nil: unknown
-	socket  net.Conn       // of conn
-	sent    time.Time      // when the request reached this host
-	printer string         // once it is known to exist
+	conn    *httpwire.Conn         // nil: unknown
+	socket  net.Conn               // of conn
+	state   func() httpwire.Hangup // of the connection; nil: unknown
+	sent    time.Time              // when the request reached this host
+	printer string                 // once it is known to exist
 	gaps    httpwire.Gaps
 	untrack func() // ends trackWait
 
-	mu        sync.Mutex                // guards the fields below
-	inTransit func() (yes, broken bool) // of the request; nil: the client is not being watched
-	hangup    httpwire.Hangup
-	end       error // of the body; io.EOF: it is complete
+	mu      sync.Mutex // guards the fields below
+	watched bool
+	hangup  httpwire.Hangup
+	end     error // of the body; io.EOF: it is complete
 }
 
 func newSender(r *nethttp.Request) *sender {
@@ -48,7 +49,7 @@ func (s *sender) Read(p []byte) (int, error) {
 	n, err := s.request.Body.Read(p)
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if err != nil || s.inTransit != nil {
+	if err != nil || s.watched {
 		s.conn.SkipContinue()
 	}
 	if s.end == nil {
@@ -62,16 +63,15 @@ func (s *sender) Read(p []byte) (int, error) {
 func (s *sender) departure() httpwire.Departure {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if d := s.hangup.Departure(); d != httpwire.Connected || s.inTransit == nil {
+	if d := s.hangup.Departure(); d != httpwire.Connected || !s.watched {
 		return d
 	}
-	h := httpwire.HangupOf(s.socket)
+	h := s.state()
 	if !h.Closed && s.end == io.EOF {
 		h.Waited = s.gaps.Idle()
 	}
 	if err := context.Cause(s.request.Context()); err != nil && !errors.Is(err, httpwire.ErrPortClosed) && !h.Reset {
-		_, h.Reset = s.inTransit()
-		h.Closed = !h.Reset
+		h.Closed = true
 	}
 	h.Backlog = s.gaps.Backlog(h.Age)
 	s.hangup = h
@@ -82,7 +82,7 @@ func (s *sender) departure() httpwire.Departure {
 // it responds: a response can cause a reset.
 func (h *Handler) watch(q *request) (ctx context.Context, stop func()) {
 	s, parent := q.sender, q.sender.request.Context()
-	s.inTransit = q.inTransit
+	s.watched = true
 	if q.body.Buffered() > 0 { // only the document counts: libcups sends the attributes, and then waits
 		s.conn.SkipContinue()
 	}
@@ -108,7 +108,7 @@ func (h *Handler) watch(q *request) (ctx context.Context, stop func()) {
 		s.departure()
 		s.mu.Lock()
 		defer s.mu.Unlock()
-		s.inTransit = nil
+		s.watched = false
 	}
 }
 

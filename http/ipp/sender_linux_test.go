@@ -39,7 +39,7 @@ func TestCloseAfterLateRead(t *testing.T) {
 			ctx, leave := context.WithCancel(httpwire.WithConn(t.Context(), &httpwire.Conn{Conn: server}))
 			defer leave()
 			s := newSender(httptest.NewRequestWithContext(ctx, nethttp.MethodPost, "/", server))
-			s.inTransit = new(idleConnection).InTransit()
+			s.state, s.watched = s.conn.Hangup, true
 			began := time.Now()
 			_, err = io.WriteString(client, rest)
 			must(err)

@@ -107,7 +107,7 @@ func TestClientLeavesBeforeResponse(t *testing.T) {
 					ctx, leave := context.WithCancelCause(t.Context())
 					time.AfterFunc(c.waits, func() { leave(c.cause) })
 					r := httptest.NewRequestWithContext(ctx, nethttp.MethodPost, "/", strings.NewReader(string(raw)+"label"))
-					h.ServeHTTP(&idleConnection{ResponseRecorder: httptest.NewRecorder(), reset: c.reset}, r)
+					h.ServeHTTP(&idleConnection{ResponseRecorder: httptest.NewRecorder(), reset: c.reset, left: ctx}, r)
 				}
 				prints := 0
 				for _, j := range jobs(n.Node) {
@@ -147,7 +147,7 @@ func TestIdenticalJobCommitsFirst(t *testing.T) {
 					ctx, leave := context.WithTimeout(t.Context(), waits)
 					defer leave()
 					r := httptest.NewRequestWithContext(ctx, nethttp.MethodPost, "/", strings.NewReader(string(raw)+"label"))
-					h.ServeHTTP(&idleConnection{ResponseRecorder: httptest.NewRecorder(), reset: reset}, r)
+					h.ServeHTTP(&idleConnection{ResponseRecorder: httptest.NewRecorder(), reset: reset, left: ctx}, r)
 				}
 				other := handler(t, n)
 				go func() { _ = other.Run(t.Context()) }()

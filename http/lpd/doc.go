@@ -20,9 +20,8 @@
 //
 // Two jobs are the same if they have the same host, printer, control file (its name and the lines that matter here) and
 // documents. Most clients reuse a job number only after a thousand jobs, but some always use the same one; for them,
-// the same label twice means two labels. So a job is a repeat only if the client has not shown that it received the
-// acknowledgement, by going on or by ending the connection in good order, and only if the first job is younger than ten
-// minutes.
+// the same label twice means two labels. So a job is a repeat only if the acknowledgement has not reached the client's
+// host, and only if the first job is younger than ten minutes. How the connection ends afterwards does not matter.
 //
 // The member that sent an acknowledgement records in the log that it was received. If it fails first, and the client
 // sends the same label under the same number through another member within ten minutes, it prints once. Everything else

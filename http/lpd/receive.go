@@ -5,6 +5,8 @@ import (
 	"context"
 	"errors"
 	"io"
+	"runtime"
+	"sync"
 	"time"
 
 	"printq/http/internal/unstored"
@@ -64,41 +66,51 @@ func (n *session) receive(ctx context.Context) error {
 	}
 }
 
-// deliver sends the last acknowledgement of a job, and records whether it has arrived. It reports whether the client continues.
+// deliver sends the last acknowledgement of a job, and records whether the client has seen it. It reports whether the client continues.
 func (n *session) deliver(ctx context.Context, c *committed) (more bool, err error) {
 	left, receipt := n.departure(), &queuepb.Seen{}
-	if left.MayRetry() {
-		n.endStreak()
-	} else {
+	seen, err := n.acknowledgeJob(ctx)
+	if err == nil && (left == wire.NeverWaited || left == wire.Connected && seen) {
 		receipt.Jobs = c.unseen
+	} else {
+		n.endStreak()
 	}
-	if left == wire.Unclear && c.unseen != nil { // the same job may be wanted again, so it is held instead of being taken for a retry
+	// If it is unclear why the client has left, the same job may be wanted again. So it is held instead of being taken for a retry.
+	if seen || left == wire.NeverWaited || left == wire.Unclear && c.unseen != nil {
 		n.sent.confirm(c.identity, n.options.RepeatWindow)
 	}
-	if err := n.acknowledge(); err != nil {
-		n.endStreak()
+	if err != nil {
 		if next, _ := n.r.Peek(1); len(next) == 1 && (next[0] == subControl || next[0] == subData) {
 			n.trackCutOff(err) // the client has sent another job without waiting
 		}
 		return false, err
 	}
-	missed := left == wire.GaveUp && (wire.Bounced(n.Conn.Conn) || !wire.Acknowledged(n.Conn.Conn)) // or it has closed only its sending side
-	// More data or an orderly end shows that the client has received the acknowledgement.
+	if seen && runtime.GOOS == "linux" { // other systems do not report a client that has left to try another member
+		receipt.Submitted = c.first
+	}
+	var recording sync.WaitGroup // the host's next connection need not wait for this commit
+	defer recording.Wait()
+	recording.Go(func() { n.recordReceipt(ctx, c.first, receipt) })
 	n.Busy(false)
 	turn.From(ctx).Rest()
 	_, err = n.r.Peek(1)
 	n.Busy(true)
-	if more = err == nil; more || err == io.EOF && !missed {
-		n.sent.confirm(c.identity, n.options.RepeatWindow)
-		if more || wire.Acknowledged(n.Conn.Conn) { // a client that had closed before may have given up, to try another member
-			receipt.Submitted = c.first
-		}
-	}
-	if !more {
+	if err != nil {
 		turn.From(ctx).Leave()
 	}
-	n.recordReceipt(ctx, c.first, receipt)
-	return more, nil
+	return err == nil, nil
+}
+
+// acknowledgeJob sends the last acknowledgement, and reports whether the client has seen it.
+func (n *session) acknowledgeJob(ctx context.Context) (seen bool, err error) {
+	if n.r.Buffered() > 0 { // the client continues without it, and its host may delay each acknowledgement
+		err := n.acknowledge()
+		return err == nil, err
+	}
+	return wire.Deliver(ctx, func() wire.Hangup { return wire.HangupOf(n.Conn.Conn) }, n.acknowledge, func() {
+		n.endStreak()
+		turn.From(ctx).Leave() // a retry must not wait for this connection
+	})
 }
 
 // receiveJob takes one job. It returns nil if the client has no more jobs.

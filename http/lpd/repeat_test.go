@@ -2,46 +2,116 @@ package lpd_test
 
 import (
 	"context"
+	"fmt"
+	"log/slog"
+	"net"
 	"runtime"
+	"slices"
 	"strings"
+	"sync/atomic"
 	"testing"
 	"time"
 
+	"printq/http/lpd"
+	"printq/http/nodetest"
 	"printq/http/tcpserver/tcpservertest"
 	"printq/node"
 	"printq/queue/queuepb"
 )
 
+// A lossyLine breaks a connection instead of carrying an acknowledgement.
+type lossyLine struct{ losesNext atomic.Bool }
+
+type lossyListener struct {
+	net.Listener
+	line *lossyLine
+}
+
+func (l lossyListener) Accept() (net.Conn, error) {
+	c, err := l.Listener.Accept()
+	if err != nil {
+		return nil, err
+	}
+	return lossyConn{c.(*net.TCPConn), l.line}, nil
+}
+
+type lossyConn struct {
+	*net.TCPConn
+	line *lossyLine
+}
+
+func (c lossyConn) Write(p []byte) (int, error) {
+	if c.line.losesNext.Swap(false) {
+		c.Close()
+	}
+	return c.TCPConn.Write(p)
+}
+
+// serve runs a server behind the line.
+func (line *lossyLine) serve(t *testing.T, n *tcpservertest.Node) (addr string, stop func()) {
+	s, err := lpd.New(lpd.Options{Node: n, Access: nodetest.Open(n), Logger: slog.New(slog.DiscardHandler)})
+	if err != nil {
+		t.Fatal(err)
+	}
+	return tcpservertest.Serve(t, func(ctx context.Context, l net.Listener) error { return s.Serve(ctx, lossyListener{l, line}) })
+}
+
+// send sends a job whose last acknowledgement is lost.
+func (line *lossyLine) send(t *testing.T, addr string, number int, control, text string) {
+	t.Helper()
+	c := dial(t, addr)
+	c.begin("labels")
+	c.wantFile(2, fmt.Sprintf("cfA%03dhost", number), control)
+	c.send("\x03%d dfA%03dhost\n", len(text), number)
+	c.wantOctet(0, "the data file")
+	line.losesNext.Store(true)
+	c.send("%s\x00", text)
+	if octet, err := c.octet(); err == nil {
+		t.Fatalf("the octet %d has arrived", octet)
+	}
+}
+
+// HAProxy's option nolinger ends every connection with a reset.
+func TestWantedAgainAfterReset(t *testing.T) {
+	t.Parallel()
+	n := tcpservertest.New("labels")
+	addr, _ := serve(t, n, nil)
+	for range 5 {
+		c := dial(t, addr)
+		c.label(1, "x")
+		c.vanish()
+	}
+	jobs, err := n.Jobs(node.JobFilter{Limit: 9})
+	if held := slices.ContainsFunc(jobs, func(j *node.JobStatus) bool { return j.DuplicateOf != 0 }); len(jobs) != 5 || held || err != nil {
+		t.Errorf("%d jobs, want 5; one is held: %t (%v)", len(jobs), held, err)
+	}
+}
+
 // The acknowledgement of job 7 is lost in different ways, and the client sends the job again.
 func TestSentAgain(t *testing.T) {
 	t.Parallel()
 	n := tcpservertest.New("labels")
-	one, stopOne := serve(t, n, nil)
-	two, _ := serve(t, n, nil)
+	var line lossyLine
+	one, stopOne := line.serve(t, n)
+	two, _ := line.serve(t, n)
 	want := func(jobs int, after string) {
 		t.Helper()
 		if n.Count() != jobs {
 			t.Fatalf("%d jobs %s, want %d", n.Count(), after, jobs)
 		}
 	}
-	c := dial(t, one)
-	c.label(7, "x")
-	c.vanish()
+	line.send(t, one, 7, labelControl(7), "x")
 	want(1, "at first")
 
-	c = dial(t, two)
-	c.label(7, "x")
-	c.vanish()
+	line.send(t, two, 7, labelControl(7), "x")
 	want(1, "sent again through another member")
 
-	c = dial(t, one)
+	c := dial(t, one)
 	c.label(7, "x")
 	c.end()
 	want(1, "sent again through the first")
 
-	c = dial(t, one)
-	c.label(7, "x")
-	c.vanish()
+	line.send(t, one, 7, labelControl(7), "x")
 	want(2, "sent as a new one under the same number, by a client that had its acknowledgement")
 
 	c = dial(t, one)
@@ -73,17 +143,10 @@ func TestSentAgain(t *testing.T) {
 func TestSentAgainByCUPS(t *testing.T) {
 	t.Parallel()
 	n := tcpservertest.New("labels")
-	addr, _ := serve(t, n, nil)
-	for _, control := range []string{
-		"Hvm\nPada\nJt\nldfA754vm\nUdfA754vm\nNt\n",
-		"Hvm\nPada\nJt\nUdfA754vm\nNt\n",
-	} {
-		c := dial(t, addr)
-		c.begin("labels")
-		c.wantFile(2, "cfA754vm", control)
-		c.wantFile(3, "dfA754vm", "^XA^FDhello^FS^XZ")
-		c.vanish()
-	}
+	var line lossyLine
+	addr, _ := line.serve(t, n)
+	line.send(t, addr, 754, "Hvm\nPada\nJt\nldfA754host\nUdfA754host\nNt\n", "^XA^FDhello^FS^XZ")
+	line.send(t, addr, 754, "Hvm\nPada\nJt\nUdfA754host\nNt\n", "^XA^FDhello^FS^XZ")
 	if n.Count() != 1 {
 		t.Errorf("%d jobs", n.Count())
 	}
@@ -190,13 +253,12 @@ func TestGivenUpAndSentToAnotherMember(t *testing.T) {
 func TestSentAgainAfterAShortage(t *testing.T) {
 	t.Parallel()
 	n := tcpservertest.New("labels")
-	addr, _ := serve(t, n, nil)
-	c := dial(t, addr)
-	c.label(7, "x")
-	c.vanish()
+	var line lossyLine
+	addr, _ := line.serve(t, n)
+	line.send(t, addr, 7, labelControl(7), "x")
 
 	n.Fail("Ready", node.ErrDiskFull)
-	c = dial(t, addr)
+	c := dial(t, addr)
 	c.begin("labels")
 	if octet := c.file(2, "cfA007host", labelControl(7)); octet != 1 {
 		t.Fatalf("the control file is answered with %d", octet)

@@ -15,15 +15,16 @@ func TestSentAgainToAnotherDevice(t *testing.T) {
 	speak := func(language string) {
 		n.SetPrinter("labels", &queuepb.PrinterSettings{Devices: []string{"socket://labels.invalid?speaks=" + language}})
 	}
-	addr, _ := serve(t, n, nil)
-	for _, language := range []string{"zpl", "pcl"} {
-		speak(language)
-		c := dial(t, addr)
-		if octet := c.label(7, label); octet != 0 {
-			t.Errorf("the printer speaks %s: octet %d", language, octet)
-		}
-		c.vanish()
+	var line lossyLine
+	addr, _ := line.serve(t, n)
+	speak("zpl")
+	line.send(t, addr, 7, labelControl(7), label)
+	speak("pcl")
+	again := dial(t, addr)
+	if octet := again.label(7, label); octet != 0 {
+		t.Errorf("the retry is answered with %d", octet)
 	}
+	again.end()
 	c := dial(t, addr)
 	c.begin("labels")
 	c.wantFile(2, "cfA008host", "Hhost\nPada\nldfA008host\nldfB008host\n")

@@ -128,9 +128,10 @@ func (n *session) recordReceipt(ctx context.Context, id uint64, m *queuepb.Seen)
 	if j, err := n.options.Node.Job(id); err != nil || !recordsReceipt(j) {
 		return
 	}
-	ctx, cancel := context.WithTimeout(ctx, n.options.CommitTimeout)
+	kept, cancel := context.WithTimeout(context.WithoutCancel(ctx), n.options.CommitTimeout)
 	defer cancel()
-	if _, err := n.options.Node.Propose(ctx, &queuepb.Command{Body: &queuepb.Command_Seen{Seen: m}}, nil); err != nil {
+	defer context.AfterFunc(ctx, func() { time.AfterFunc(receiptWait, cancel) })() // an orderly stop leaves no job in question
+	if _, err := n.options.Node.Propose(kept, &queuepb.Command{Body: &queuepb.Command_Seen{Seen: m}}, nil); err != nil {
 		n.options.Logger.Debug("cannot record that an acknowledgement was received", "job", id, "error", err)
 	}
 }

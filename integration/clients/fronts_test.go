@@ -223,19 +223,26 @@ func (f *frontLoad) lpd(ctx context.Context, client, n int, label string) error 
 	return errors.Join(ctx.Err(), err)
 }
 
-// tryLPD sends a label. With lose the connection breaks while the acknowledgement is under way.
+// tryLPD sends a label. With lose, the network drops the last acknowledgement, and the member hears no more of the client.
 func (f *frontLoad) tryLPD(ctx context.Context, addr string, number int, label string, lose bool) error {
 	c, err := connect(ctx, addr)
 	if err != nil {
 		return err
 	}
-	defer c.Close()
+	if lose {
+		context.AfterFunc(ctx, func() { c.Close() })
+	} else {
+		defer c.Close()
+	}
 	control := fmt.Sprintf("Hhost\nPada\nldfA%03[1]dhost\nUdfA%03[1]dhost\nNlabel\n", number)
 	for _, said := range []string{
 		"\x02labels\n",
 		fmt.Sprintf("\x02%d cfA%03dhost\n", len(control), number), control + "\x00",
 		fmt.Sprintf("\x03%d dfA%03dhost\n", len(label), number), label + "\x00",
 	} {
+		if lose && said == label+"\x00" {
+			return errors.Join(errors.New("the acknowledgement was lost"), loseAnswerTo(ctx, c, said))
+		}
 		if _, err := io.WriteString(c, said); err != nil {
 			return err
 		}
@@ -247,9 +254,6 @@ func (f *frontLoad) tryLPD(ctx context.Context, addr string, number int, label s
 			why, _ := io.ReadAll(c)
 			return fmt.Errorf("octet %d: %s", octet[0], why)
 		}
-	}
-	if lose {
-		return errors.Join(errors.New("the acknowledgement was lost"), c.SetLinger(0))
 	}
 	return nil
 }

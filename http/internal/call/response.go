@@ -169,21 +169,12 @@ func (w *Response) Send(status int, contentType string, body []byte) {
 	_, _ = w.Write(body) // fails only if the client is gone
 }
 
-// WhenSeen arranges for f to be called once the client is known to have read this response. If that never becomes
-// known, f is not called. f must return quickly.
-func (w *Response) WhenSeen(f func()) {
-	if w.conn != nil {
-		w.conn.WhenSeen(f)
-	}
-}
-
-// InTransit returns a function that reports whether what was flushed is known not to have reached the client's host yet. It may be
-// called after the request has ended. It is nil if the connection is not known.
-func (w *Response) InTransit() func() (yes, broken bool) {
+// Hangup returns a function that reports the state of the connection, or nil if the connection is not known.
+func (w *Response) Hangup() func() wire.Hangup {
 	if w.conn == nil {
 		return nil
 	}
-	return w.conn.InTransit
+	return w.conn.Hangup
 }
 
 // Connection returns the values that the requests of one connection share, or nil if the connection is not known.

@@ -26,7 +26,6 @@ func (m *Member) Wrap(route string, l *Limit, h HandlerFunc) nethttp.Handler {
 		w := &Response{ResponseWriter: rw, member: m, started: time.Now()}
 		defer func() { m.Observe(route, w.status, w.started) }()
 		w.conn = wire.From(r.Context())
-		w.conn.NextRequest()
 		if r.ContentLength != 0 {
 			// The deadline is needed even if h ignores the body: net/http then reads it to reuse the connection.
 			w.readUntil(w.started.Add(m.BodyTimeout))

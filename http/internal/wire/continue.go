@@ -38,7 +38,7 @@ func (c *Conn) SkipContinue() {
 func (c *Conn) continueIfAwaited() {
 	h := &c.held
 	if h.wanted() && !readableWithin(c.Conn, continueDelay) && h.wanted() {
-		_, _ = c.write(nil) // the read reports a broken connection
+		_, _ = c.Write(nil) // the read reports a broken connection
 	}
 }
 
@@ -50,8 +50,8 @@ func (h *heldContinue) wanted() bool {
 	return h.message != nil && !h.unwanted
 }
 
-// write holds p, or sends it behind the held message.
-func (c *Conn) write(p []byte) (int, error) {
+// Write implements net.Conn. It holds p, or sends it behind the held message.
+func (c *Conn) Write(p []byte) (int, error) {
 	h := &c.held
 	h.mu.Lock()
 	defer h.mu.Unlock()

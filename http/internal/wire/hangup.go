@@ -3,7 +3,6 @@ package wire
 import (
 	"context"
 	"fmt"
-	"net"
 	"time"
 )
 
@@ -35,6 +34,7 @@ func (d Departure) MayRetry() bool { return d == GaveUp || d == Unclear }
 // A Hangup is what is known about the end of a connection. The zero value means that it is open.
 type Hangup struct {
 	Closed, Reset bool          // the client has closed its side in good order, or the connection is broken
+	InTransit     bool          // the client's host has not acknowledged everything that was written
 	Age           time.Duration // of the last data
 	Waited        time.Duration // from the last data to the end; 0: unknown
 	Backlog       bool          // the last data came after a long pause, and the close may have waited behind it
@@ -51,13 +51,4 @@ func (h Hangup) Departure() Departure {
 		return Unclear
 	}
 	return NeverWaited
-}
-
-// Bounced reports whether the client's host answers what was just written with a reset, because nobody is left to read it. It waits up
-// to a second for the answer.
-func Bounced(c net.Conn) bool {
-	for began := time.Now(); !HangupOf(c).Reset && unacknowledged(c) > 0 && time.Since(began) < time.Second; {
-		time.Sleep(time.Millisecond)
-	}
-	return HangupOf(c).Reset && unacknowledged(c) > 0
 }

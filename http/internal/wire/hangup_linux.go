@@ -2,6 +2,7 @@ package wire
 
 import (
 	"net"
+	"syscall"
 	"time"
 
 	"golang.org/x/sys/unix"
@@ -10,8 +11,11 @@ import (
 // HangupOf returns the kernel's view of c, or the zero value if c is nil. The kernel measures the durations, so a pause of this process
 // does not distort them.
 func HangupOf(c net.Conn) (h Hangup) {
+	_, h.InTransit = c.(syscall.Conn) // if the socket is closed, no acknowledgement can arrive
 	askSocket(c, func(fd int) bool {
 		info, err := unix.GetsockoptTCPInfo(fd, unix.IPPROTO_TCP, unix.TCP_INFO)
+		unacknowledged, _ := unix.IoctlGetInt(fd, unix.SIOCOUTQ) // 0 after an error
+		h.InTransit = err == nil && unacknowledged > 0
 		if err != nil {
 			return false
 		}

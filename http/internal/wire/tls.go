@@ -62,9 +62,6 @@ func asksForTLS(first []byte) bool {
 
 // handshake begins TLS with a client whose first bytes have already been read.
 func (c *mixedConn) handshake(first []byte) error {
-	c.Conn.mu.Lock()
-	c.Conn.encrypted = true
-	c.Conn.mu.Unlock()
 	secure := tls.Server(&replayConn{c.Conn, first}, c.listener.TLS)
 	c.secure.Store(secure)
 	if err := secure.Handshake(); err != nil {

@@ -1,0 +1,52 @@
+package wire
+
+import (
+	"context"
+	"net"
+	"time"
+)
+
+const (
+	// After answerOverdue, a client may have stopped waiting for an answer that its host has not acknowledged.
+	answerOverdue = 500 * time.Millisecond
+	// After answerTimeout, such an answer counts as lost.
+	answerTimeout = 30 * time.Second
+)
+
+// Deliver writes the answer to a job, and reports whether the client has seen it. This is the rule for all protocols:
+// an answer is seen once the client's host has acknowledged it. What happens to the connection afterwards does not matter.
+//
+// A reset counts as the acknowledgement if the client was connected at the write and the answer is not overdue. Some clients and
+// proxies end every connection with a reset, which replaces their delayed acknowledgement. Outside Linux, a successful write is enough.
+//
+// state returns the state of the connection. Deliver calls overdue when the answer becomes overdue. From then on, ctx can end the wait.
+func Deliver(ctx context.Context, state func() Hangup, write func() error, overdue func()) (seen bool, err error) {
+	connected := state().Departure() == Connected
+	if err := write(); err != nil {
+		return false, err
+	}
+	if h := awaitAcknowledgement(context.WithoutCancel(ctx), state, answerOverdue); !h.InTransit || h.Reset {
+		return !h.InTransit || connected, nil
+	}
+	overdue()
+	return !awaitAcknowledgement(ctx, state, answerTimeout).InTransit, nil
+}
+
+// Bounced reports whether the client's host answers what was just written with a reset, because nobody is left to read it. It waits up
+// to a second.
+func Bounced(c net.Conn) bool {
+	h := awaitAcknowledgement(context.Background(), func() Hangup { return HangupOf(c) }, time.Second)
+	return h.InTransit && h.Reset
+}
+
+// awaitAcknowledgement returns the state once nothing is in transit, the connection is reset, or the time is over.
+// It polls, because an acknowledgement wakes no reader.
+func awaitAcknowledgement(ctx context.Context, state func() Hangup, timeout time.Duration) Hangup {
+	for began := time.Now(); ; {
+		waited := time.Since(began)
+		if h := state(); !h.InTransit || h.Reset || waited >= timeout || ctx.Err() != nil {
+			return h
+		}
+		time.Sleep(min(100*time.Microsecond+waited/4, 20*time.Millisecond))
+	}
+}
