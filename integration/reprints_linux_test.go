@@ -1,0 +1,139 @@
+package integration
+
+import (
+	"bufio"
+	"encoding/json"
+	"fmt"
+	"os"
+	"path/filepath"
+	"strings"
+	"sync"
+	"sync/atomic"
+	"testing"
+	"time"
+
+	"printq/http/api"
+	"printq/integration/internal/harness"
+	"printq/integration/testsize"
+)
+
+// TestReprintsThroughLoadBalancer has real clients print each label twice through the shipped configuration of HAProxy, while the
+// member that serves them is restarted in order. Every label must come out twice, and no job may need a person.
+// PRINTQ_LONG=1 makes it 300 jobs from CUPS, pycups and rlpr.
+func TestReprintsThroughLoadBalancer(t *testing.T) {
+	testsize.NeedFull(t, "members restart while real clients print")
+	t.Parallel()
+	each, restarts, limit := 20, 2, 2*time.Minute
+	if testsize.Long() {
+		each, restarts, limit = 100, 5, 6*time.Minute
+	}
+	s := newRack(harness.Within(t, limit), t, "--host "+oneAddress+" --proxy "+oneAddress, []string{"haproxy", "cupsd", "rlpr"}, oneAddress)
+	s.daemon(s.byAddr[oneAddress], "haproxy -db -f "+example(t, "haproxy.cfg"))
+	s.serving()
+	senders := map[string]func(text string) bool{
+		"CUPS queue":       s.cupsQueue("ipps://" + oneAddress + ":631/ipp/print/office"),
+		"pycups":           s.reprinter("pycups"),
+		"fixed LPD number": s.reprinter("lpd"),
+		"rlpr": func(text string) bool {
+			return s.works(s.byAddr[computer], fmt.Sprintf("echo %q >label; rlpr --no-bind --timeout=30 --no-burst -H %s -P office label", text, oneAddress))
+		},
+	}
+
+	// Each round of jobs but the first begins together with a restart, so that fast clients meet all restarts, too.
+	want, next := map[string]int{}, 0
+	for round := range restarts + 1 {
+		var running sync.WaitGroup
+		var failures atomic.Int64
+		first := next
+		next = each * (round + 1) / (restarts + 1)
+		for kind, send := range senders {
+			var texts []string
+			for n := first; n < next; n++ {
+				texts = append(texts, fmt.Sprintf("%s %d", kind, n/2))
+				want[texts[n-first]]++
+			}
+			running.Go(func() {
+				// A wrong document belongs here: send it before these texts, and leave it out of want.
+				for _, text := range texts {
+					for s.ctx.Err() == nil && !send(text) { // a client that is told of a failure tries again
+						failures.Add(1)
+						harness.Sleep(s.ctx, pause)
+					}
+					harness.Sleep(s.ctx, pause)
+				}
+			})
+		}
+		func() {
+			defer running.Wait()
+			if round > 0 {
+				s.restart(s.serving())
+			}
+		}()
+		t.Logf("round %d: %d failures were reported", round, failures.Load())
+	}
+
+	s.take(s.member(0), "echo last | printq --server /var/lib/printq submit -p office --wait -")
+	printed := s.printed()
+	for text, times := range want {
+		if printed[text] != times {
+			t.Errorf("%s printed %d times, want %d", text, printed[text], times)
+		}
+	}
+	var held []api.Job
+	if said := s.admin(0, "jobs --state held -o json"); json.Unmarshal([]byte(said), &held) != nil || len(held) > 0 {
+		t.Errorf("jobs are held: %s", said)
+	}
+
+	// No raw job has ever arrived, so a crash cannot have lost one.
+	s.members[0].Kill()
+	s.start(0)
+	s.awaitReady(0)
+	if said := s.admin(0, "status || true"); strings.Contains(said, "may not have been stored") {
+		t.Errorf("a crash has raised an alarm: %s", said)
+	}
+}
+
+// restart stops a member in order, and starts it again.
+func (s *rack) restart(i int) {
+	s.t.Helper()
+	s.members[i].Terminate()
+	harness.Until(s.ctx, s.t, memberAddr(i)+" has stopped", func() bool { return !s.members[i].Running() })
+	s.start(i)
+	s.awaitReady(i)
+}
+
+// reprinter starts testdata/reprint.py on the computer. The function prints a label, and reports whether the program saw success.
+func (s *rack) reprinter(how string) func(text string) bool {
+	s.t.Helper()
+	const python = "/usr/bin/python3" // Debian's modules are installed only for this one
+	if !s.works(s.byAddr[computer], python+" -c 'import cups'") {
+		harness.Missing(s.t, "PRINTQ_NETWORK", "python3-cups is not installed")
+	}
+	must := func(err error) {
+		s.t.Helper()
+		if err != nil {
+			s.t.Fatal(err)
+		}
+	}
+	script, err := filepath.Abs("testdata/reprint.py")
+	must(err)
+	_, err = os.ReadFile(script) // so that go test runs again when it changes
+	must(err)
+	c := s.command(s.ctx, s.byAddr[computer], fmt.Sprintf("exec %s %s %s %s office", python, script, how, oneAddress))
+	c.Stderr = s.t.Output()
+	labels, err := c.StdinPipe()
+	must(err)
+	output, err := c.StdoutPipe()
+	must(err)
+	must(c.Start())
+	s.t.Cleanup(func() { labels.Close(); _ = c.Wait() })
+	answers := bufio.NewScanner(output)
+	return func(text string) bool {
+		fmt.Fprintln(labels, text)
+		if answers.Scan() && answers.Text() == "ok" {
+			return true
+		}
+		s.t.Logf("%s: %s", text, answers.Text())
+		return false
+	}
+}
