@@ -81,6 +81,7 @@ func (s *Server) serve(ctx, serving context.Context, c *tcpserver.Conn) {
 		c.End()
 		return
 	case errors.As(err, &refused):
+		s.refused.noteResult(c.Host(), n.printer, err)
 		n.refuse(err)
 		c.End()
 	default: // CUPS takes an orderly end for success

@@ -60,6 +60,7 @@ func (n *session) submit(ctx context.Context, j *job) (*committed, error) {
 		n.options.Logger.Debug("submitted a job over lpd", "printer", n.printer, "host", n.Host(), "job", a.Job, "repeated", a.Repeated)
 	}
 	n.sent.note(id, r.number, false, n.options.RepeatWindow)
+	n.refused.noteResult(n.Host(), n.printer, nil)
 	return c, nil
 }
 

@@ -143,3 +143,8 @@ type refusal struct {
 
 func (r refusal) Error() string { return r.message }
 func (r refusal) Unwrap() error { return r.kind }
+
+// Unprintable reports whether err refuses a document for its content, size or options, so that sending it again cannot help.
+func Unprintable(err error) bool {
+	return errors.Is(err, node.ErrFormat) || errors.Is(err, node.ErrTooLarge) || errors.Is(err, node.ErrEmpty) || errors.Is(err, queue.ErrInvalid)
+}

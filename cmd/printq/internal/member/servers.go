@@ -74,7 +74,7 @@ type servedNode struct {
 // Ready is node.Node's, but waits for the failover ports.
 func (n servedNode) Ready() error { return cmp.Or(n.watchedNode.Ready(), n.member.failover.ready()) }
 
-// Cluster is node.Node's, with alarms about ports that cannot be opened, refused raw jobs, the directory, failing notifications and expiry.
+// Cluster is node.Node's, with alarms about ports that cannot be opened, refused raw and LPD jobs, the directory, failing notifications and expiry.
 func (n servedNode) Cluster() node.ClusterStatus {
 	s := n.watchedNode.Cluster()
 	if alarm := n.member.rescueAlarm.Load(); alarm != nil {
@@ -84,6 +84,9 @@ func (n servedNode) Cluster() node.ClusterStatus {
 	refusals := n.member.rawRefusals()
 	s.Alarms = append(s.Alarms, rawAlarms(refusals, time.Now())...)
 	s.Alarms = append(s.Alarms, n.member.rawRecord.alarms(refusals)...)
+	if n.member.lpd != nil {
+		s.Alarms = append(s.Alarms, n.member.lpd.Alarms()...)
+	}
 	s.Alarms = append(s.Alarms, n.member.access.Alarms()...)
 	s.Alarms = append(s.Alarms, n.member.notifier.Alarms()...)
 	s.Alarms = append(s.Alarms, n.member.expiries.alarms()...)
