@@ -149,13 +149,16 @@ func (t *transition) stopWaiting(j *job) {
 	}
 }
 
-// closeJob ends a created job's list of documents. A job without any is aborted.
+// closeJob ends a created job's list of documents. A job without any is aborted, and keeps the cause as its warning.
 func (t *transition) closeJob(m *queuepb.CloseJob) error {
 	j := t.find(m.Job)
 	switch {
 	case j == nil:
 		return refuse("no-job", m.Job)
 	case j.incoming():
+		if why := m.Cause.GetWhy(); why != "" && len(why) <= MaxText && t.version >= DailyVersion {
+			j.Warnings = []*queuepb.Warning{{Code: reasonNoDocument, Message: why}} // its options no longer matter
+		}
 		t.to(j, Aborted, reasonNoDocument)
 	case j.More:
 		t.closing(j, func() { t.closeParts(j) })

@@ -116,7 +116,7 @@ var lifecycle = [...]jobReason{
 	{Canceled, reasonCanceled, ended, arriving | queued | heldBack | atDevice, noShelf, "", "somebody has canceled it"},
 	{Canceled, ReleaseExpired, ended, queued | heldBack, noShelf, "", "nobody released it in time"},
 	{Aborted, reasonTTL, ended, queued | heldBack, noShelf, "", "it did not begin within its time to live"},
-	{Aborted, reasonNoDocument, ended, arriving, noShelf, "", "it was closed without a document"},
+	{Aborted, reasonNoDocument, ended, arriving, noShelf, "", "its document was refused, or it was closed without one"},
 	{Aborted, reasonOpen, ended, arriving, noShelf, "", "its document did not arrive in time"},
 	{Aborted, CheckInterrupted, ended, queued | atDevice, noShelf, "", "a check of a printer has lost its device or its leader"},
 	{Aborted, CheckFailed, ended, atDevice, noShelf, "", "a check of a printer could not go on"},

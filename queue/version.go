@@ -62,6 +62,7 @@ const (
 	// A job's last usage line has its idempotency key, and a device keeps the result of its last check and its late resets.
 	OwnerVersion = 14
 	// DailyVersion added edition 6 of the rules for documents.
+	// A job that is closed without a document keeps the cause as a warning.
 	DailyVersion = 15
 )
 

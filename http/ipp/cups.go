@@ -5,6 +5,7 @@ import (
 	"cmp"
 	"context"
 	"io"
+	"net/url"
 	"regexp"
 	"slices"
 
@@ -20,7 +21,8 @@ func (h *Handler) cupsGetDefault(ctx context.Context, q *request, _ target) (*re
 	return h.getPrinterAttributes(ctx, q, target{})
 }
 
-// cupsGetPrinters lists the printers by name, starting at first-printer-name.
+// cupsGetPrinters lists the printers by name, starting at first-printer-name. Their URIs have the form of a CUPS server's,
+// because cups-browsed ignores any other (found_cups_printer in utils/cups-browsed.c of cups-filters 1.28).
 func (h *Handler) cupsGetPrinters(ctx context.Context, q *request, _ target) (*response, error) {
 	r, errRequested := q.requestedAttributes("all")
 	first, errFirst := textOf(q.operation, "first-printer-name")
@@ -38,7 +40,11 @@ func (h *Handler) cupsGetPrinters(ctx context.Context, q *request, _ target) (*r
 	a := successful(nil)
 	for i := range all {
 		if all[i].Name >= first && len(a.groups) < limit {
-			a.groups.Add(h.printerGroup(q, r, &all[i]))
+			group := h.printerGroup(q, r, &all[i])
+			if uri := find(group.Attrs, "printer-uri-supported"); uri != nil {
+				*uri = uris(uri.Name, q.base.uri("ipp", "printers", url.PathEscape(all[i].Name)))
+			}
+			a.groups.Add(group)
 		}
 	}
 	if a.groups == nil {
@@ -145,8 +151,10 @@ var backendAttributes = []string{
 // cups/request.c). The backend believes that the document was sent, asks for the job's state, and calls its own job completed
 // whatever the answer is, with one exception: if the job is held or has ended, and the status is server-error-busy, it sends
 // the whole job again. It asks the same while it is still sending, but ignores the status then.
+//
+// The backend also asks after most refusals of a Send-Document. Such a job was closed without a document, and must not come again.
 func backendMustResend(q *request, j *node.JobStatus) bool {
-	if !j.Created || j.Bytes != 0 || queue.JobState(j.State) == queue.Canceled {
+	if !j.Created || j.Bytes != 0 || queue.JobState(j.State) == queue.Canceled || j.Reason == "no-document" {
 		return false
 	}
 	asked, err := valuesOf[goipp.String](q.operation, "requested-attributes", goipp.TagKeyword)

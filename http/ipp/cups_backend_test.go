@@ -1,9 +1,13 @@
 package ipp
 
 import (
+	"slices"
+	"strings"
 	"testing"
 
 	"github.com/OpenPrinting/goipp"
+
+	"printq/queue/queuepb"
 )
 
 // If a document did not arrive, CUPS's ipp backend gets a status after which it sends the job again. Other clients just see a
@@ -31,4 +35,42 @@ func TestBackendResendsLostDocument(t *testing.T) {
 	wantStatus(t, ask(t, h, goipp.OpCreateJob, "office"), goipp.StatusOk)
 	wantStatus(t, ask(t, h, goipp.OpCancelJob, "office", integers("job-id", 3)), goipp.StatusOk)
 	wantStatus(t, ask(t, h, goipp.OpGetJobAttributes, "office", integers("job-id", 3), asked), goipp.StatusOk)
+}
+
+// A document that cannot be printed ends its job with the cause, and the backend is not told to send it again.
+func TestRefusedDocumentEndsItsJob(t *testing.T) {
+	for name, c := range map[string]struct {
+		document, format string
+		status           goipp.Status
+	}{
+		"detected format": {"%!PS\nshowpage\n", "application/octet-stream", goipp.StatusErrorDocumentFormatNotSupported},
+		"declared format": {"%!PS\nshowpage\n", "application/postscript", goipp.StatusErrorDocumentFormatNotSupported},
+		"too large":       {strings.Repeat("^XA^XZ", 100), "application/octet-stream", goipp.StatusErrorRequestEntity},
+	} {
+		t.Run(name, func(t *testing.T) {
+			n := newNode("labels")
+			n.SetPrinter("labels", &queuepb.PrinterSettings{Devices: []string{"socket://labels.invalid?speaks=zpl"}})
+			h := handler(t, n)
+			h.options.MaxDocument = 100
+			id := integers("job-id", 1)
+			wantStatus(t, ask(t, h, goipp.OpCreateJob, "labels"), goipp.StatusOk)
+			refusal := send(t, h, goipp.OpSendDocument, "labels", c.document, id, boolean("last-document", true), mimeTypes("document-format", c.format))
+			wantStatus(t, refusal, c.status)
+			wantStatus(t, ask(t, h, goipp.OpGetJobAttributes, "labels", id, keywords("requested-attributes", backendAttributes...)), goipp.StatusOk)
+			job := ask(t, h, goipp.OpGetJobAttributes, "labels", id).Job
+			cause, said := textsIn(refusal.Operation, "status-message")[0], textsIn(job, "job-state-message")[0]
+			if !slices.Contains(textsIn(job, "job-state-reasons"), "aborted-by-system") || !strings.Contains(said, cause) {
+				t.Errorf("the job is %q and says %q, want it aborted with %q", textsIn(job, "job-state-reasons"), said, cause)
+			}
+		})
+	}
+}
+
+func TestPrinterListHasURIsOfCUPS(t *testing.T) {
+	h := handler(t, newNode("office"))
+	for op, want := range map[goipp.Op]string{goipp.OpCupsGetPrinters: "/printers/office", goipp.OpGetPrinterAttributes: "/ipp/print/office"} {
+		if got := textsIn(ask(t, h, op, "office").Printer, "printer-uri-supported"); len(got) != 1 || !strings.HasSuffix(got[0], want) {
+			t.Errorf("%s: got %q, want %s", op, got, want)
+		}
+	}
 }

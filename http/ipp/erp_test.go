@@ -26,7 +26,10 @@ func TestJobsAsOdooListsThem(t *testing.T) {
 
 func TestPrintersDifferInMakeAndModel(t *testing.T) {
 	h := handler(t, newNode())
-	for info, want := range map[string]string{"": "printq - office", "Second floor": "printq - Second floor"} {
+	for info, want := range map[string]string{
+		"": "printq - office", "Second floor": "printq - Second floor", "Büro (2)": "printq - Büro (2)",
+		`4x6" labels`: "printq - 4x6 labels", "a\\b\r\nc": "printq - a b c",
+	} {
 		p := &node.PrinterStatus{Printer: &queue.Printer{Name: "office", Description: &queuepb.PrinterDescription{Info: info}}}
 		if got := textsIn(h.printerIdentity(base{}, p, capabilitiesOf(p)), "printer-make-and-model"); got[0] != want {
 			t.Errorf("got %q, want %q", got, want)

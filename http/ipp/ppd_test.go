@@ -102,6 +102,17 @@ func TestPPDHasNoForeignText(t *testing.T) {
 	}
 }
 
+// Clients copy attributes into a PPD of their own.
+func TestAttributesFitIntoPPD(t *testing.T) {
+	odd := `media-type=4x6"photo media-source=a\b output-bin=a"b`
+	offered := setup{devices: "socket://laser.invalid?speaks=pcl", offers: odd + ` media=a"b_x_10x20mm`, defaults: odd}
+	for _, a := range slices.Concat(announce(t, oddWords).attrs, announce(t, offered).attrs) {
+		if text := a.Values.String(); strings.ContainsAny(text, "\"\\\r\n") {
+			t.Errorf("%s is %q", a.Name, text)
+		}
+	}
+}
+
 func TestPPDPassesCUPSTestPPD(t *testing.T) {
 	tool, err := exec.LookPath("cupstestppd")
 	if err != nil {

@@ -6,11 +6,14 @@ import (
 	"maps"
 	"net/url"
 	"slices"
+	"strings"
+	"unicode"
 
 	"github.com/OpenPrinting/goipp"
 
 	"printq/http/fetch"
 	"printq/internal/text/clip"
+	"printq/internal/ticket"
 	"printq/node"
 	"printq/queue"
 )
@@ -76,14 +79,14 @@ func (q *request) forClient(printer string, attrs []goipp.Attribute) []goipp.Att
 
 func (h *Handler) printerAttributes(b base, p *node.PrinterStatus) []attributeGroup {
 	c := capabilitiesOf(p)
-	template := c.templateGroup()
+	template := fitForPPD(c.templateGroup())
 	description := slices.Concat(
 		printerStatus(p), h.printerIdentity(b, p, c), h.printerCapabilities(c), c.formatAttributes(), c.speeds(), subscriptionCapabilities(),
 		printerAlerts(p), printerSupplies(p.Devices), h.classDriverAttributes())
 	return []attributeGroup{
 		{"printer-description", description},
 		{"job-template", template},
-		{"", []goipp.Attribute{c.mediaDatabase()}}, // not part of "all" (PWG 5100.7)
+		{"", fitForPPD(goipp.Attributes{c.mediaDatabase()})}, // not part of "all" (PWG 5100.7)
 	}
 }
 
@@ -117,7 +120,29 @@ func (h *Handler) printerIdentity(b base, p *node.PrinterStatus, c *capabilities
 
 // makeAndModel includes the description, because ERPNext shows nothing else in its list of printers. The attribute is a text(127).
 func makeAndModel(p *node.PrinterStatus) string {
-	return clip.UTF8("printq - "+cmp.Or(p.Description.GetInfo(), p.Name), 127)
+	words := strings.FieldsFunc(cmp.Or(p.Description.GetInfo(), p.Name), func(r rune) bool { return r == ' ' || breaksPPD(r) })
+	return clip.UTF8("printq - "+strings.Join(words, " "), 127)
+}
+
+// breaksPPD reports whether a character may end a string or a line of a PPD. CUPS and cups-filters copy the model and the names of
+// sizes, trays and media types into the PPD that they generate, and escape nothing.
+func breaksPPD(r rune) bool { return r == '"' || r == '\\' || unicode.IsControl(r) }
+
+// fitForPPD leaves out the choices that would break a client's PPD. They cannot be respelled, because the device must get them back.
+func fitForPPD(attrs goipp.Attributes) goipp.Attributes {
+	fit := make(goipp.Attributes, len(attrs))
+	for i, a := range attrs {
+		fit[i].Name = a.Name
+		for _, v := range a.Values {
+			if members, ok := v.V.(goipp.Collection); ok {
+				v.V = goipp.Collection(fitForPPD(goipp.Attributes(members)))
+			}
+			if s, _ := convert[goipp.String](v.V); !strings.ContainsFunc(string(s), breaksPPD) || a.Name == ticket.Account+"-default" {
+				fit[i].Values.Add(v.T, v.V)
+			}
+		}
+	}
+	return withValues(fit)
 }
 
 // deviceURI returns a URI as CUPS's library takes it: not with a question mark after the port.

@@ -12,6 +12,7 @@ import (
 
 	"printq/http/access"
 	"printq/http/internal/intake"
+	"printq/internal/text/clip"
 	"printq/internal/ticket"
 	"printq/node"
 	"printq/queue"
@@ -20,7 +21,7 @@ import (
 
 // sendDocument adds a document to a job. Without a document, last-document closes the job (RFC 8011 §4.3.1). Clients repeat a
 // Send-Document whose response was lost, perhaps to another member: the same document again is successful and adds nothing.
-func (h *Handler) sendDocument(ctx context.Context, q *request, t target) (*response, error) {
+func (h *Handler) sendDocument(ctx context.Context, q *request, t target) (_ *response, err error) {
 	last, given, err := valueOf[goipp.Boolean](q.operation, "last-document", goipp.TagBoolean)
 	if err != nil {
 		return nil, err
@@ -51,6 +52,9 @@ func (h *Handler) sendDocument(ctx context.Context, q *request, t target) (*resp
 	}
 	if j.Bytes != 0 && !j.More {
 		return h.resendDocument(ctx, q, j, c)
+	}
+	if j.Bytes == 0 {
+		defer func() { h.abortIfRefused(ctx, j.Id, err) }()
 	}
 	asked := c.requestOf(j.Job)
 	doc, err := h.receive(ctx, q, c, h.uploadFor(j.Id), asked)
@@ -87,6 +91,17 @@ func (h *Handler) sendDocument(ctx context.Context, q *request, t target) (*resp
 	a := h.jobResponse(q, j.Id, c.unmet(decided))
 	a.status = goipp.StatusOk // libcups reports any other status of a Send-Document as a failure, but the document prints
 	return a, nil
+}
+
+// abortIfRefused ends a job whose first document cannot be printed. A job that kept waiting would look like one whose document
+// was lost, and CUPS would send it again without end: see backendMustResend.
+func (h *Handler) abortIfRefused(ctx context.Context, job uint64, err error) {
+	if err == nil || !intake.Unprintable(err) && errorResponse(err).status != goipp.StatusErrorDocumentFormatNotSupported {
+		return
+	}
+	why := clip.UTF8(printable("the document was refused: "+err.Error()), queue.MaxText)
+	command := &queuepb.Command{Body: &queuepb.Command_CloseJob{CloseJob: &queuepb.CloseJob{Job: job, Cause: &queuepb.Cause{Why: why}}}}
+	_, _ = h.propose(ctx, command, nil) // if this fails, the job times out, and CUPS sends the document once more
 }
 
 // requestOf returns what a created job asks for each of its documents.

@@ -89,6 +89,7 @@ func TestClients(t *testing.T) {
 		plain bool // the network may print without TLS
 	}{
 		{"queue", remote, newQueues, false},
+		{"cups-browsed", remote, newBrowsed, false},
 		{"pycups", remote, newPycups("setServer"), false},
 		{"pycups-host", local, newPycups("host"), false},
 		{"samba", local, newSamba, false},

@@ -15,6 +15,15 @@ type queues struct{}
 
 // newQueues starts a cupsd, and adds the printers with the manual's commands.
 func newQueues(ctx context.Context, d desk) client {
+	d.startCUPS(ctx)
+	for _, p := range d.printers {
+		d.run(ctx, "sh", "-ec", strings.ReplaceAll(d.manual("sh", "queue"), "office", p.name))
+	}
+	return queues{}
+}
+
+// startCUPS starts a cupsd for the programs of the desk.
+func (d desk) startCUPS(ctx context.Context) *cups.Scheduler {
 	program, err := cups.Find()
 	if err != nil {
 		harness.Missing(d.t, "PRINTQ_CUPS", err.Error())
@@ -30,10 +39,7 @@ func newQueues(ctx context.Context, d desk) client {
 		_ = scheduler.End()
 	})
 	d.env = append(d.env, "CUPS_SERVER="+scheduler.Addr)
-	for _, p := range d.printers {
-		d.run(ctx, "sh", "-ec", strings.ReplaceAll(d.manual("sh", "queue"), "office", p.name))
-	}
-	return queues{}
+	return scheduler
 }
 
 // print chooses among the options of the queue's PPD, as a dialog does.

@@ -42,13 +42,13 @@ type sitePrinter struct {
 	read   func(*testing.T, []emulator.Page) []side
 }
 
-// newSite starts a site.
-func newSite(ctx context.Context, t *testing.T) *site {
+// newSite starts a site, whose member gets further arguments.
+func newSite(ctx context.Context, t *testing.T, args ...string) *site {
 	t.Helper()
 	s := &site{Cluster: harness.NewCluster(t), laser: emulator.NewJetDirect(emulator.Options{ID: "LASER", Languages: []string{"PCL"}})}
 	s.Members = s.Members[:1]
 	_, s.port, _ = net.SplitHostPort(s.Members[0].Addr)
-	s.Members[0].Args = []string{"--http", "0.0.0.0:" + s.port}
+	s.Members[0].Args = append([]string{"--http", "0.0.0.0:" + s.port}, args...)
 	s.Client = s.ClientOf(s.Members...)
 	s.Start(s.Members...)
 	s.Ready(ctx, s.Members...)
