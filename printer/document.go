@@ -218,6 +218,10 @@ func (r *documentReader) rest(ctx context.Context, d *Driver, op *Operation) (de
 	case w.Sheets != nil && !(whole && w.Sheets.All()):
 		piece, err := r.extractRest(ctx, d, op, last)
 		return piece, copies, err
+	case w.Sheets != nil && !setting.Raw(w.Options):
+		if piece, err := r.extractIfNeeded(ctx, d, op, last); piece.Body != nil || err != nil {
+			return piece, copies, err
+		}
 	}
 	units, err := newUnitReader(r.document, w)
 	var piece device.Piece

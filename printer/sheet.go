@@ -2,6 +2,7 @@ package printer
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"io"
 	"slices"
@@ -13,6 +14,7 @@ import (
 	"printq/printer/internal/motion"
 	"printq/printer/render"
 	"printq/printer/render/encode"
+	"printq/printer/render/failure"
 	"printq/queue"
 )
 
@@ -229,6 +231,21 @@ func (r *documentReader) extractRest(ctx context.Context, d *Driver, op *Operati
 	})
 	defer op.tellIfSlow()()
 	return d.stored(r.extract.unit(ctx, 1))
+}
+
+// extractIfNeeded is extractRest for a whole PDF that is encrypted, or is a form whose values are not drawn. It returns no body if
+// the PDF is to be sent unchanged. Many printers can decrypt, so they may try if the extraction fails. A form is held instead,
+// because it could print with empty fields and look complete.
+func (r *documentReader) extractIfNeeded(ctx context.Context, d *Driver, op *Operation, last int) (device.Piece, error) {
+	traits, err := document.SurveyPDF(io.NewSectionReader(r.document, 0, r.document.Size()))
+	if err != nil || r.drawn == nil || traits == (document.PDFTraits{}) {
+		return device.Piece{}, err
+	}
+	piece, err := r.extractRest(ctx, d, op, last)
+	if err != nil && !traits.UndrawnValues && !errors.As(err, new(failure.NoFont)) { // encryption can hide a form from the survey
+		return device.Piece{}, ctx.Err()
+	}
+	return piece, err
 }
 
 // drawRest returns the units from Start to last as one document, which is drawn while it is read.

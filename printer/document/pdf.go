@@ -30,6 +30,7 @@ type pdfCounter struct {
 	unknown bool
 	// portfolio says that the pages are only a cover for embedded files (§12.3.5).
 	portfolio bool
+	survey    *pdfSurvey // nil: only the pages are counted
 
 	inStream bool
 	pending  []byte        // the last bytes of the stream, which may be the beginning of "endstream"
@@ -46,7 +47,7 @@ var endstream = []byte("endstream")
 
 func (c *pdfCounter) write(p []byte) {
 	c.read += int64(len(p))
-	for len(p) > 0 && !c.unknown {
+	for len(p) > 0 && (!c.unknown || c.resume()) {
 		if c.inStream {
 			p = c.skipStream(p)
 			continue
@@ -71,6 +72,9 @@ func (c *pdfCounter) token(t []byte) {
 		c.unknown = c.unknown || n == pdfMaxDepth
 	case string(t) == ">>" && n > 0:
 		c.last, c.dicts = c.dicts[n-1], c.dicts[:n-1]
+		if c.survey != nil {
+			c.survey.note(&c.last)
+		}
 		if n > 1 {
 			c.dicts[n-2].token(t)
 		} else {

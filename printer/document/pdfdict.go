@@ -12,12 +12,20 @@ const (
 	pdfN
 	pdfFirst
 	pdfCollection
+	pdfEncrypt
+	pdfNeedAppearances
+	pdfSubtype
+	pdfFieldType
+	pdfFieldName
+	pdfValue
+	pdfAppearance
 	pdfOther
 )
 
 var pdfKeys = map[string]int{
 	"/Type": pdfType, "/Count": pdfCount, "/Parent": pdfParent, "/Filter": pdfFilter, "/DecodeParms": pdfParms, "/N": pdfN, "/First": pdfFirst,
-	"/Collection": pdfCollection,
+	"/Collection": pdfCollection, "/Encrypt": pdfEncrypt, "/NeedAppearances": pdfNeedAppearances, "/Subtype": pdfSubtype,
+	"/FT": pdfFieldType, "/T": pdfFieldName, "/V": pdfValue, "/AP": pdfAppearance,
 }
 
 // A pdfDict is a dictionary that is being read, token by token.

@@ -2,8 +2,8 @@ package document
 
 import "bytes"
 
-// pdfLexer splits PDF into tokens (ISO 32000-1 §7.2, §7.3): names, words, comments, << >> [ ], and "()" for every
-// string. It can be fed in pieces.
+// pdfLexer splits PDF into tokens (ISO 32000-1 §7.2, §7.3): names, words, comments, << >> [ ], and pdfEmpty or pdfText
+// for a string. It can be fed in pieces.
 type pdfLexer struct {
 	state pdfState
 	depth int // of parentheses in a string
@@ -11,6 +11,8 @@ type pdfLexer struct {
 	// stream is set after the word "stream". The bytes that follow are not tokens.
 	stream bool
 }
+
+const pdfEmpty, pdfText = "()", "(text)"
 
 // pdfMaxToken is the length at which tokens are cut off.
 const pdfMaxToken = 64
@@ -24,6 +26,7 @@ const (
 	pdfString
 	pdfStringEscape
 	pdfHex
+	pdfOpen    // after the ( that begins a string
 	pdfLess    // after <
 	pdfGreater // after >
 )
@@ -69,6 +72,10 @@ func (l *pdfLexer) byte(b byte, token func([]byte)) bool {
 		} else if len(l.token) < pdfMaxToken {
 			l.token = append(l.token, b)
 		}
+	case pdfOpen:
+		l.state, l.depth = pdfString, 1
+		l.emitString(b == ')', token)
+		return false
 	case pdfString:
 		l.string(b)
 	case pdfStringEscape:
@@ -80,7 +87,7 @@ func (l *pdfLexer) byte(b byte, token func([]byte)) bool {
 	case pdfLess:
 		if b != '<' {
 			l.state = pdfHex
-			l.emit("()", token)
+			l.emitString(b == '>', token)
 			return false
 		}
 		l.emit("<<", token)
@@ -101,8 +108,7 @@ func (l *pdfLexer) begin(b byte, token func([]byte)) {
 		l.state = pdfComment
 		l.token = append(l.token[:0], b)
 	case b == '(':
-		l.state, l.depth = pdfString, 1
-		l.emit("()", token)
+		l.state = pdfOpen
 	case b == '<':
 		l.state = pdfLess
 	case b == '>':
@@ -133,6 +139,14 @@ func (l *pdfLexer) string(b byte) {
 func (l *pdfLexer) emit(t string, token func([]byte)) {
 	l.token = append(l.token[:0], t...)
 	token(l.token)
+}
+
+func (l *pdfLexer) emitString(empty bool, token func([]byte)) {
+	if empty {
+		l.emit(pdfEmpty, token)
+	} else {
+		l.emit(pdfText, token)
+	}
 }
 
 func (l *pdfLexer) word(token func([]byte)) {
