@@ -26,6 +26,15 @@ func (c *Core) renders(w *queue.Work) bool {
 	return s.Drawing.Format != "" && (!s.Drawing.Ticket || w.Edition >= 2 || !c.reads(w.Format))
 }
 
+// checkRenders returns an error if a device has render=always, and printq cannot render for it.
+func checkRenders(deviceURI string, s device.State) error {
+	if d := profile.Device(deviceURI, s); d.AvoidsPDF && !d.Renders {
+		return &device.Trouble{Reason: reasonOther, Detail: "the device URI has render=always, but the printer lists no format that printq can render to, " +
+			"such as PWG raster, PCL or PostScript: remove that option"}
+	}
+	return nil
+}
+
 // reads reports whether the device lists a format, in any spelling.
 func (c *Core) reads(format string) bool {
 	return document.Listed(c.session.state.Formats, document.Canonical(format)) != ""

@@ -81,6 +81,7 @@ func openIPP(scheme string) func(string, url.Values, *reach.Policy) (device.Devi
 // With ?member=N, the device is driven only while member N leads, because no other member reaches it.
 // With ?site=NAME, the agent of that site reaches the device: socket: and file: through a head, IPP and LPD by forwarding their connections.
 // With ?render=first, a document prints only if all of its pages can be drawn.
+// With ?render=always, PDFs are rendered even if the device reads PDF.
 // With ?poll=off, the device is not asked for its state while it is idle.
 // With ?jobs=N, at most N jobs are in the printer at once.
 // With ?rewrite=on, ZPL labels from common drivers are rewritten, so that several can be in the printer.
@@ -180,10 +181,10 @@ func takeCommon(options url.Values) (o common, err error) {
 		}
 	}
 	if options.Has("render") {
-		if value := options.Get("render"); value != "first" {
-			return o, fmt.Errorf("render must be first, got %q", value)
+		value := options.Get("render")
+		if o.renderFirst = value == "first"; !o.renderFirst && value != "always" {
+			return o, fmt.Errorf("render must be first or always, got %q", value)
 		}
-		o.renderFirst = true
 	}
 	if options.Has("poll") {
 		if value := options.Get("poll"); value != "off" {

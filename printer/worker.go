@@ -1,6 +1,7 @@
 package printer
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"sync/atomic"
@@ -81,6 +82,7 @@ func (w *worker) run(ctx context.Context, d *Driver, uri string, op *Operation) 
 		if stream, ok := w.device.(device.Stream); ok && r.Err == nil {
 			r.traits = new(device.TraitsOf(stream))
 		}
+		r.Err = cmp.Or(r.Err, checkRenders(w.uri, r.State))
 		return r
 	case PrintUnit, CloseAttempt, AwaitJob:
 		w.runFenced(ctx, op, unit, &r)

@@ -118,6 +118,8 @@ func devicesVersion(uris []string) (version uint32) {
 		options, _ := url.ParseQuery(query)                                    // a malformed query is refused where devices are opened
 		relative := !strings.HasPrefix(strings.TrimPrefix(address, "//"), "/") // older members accept only absolute paths
 		switch {
+		case lastOption(query, "render") == "always":
+			version = max(version, DailyVersion)
 		case options.Has("jobs"), options.Has("rewrite"), options.Has("waiteof"), namesLanguage(options, ownerLanguages),
 			options.Has("site") && winpath.OfURI(uri) != "" && relative:
 			version = max(version, OwnerVersion)

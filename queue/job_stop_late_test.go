@@ -35,6 +35,14 @@ func TestJobLimitNeedsItsVersion(t *testing.T) {
 	}
 }
 
+func TestRenderAlwaysNeedsItsVersion(t *testing.T) {
+	for uri, want := range map[string]uint32{"ipp://a?jobs=1&render=always": DailyVersion, "ipp://a?render=first": 0} {
+		if got := devicesVersion([]string{uri}); got != want {
+			t.Errorf("%s: version %d, want %d", uri, got, want)
+		}
+	}
+}
+
 func TestAdviceAfterAHoldAtAPausedPrinter(t *testing.T) {
 	p := amongLabels(t, OwnerVersion, policyWait)
 	p.must(&queuepb.Command{Term: p.term, Body: &queuepb.Command_Report{Report: &queuepb.Report{Device: 1, Token: p.devices[1].Token, Reason: "paused"}}})

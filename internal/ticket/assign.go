@@ -20,6 +20,8 @@ type Device struct {
 	Reads []string
 	// Renders says that printq can render pages for it.
 	Renders bool
+	// AvoidsPDF says that it gets rendered pages instead of a PDF, even if it reads PDF.
+	AvoidsPDF bool
 	// Carries reports whether it carries out an option for a document in that format, or for Rendered pages.
 	Carries func(format, name, value string) bool
 	// Spools says that it takes whole jobs with their options, by IPP. Stores says that it is a folder.
@@ -114,7 +116,7 @@ func (j job) route() Route {
 	switch {
 	case !j.canRender():
 		return PassThrough
-	case !slices.Contains(j.Reads, j.Format):
+	case !slices.Contains(j.Reads, j.Format), j.AvoidsPDF && j.Format == document.PDF:
 		return Render
 	case j.Route != Undecided:
 		return j.Route

@@ -49,6 +49,7 @@ func State(d *queue.Device) device.State {
 func Device(deviceURI string, s device.State) ticket.Device {
 	scheme := uri.Scheme(deviceURI)
 	d := ticket.Device{Renders: s.Drawing.Format != "", Spools: uri.IsIPP(scheme), Stores: scheme == "tray"}
+	d.AvoidsPDF = uri.Get(deviceURI, "render") == "always"
 	for _, format := range s.Formats {
 		d.Reads = append(d.Reads, document.Canonical(format))
 	}
