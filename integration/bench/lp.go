@@ -38,6 +38,7 @@ var lpRows = []lpRow{
 	{name: "report-stored", title: "the report, PCL XL with streams=on", document: reportPDF, model: pclXL.with("streams=on"), aim: 1, sooner: true, pageKB: 50},
 	{name: "report-ps", title: "the report, PostScript", document: reportPDF, model: postScript, aim: 1, sooner: true, pageKB: 50},
 	{name: "report-pdf", title: "the report, PDF", document: reportPDF, model: readsPDF},
+	{name: "report-whole", title: "the report, PDF with unit=job", document: reportPDF, model: readsPDF.with("unit=job")},
 	{name: "report-pwg", title: "the report, PWG raster", document: reportPDF, model: readsPWG, aim: 1.5},
 	{name: "form", title: "the form, PCL XL", document: formPDF, model: pclXL, aim: 1, sooner: true, pageKB: 50},
 	{name: "scan", title: "the scan, PCL XL", document: scanPDF, model: pclXL, aim: 1, sooner: true},

@@ -2,6 +2,7 @@ package compose_test
 
 import (
 	"cmp"
+	"context"
 	"errors"
 	"fmt"
 	"io"
@@ -83,6 +84,20 @@ func TestTornJobAtPortIsEnded(t *testing.T) {
 		if got, err := os.ReadFile(plain); string(got) != next {
 			t.Errorf("%q: a plain file has %.40q, %v", c.query, got, err)
 		}
+	}
+}
+
+// The file that has all remaining sheets is also the first unit of its attempt.
+func TestTornJobIsEndedBeforeJoinedSheets(t *testing.T) {
+	const all = "%PDF-1.7 sheets 2 to 4"
+	w := DocumentWindow(document.PDF, "not used")
+	w.Job.Torn, w.Job.TornBytes, w.Job.Units, w.Job.Sides, w.Job.Start, w.From, w.To = true, 1000, 4, 1, 1, 1, 4
+	w.Document = func(context.Context) (device.Piece, error) {
+		return device.Piece{Size: int64(len(all)), Body: strings.NewReader(all)}, nil
+	}
+	got := sendToPort(t, "speaks=pdf,pcl&pjl=oneway&unit=job", w, func() {})
+	if !strings.HasPrefix(got, "\x00") || strings.Count(got, all) != 1 {
+		t.Errorf("the printer reads %d bytes: %.300q", len(got), strings.Trim(got, "\x00"))
 	}
 }
 
