@@ -73,7 +73,7 @@ const (
 )
 
 // revision counts the changes to how this package draws, and to its substitute fonts.
-const revision = "4"
+const revision = "5"
 
 // Version names the PDFium and the fonts that draw. Others may draw the same page differently.
 func Version() string { return pdfiumVersion() + "-" + revision + "-" + text.Version() }

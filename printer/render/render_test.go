@@ -185,7 +185,7 @@ func TestFreshChild(t *testing.T) {
 	r := rendertest.New(t, render.Options{Children: 1})
 	d := open(r, rendertest.PDF(half))
 	children := map[int]bool{}
-	for range 201 {
+	for range 2001 {
 		if _, err := d.Draw(t.Context(), 1, render.Look{DPI: 10}); err != nil {
 			t.Fatal(err)
 		}
@@ -194,7 +194,7 @@ func TestFreshChild(t *testing.T) {
 		}
 	}
 	if len(children) != 2 {
-		t.Errorf("%d children have drawn 201 pages, want 2", len(children))
+		t.Errorf("%d children have drawn 2,001 pages, want 2", len(children))
 	}
 	r = rendertest.New(t, render.Options{IdleTimeout: time.Nanosecond})
 	if err := r.Prepare(t.Context()); err != nil {
