@@ -4,10 +4,13 @@ import (
 	"cmp"
 	"context"
 	"path/filepath"
+	"sync"
 	"time"
 
 	"printq/cmd/printq/internal/renderer"
 	"printq/internal/preview"
+	"printq/internal/wait"
+	"printq/node"
 	"printq/printer"
 	"printq/printer/picture"
 )
@@ -16,13 +19,15 @@ import (
 const maxPictures = 256 << 20
 
 func (m *Member) newPictures() (err error) {
-	m.renderer, err = renderer.ForMember(renderer.Cache(filepath.Join(m.Dir, "renderer")), cores(), m.logger)
+	m.renderer, err = renderer.ForMember(m.rendererCache(), cores(), m.logger)
 	if err != nil {
 		return err
 	}
 	m.pictures = picture.New(m.renderer.ForPreviews(), filepath.Join(m.Dir, "pictures"), maxPictures, m.logger)
 	return nil
 }
+
+func (m *Member) rendererCache() string { return renderer.Cache(filepath.Join(m.Dir, "renderer")) }
 
 func (m *Member) preview(ctx context.Context, q preview.Request) (*preview.Result, error) {
 	return printer.Preview(ctx, m.renderer.ForPreviews(), q)
@@ -32,14 +37,34 @@ func (m *Member) preview(ctx context.Context, q preview.Request) (*preview.Resul
 // has formed, and members that run only for a moment do not do it at all.
 const prepareAfter = time.Minute
 
+// awaitPreparation returns when the renderer should be prepared. If PDFium was never compiled on this host, that is as soon as there
+// is a printer, so that the first PDF does not wait for the compilation.
+func awaitPreparation(ctx context.Context, cold bool, printers func() ([]node.PrinterStatus, error)) error {
+	for range prepareAfter / time.Second {
+		if err := wait.Sleep(ctx, time.Second); err != nil {
+			return err
+		}
+		if cold {
+			if list, _ := printers(); len(list) > 0 { // it fails while the member starts
+				break
+			}
+		}
+	}
+	return nil
+}
+
 // drawPictures keeps the renderer ready until ctx ends. Followers do so too: any of them may lead a moment later.
 func (m *Member) drawPictures(ctx context.Context) {
 	defer m.renderer.Close()
-	prepare := time.AfterFunc(prepareAfter, func() {
+	var preparing sync.WaitGroup
+	defer preparing.Wait()
+	preparing.Go(func() {
+		if awaitPreparation(ctx, renderer.IsEmpty(m.rendererCache()), m.node.Printers) != nil {
+			return
+		}
 		if err := m.renderer.Prepare(ctx); err != nil && ctx.Err() == nil {
 			m.logger.Warn("there will be no pictures of pages", "error", err)
 		}
 	})
-	defer prepare.Stop()
 	m.pictures.RunWithin(ctx, min(cmp.Or(m.EraseWithin, picture.MaxAge), picture.MaxAge))
 }

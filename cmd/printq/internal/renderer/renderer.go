@@ -2,6 +2,7 @@
 package renderer
 
 import (
+	"io/fs"
 	"log/slog"
 	"os"
 	"path/filepath"
@@ -52,4 +53,10 @@ func Cache(otherwise string) string {
 		}
 	}
 	return otherwise
+}
+
+// IsEmpty reports whether no PDFium was ever compiled into the folder cache.
+func IsEmpty(cache string) bool {
+	files, _ := fs.Glob(os.DirFS(cache), "*/*") // the pattern is valid
+	return len(files) == 0
 }
