@@ -146,7 +146,7 @@ func TestImportCarriesOrNamesSettings(t *testing.T) {
 	out := harness.Command(ctx, t, "printers", "apply", filepath.Join(dir, "printers.conf"), "--dry-run", "--skip-invalid", "--server", c.Leader(ctx).Addr)
 	said := out.Stdout + out.Stderr
 	for _, want := range []string{
-		"device: socket://127.0.0.2?speaks=zpl&dpi=300\n", "defaults: media=4x6in print-speed=10160\n",
+		"device: socket://127.0.0.2?speaks=zpl&dpi=300&status=zpl&count=on&rewrite=on\n", "defaults: media=4x6in print-speed=10160\n",
 		"bands: these defaults of its driver are not imported: Darkness=25, zeMediaTracking=Web, zePrintMode=Cutter.",
 		"bands and coarse: rendered labels come out turned by 180 degrees", "bands, coarse and desk: a job's -o Darkness is absolute",
 		"device: lpd://127.0.0.6/lp?speaks=pcl\n", "laser: its tray Tray3 becomes media-source=tray-1",

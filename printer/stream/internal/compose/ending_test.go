@@ -116,7 +116,7 @@ func TestSlowPrinterMakesNoBlankSlip(t *testing.T) {
 			d.Dialer = func(context.Context) (stream.Conn, error) {
 				here, there := net.Pipe()
 				p.Serve(there)
-				return &lateConn{PipeConn{here}, question, delay, make(chan struct{}, 1)}, nil
+				return &lateConn{PipeConn{Conn: here}, question, delay, make(chan struct{}, 1)}, nil
 			}
 			w, _ := Receipts(t, d, 1, TeaReceipt)
 			WantOut(t, d, w)
