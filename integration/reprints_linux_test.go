@@ -18,8 +18,8 @@ import (
 )
 
 // TestReprintsThroughLoadBalancer has real clients print each label twice through the shipped configuration of HAProxy, while the
-// member that serves them is restarted in order. Every label must come out twice, and no job may need a person.
-// PRINTQ_LONG=1 makes it 300 jobs from CUPS, pycups and rlpr.
+// member that serves them is restarted in order. Every label must come out twice, and no job may need a person,
+// although each client also sends documents that are too large. PRINTQ_LONG=1 makes it 300 jobs from CUPS, pycups and rlpr.
 func TestReprintsThroughLoadBalancer(t *testing.T) {
 	testsize.NeedFull(t, "members restart while real clients print")
 	t.Parallel()
@@ -27,7 +27,9 @@ func TestReprintsThroughLoadBalancer(t *testing.T) {
 	if testsize.Long() {
 		each, restarts, limit = 100, 5, 6*time.Minute
 	}
-	s := newRack(harness.Within(t, limit), t, "--host "+oneAddress+" --proxy "+oneAddress, []string{"haproxy", "cupsd", "rlpr"}, oneAddress)
+	flags := "--max-document 4096 --host " + oneAddress + " --proxy " + oneAddress
+	wrong := strings.Repeat("x", 8192)
+	s := newRack(harness.Within(t, limit), t, flags, []string{"haproxy", "cupsd", "rlpr"}, oneAddress)
 	s.daemon(s.byAddr[oneAddress], "haproxy -db -f "+example(t, "haproxy.cfg"))
 	s.serving()
 	senders := map[string]func(text string) bool{
@@ -53,7 +55,9 @@ func TestReprintsThroughLoadBalancer(t *testing.T) {
 				want[texts[n-first]]++
 			}
 			running.Go(func() {
-				// A wrong document belongs here: send it before these texts, and leave it out of want.
+				if round%2 == 0 {
+					send(wrong) // only a CUPS queue repeats it by itself
+				}
 				for _, text := range texts {
 					for s.ctx.Err() == nil && !send(text) { // a client that is told of a failure tries again
 						failures.Add(1)
@@ -78,6 +82,9 @@ func TestReprintsThroughLoadBalancer(t *testing.T) {
 		if printed[text] != times {
 			t.Errorf("%s printed %d times, want %d", text, printed[text], times)
 		}
+	}
+	if printed[wrong] > 0 {
+		t.Error("a document that is too large has printed")
 	}
 	var held []api.Job
 	if said := s.admin(0, "jobs --state held -o json"); json.Unmarshal([]byte(said), &held) != nil || len(held) > 0 {
@@ -133,7 +140,7 @@ func (s *rack) reprinter(how string) func(text string) bool {
 		if answers.Scan() && answers.Text() == "ok" {
 			return true
 		}
-		s.t.Logf("%s: %s", text, answers.Text())
+		s.t.Logf("%.40s: %s", text, answers.Text())
 		return false
 	}
 }
