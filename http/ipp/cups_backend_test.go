@@ -7,6 +7,7 @@ import (
 
 	"github.com/OpenPrinting/goipp"
 
+	"printq/queue"
 	"printq/queue/queuepb"
 )
 
@@ -72,5 +73,26 @@ func TestPrinterListHasURIsOfCUPS(t *testing.T) {
 		if got := textsIn(ask(t, h, op, "office").Printer, "printer-uri-supported"); len(got) != 1 || !strings.HasSuffix(got[0], want) {
 			t.Errorf("%s: got %q, want %s", op, got, want)
 		}
+	}
+}
+
+// A CUPS queue does not cancel its job after a refusal, so the other documents would print as if the job were complete.
+func TestRefusedLaterDocumentCancelsItsJob(t *testing.T) {
+	n := newNode("labels")
+	n.SetPrinter("labels", &queuepb.PrinterSettings{Devices: []string{"socket://labels.invalid?speaks=zpl"}})
+	h, id := handler(t, n), integers("job-id", 1)
+	wantStatus(t, ask(t, h, goipp.OpCreateJob, "labels"), goipp.StatusOk)
+	wantStatus(t, send(t, h, goipp.OpSendDocument, "labels", "^XA^FDa^FS^XZ", id, boolean("last-document", false)), goipp.StatusOk)
+	wantStatus(t, send(t, h, goipp.OpSendDocument, "labels", "%!PS\nshowpage\n", id, boolean("last-document", true)), goipp.StatusErrorDocumentFormatNotSupported)
+	if state := queue.JobState(jobs(n)[0].State); state != queue.Canceled {
+		t.Errorf("the job is %v", state)
+	}
+}
+
+func TestQualityZeroOfCUPSBrowsed(t *testing.T) {
+	var s submission
+	zero := goipp.MakeAttribute("print-quality", goipp.TagEnum, goipp.Integer(0))
+	if err := s.readOption(zero, new(capabilities)); err != nil || len(s.Warnings)+len(s.Options)+len(s.unsupported) > 0 {
+		t.Errorf("%+v: %v", s, err)
 	}
 }

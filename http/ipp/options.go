@@ -72,6 +72,8 @@ func (c *capabilities) optionsIn(a goipp.Attribute) (ticket.Options, error) {
 	switch col, isCollection := a.Values[0].V.(goipp.Collection); {
 	case a.Values[0].T == goipp.TagNoValue, a.Name == ticket.Account && ticket.Typed(a.Values) == "": // an empty field of a dialog
 		return nil, nil
+	case a.Name == ticket.Quality && ticket.Typed(a.Values) == "0": // what a queue of cups-browsed 1.28 adds to every job
+		return nil, nil
 	case a.Name != "media-col":
 		return options, options.Set(a.Name, ticket.Typed(a.Values))
 	case isCollection:

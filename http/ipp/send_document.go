@@ -11,6 +11,7 @@ import (
 	"github.com/OpenPrinting/goipp"
 
 	"printq/http/access"
+	"printq/http/command"
 	"printq/http/internal/intake"
 	"printq/internal/text/clip"
 	"printq/internal/ticket"
@@ -53,9 +54,7 @@ func (h *Handler) sendDocument(ctx context.Context, q *request, t target) (_ *re
 	if j.Bytes != 0 && !j.More {
 		return h.resendDocument(ctx, q, j, c)
 	}
-	if j.Bytes == 0 {
-		defer func() { h.abortIfRefused(ctx, j.Id, err) }()
-	}
+	defer func() { h.endIfRefused(ctx, j.Job, err) }()
 	asked := c.requestOf(j.Job)
 	doc, err := h.receive(ctx, q, c, h.uploadFor(j.Id), asked)
 	if err != nil {
@@ -93,15 +92,22 @@ func (h *Handler) sendDocument(ctx context.Context, q *request, t target) (_ *re
 	return a, nil
 }
 
-// abortIfRefused ends a job whose first document cannot be printed. A job that kept waiting would look like one whose document
-// was lost, and CUPS would send it again without end: see backendMustResend.
-func (h *Handler) abortIfRefused(ctx context.Context, job uint64, err error) {
+// endIfRefused ends a job that has not begun to print when one of its documents cannot be printed. A job that kept waiting for its
+// first document would look like one whose document was lost, and CUPS would send it again without end: see backendMustResend.
+// A job with earlier documents is canceled, as lp does. A CUPS queue does not, so the job would print without that document.
+func (h *Handler) endIfRefused(ctx context.Context, j *queue.Job, err error) {
 	if err == nil || !intake.Unprintable(err) && errorResponse(err).status != goipp.StatusErrorDocumentFormatNotSupported {
 		return
 	}
-	why := clip.UTF8(printable("the document was refused: "+err.Error()), queue.MaxText)
-	command := &queuepb.Command{Body: &queuepb.Command_CloseJob{CloseJob: &queuepb.CloseJob{Job: job, Cause: &queuepb.Cause{Why: why}}}}
-	_, _ = h.propose(ctx, command, nil) // if this fails, the job times out, and CUPS sends the document once more
+	cause := &queuepb.Cause{Why: clip.UTF8(printable("the document was refused: "+err.Error()), queue.MaxText)}
+	end := &queuepb.Command{Body: &queuepb.Command_CloseJob{CloseJob: &queuepb.CloseJob{Job: j.Id, Cause: cause}}}
+	if j.Bytes != 0 {
+		if now, err := h.node.Job(j.Id); err != nil || queue.JobState(now.State) != queue.Held || len(now.Attempts) > 0 {
+			return
+		}
+		end = command.Cancel(j.Id, cause)
+	}
+	_, _ = h.propose(ctx, end, nil) // if this fails, the job times out, and CUPS sends a first document once more
 }
 
 // requestOf returns what a created job asks for each of its documents.
