@@ -139,6 +139,9 @@ func (f finder) queues(ctx context.Context) (queues []Found) {
 			continue
 		}
 		if found, err := f.describe(ctx, u.EscapedPath()); err == nil {
+			if strings.HasPrefix(found.Model, "printq") { // it lists the paths of a CUPS server only for cups-browsed
+				found.URI = strings.Replace(found.URI, "/printers/", "/ipp/print/", 1)
+			}
 			found.Queue = true
 			queues = append(queues, found)
 		}

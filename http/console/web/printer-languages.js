@@ -39,7 +39,7 @@ export const socketKinds = [
   { title: "Other label printer, with TSPL", query: "speaks=tspl" },
   { title: "Other label printer, with ZPL", query: "speaks=zpl&poll=off" },
   { title: "Older label printer (EPL)", query: "speaks=epl" },
-  { title: "Other receipt printer (ESC/POS)", query: "speaks=escpos&dpi=180" },
+  { title: "Receipt printer (ESC/POS), other than Epson TM", query: "speaks=escpos&dpi=180" },
   { title: "Star TSP100 to TSP100III, TSP650 or TSP700", query: "status=star" },
   { title: "Star mC-Print, mPOP or TSP100IV", query: "speaks=starprnt&status=star" },
   { title: "Brother QL label printer", query: "status=ql" },

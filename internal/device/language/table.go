@@ -87,7 +87,7 @@ var Kinds = []Kind{
 	{Name: "tspl", Language: "tspl", Title: "Other label printer, with TSPL", Words: "another label printer, with TSPL, such as a TSC"},
 	{Name: "zpl", Language: "zpl", Quiet: "poll", Title: "Other label printer, with ZPL", Words: "another label printer, with ZPL"},
 	{Name: "epl", Language: "epl", Title: "Older label printer (EPL)", Words: "an older Zebra or Eltron label printer (EPL)"},
-	{Name: "receipt", Language: "escpos", Title: "Other receipt printer (ESC/POS)", Words: "a receipt printer (ESC/POS), other than an Epson TM"},
+	{Name: "receipt", Language: "escpos", Title: "Receipt printer (ESC/POS), other than Epson TM", Words: "a receipt printer (ESC/POS), other than an Epson TM"},
 	{Name: "star", Language: "star", Asked: true, Title: "Star TSP100 to TSP100III, TSP650 or TSP700", Words: "a Star TSP100 to TSP100III, TSP650 or TSP700"},
 	{Name: "starprnt", Language: "starprnt", Asked: true, Title: "Star mC-Print, mPOP or TSP100IV", Words: "a Star mC-Print, mPOP or TSP100IV"},
 	{Name: "ql", Language: "ql", Asked: true, Title: "Brother QL label printer", Words: "a Brother QL label printer"},
