@@ -38,7 +38,7 @@ func (c checkout) submitUnknownTo(ctx context.Context, printer string, size int)
 func (c checkout) cutOffUnknown(ctx context.Context, beforeCancel ...func()) {
 	c.T.Helper()
 	c.line.limit.Store(1)
-	s := c.submitUnknown(ctx, 250_000)
+	s := c.submitUnknown(ctx, 300_000) // printq finishes a document of up to 256 KiB
 	harness.Until(ctx, c.T, "the printer has a part", func() bool { return c.line.received.Load() > 0 })
 	go func() {
 		for ; c.T.Context().Err() == nil; time.Sleep(time.Second) {
