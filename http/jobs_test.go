@@ -237,6 +237,31 @@ func TestEvents(t *testing.T) {
 	}
 }
 
+// A filterSpy keeps the filter of the last listing.
+type filterSpy struct {
+	*nodetest.Node
+	last *node.JobFilter
+}
+
+func (n filterSpy) Jobs(f node.JobFilter) ([]*node.JobStatus, error) {
+	*n.last = f
+	return n.Node.Jobs(f)
+}
+
+// The node can skip ended jobs only if it is told the states and the printer.
+func TestListingsUseTheIndex(t *testing.T) {
+	var f node.JobFilter
+	s := newServer(t, filterSpy{nodetest.New("p"), &f})
+	ask(s, "GET", "/v1/jobs?printer=p&state=pending,held", "")
+	if f.EndedAt != "p" || len(f.States) != 2 {
+		t.Errorf("one printer: %+v", f)
+	}
+	ask(s, "GET", "/v1/jobs?printer=p*", "")
+	if f.EndedAt != "" || f.States != nil {
+		t.Errorf("a pattern: %+v", f)
+	}
+}
+
 // A slowLister takes a minute for each listing.
 type slowLister struct{ *nodetest.Node }
 

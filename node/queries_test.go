@@ -6,6 +6,7 @@ import (
 	"testing/synctest"
 
 	"printq/integration/testsize"
+	"printq/queue"
 	"printq/queue/queuepb"
 )
 
@@ -37,5 +38,55 @@ func TestJobsReachTheOldest(t *testing.T) {
 		if found, err := n.Jobs(JobFilter{Printer: "old", Limit: 10}); err != nil || len(found) != 1 || found[0].Id != oldest {
 			t.Errorf("%d jobs, %v", len(found), err)
 		}
+	})
+}
+
+// The cost of a listing follows its result, and not the number of ended jobs. That also holds after a restart.
+func TestListingsSkipHistory(t *testing.T) {
+	const history = 300
+	synctest.Test(t, func(t *testing.T) {
+		c := newCluster(t)
+		c.all()
+		defer c.end()
+		add := func(printer string, ends bool) uint64 {
+			id := c.print(c.leader(), printer, []byte("x"))
+			if ends {
+				c.cancel(id)
+			}
+			return id
+		}
+		c.must(setPrinter("quiet", "tray:/quiet"))
+		c.must(setPrinter("busy", "tray:/busy"))
+		ended, waiting := add("quiet", true), add("quiet", false)
+		all := []uint64{waiting, ended}
+		for range history {
+			all = slices.Insert(all, 0, add("busy", true))
+		}
+		check := func(n *Node) {
+			for _, tt := range []struct {
+				filter JobFilter
+				want   []uint64
+			}{
+				{JobFilter{States: []queue.JobState{queue.Pending, queue.Held}, Limit: 50}, []uint64{waiting}},
+				{JobFilter{EndedAt: "quiet", Limit: 50}, []uint64{waiting, ended}},
+				{JobFilter{EndedAt: "quiet", Before: waiting, Limit: 50}, []uint64{ended}},
+				{JobFilter{Printer: "busy", Limit: 50}, all[:50]},
+				{JobFilter{Limit: 2 * history}, all},
+			} {
+				read := 0
+				tt.filter.Visible = func(*queue.Job) bool { read++; return true }
+				found, err := n.Jobs(tt.filter)
+				var got []uint64
+				for _, j := range found {
+					got = append(got, j.Id)
+				}
+				if err != nil || !slices.Equal(got, tt.want) || read != len(tt.want) {
+					t.Errorf("%+v: read %d records and found %v, want %v: %v", tt.filter, read, got, tt.want, err)
+				}
+			}
+		}
+		check(c.leader())
+		c.restart()
+		check(c.leader())
 	})
 }

@@ -141,7 +141,7 @@ func (t *transition) retire(j *job) {
 		t.devices[j.ChecksDevice].check = nil
 	}
 	t.ended.add(&finished{
-		id: j.Id, ended: t.time, printer: j.Printer, document: extentsOf(j.Document), bytes: ownBytes(&j.Job),
+		id: j.Id, ended: t.time, printer: j.Printer, printsAt: j.PrintsAt, document: extentsOf(j.Document), bytes: ownBytes(&j.Job),
 		canceled: j.state() == Canceled,
 	})
 	t.endKey(j)

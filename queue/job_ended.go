@@ -10,7 +10,8 @@ import (
 type finished struct {
 	id       uint64
 	ended    int64
-	printer  string   // a name, as the printer may have been removed
+	printer  string // a name, as the printer may have been removed
+	printsAt string
 	document []Extent // nil once it is released
 	sum      uint64   // what its record adds to the digest
 	bytes    int64    // see ownBytes
@@ -25,6 +26,7 @@ type history struct {
 	byAge     fifo[*finished]
 	canceled  fifo[*finished]   // whose documents are kept
 	byPrinter []*printerHistory // by name
+	ids       endedIndex
 }
 
 // A printerHistory holds the finished jobs of one printer, whose settings say how long they are kept.
@@ -53,6 +55,7 @@ func (h *history) of(printer string) *printerHistory {
 func (h *history) add(f *finished) {
 	h.byID[f.id] = f
 	h.byAge.push(f)
+	h.ids.add(f)
 	p := h.of(f.printer)
 	p.jobs.push(f)
 	p.count++
@@ -83,6 +86,7 @@ func (h *history) releaseDocument(f *finished) []Extent {
 func (h *history) remove(f *finished) {
 	delete(h.byID, f.id)
 	h.byAge.remove(f.id)
+	h.ids.remove(f)
 	p := h.of(f.printer)
 	p.jobs.remove(f.id)
 	p.count--

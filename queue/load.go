@@ -223,7 +223,10 @@ func (l *loader) finished(key, value []byte) error {
 	if err := l.checkID(m.Id); err != nil {
 		return err
 	}
-	f := &finished{id: m.Id, ended: m.Ended, printer: m.Printer, sum: l.count(key, value), bytes: ownBytes(&m), canceled: JobState(m.State) == Canceled}
+	f := &finished{
+		id: m.Id, ended: m.Ended, printer: m.Printer, printsAt: m.PrintsAt, sum: l.count(key, value), bytes: ownBytes(&m),
+		canceled: JobState(m.State) == Canceled,
+	}
 	if !m.DocumentGone {
 		f.document = extentsOf(m.Document)
 	}

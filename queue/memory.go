@@ -14,7 +14,7 @@ import (
 // Bytes of each kind of object and its index entries, without texts.
 const (
 	liveJobMemory  = int(unsafe.Sizeof(job{})) + 480
-	endedJobMemory = 240
+	endedJobMemory = 272
 	keyMemory      = 128
 	unseenMemory   = 384
 	elementMemory  = 112 // of a list in a job, such as an option

@@ -30,8 +30,9 @@ func (h *Handler) finished(ctx context.Context, f *filter, low, high uint64, lim
 	// is wanted has ended before floor.
 	var floor time.Time
 	j, seen := new(queue.Job), 0
+	wanted := f.states == nil || slices.ContainsFunc(f.states, queue.JobState.Ended)
 	coverage, err := h.usage.Usage(ctx, usage.Range{Since: f.period.Since.Truncate(time.Microsecond), Newest: true}, func(r *usage.Record) bool {
-		if seen++; r.Time.Before(floor) || seen%recordsPerTurn == 0 && !log.AwaitTurn() {
+		if seen++; !wanted || r.Time.Before(floor) || seen%recordsPerTurn == 0 && !log.AwaitTurn() {
 			return false
 		}
 		switch {
