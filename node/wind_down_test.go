@@ -20,7 +20,17 @@ func TestHandoverWindsDown(t *testing.T) {
 	for name, handOver := range map[string]func(c *cluster, leader *Node) error{
 		"at the leader": func(c *cluster, leader *Node) error { return leader.Transfer(c.t.Context(), 0) },
 		"at a follower": func(c *cluster, leader *Node) error { return c.h.nodes[leader.cfg.ID%3+1].Transfer(c.t.Context(), 0) },
-		"stop":          func(c *cluster, leader *Node) error { return c.stop[leader.cfg.ID]() },
+		"the client hangs up": func(c *cluster, leader *Node) error {
+			ctx, cancel := context.WithTimeout(c.t.Context(), 3*time.Second)
+			defer cancel()
+			term := leader.leading.Load()
+			_ = leader.Transfer(ctx, 0)
+			for leader.Leads(term) {
+				time.Sleep(10 * time.Millisecond)
+			}
+			return nil
+		},
+		"stop": func(c *cluster, leader *Node) error { return c.stop[leader.cfg.ID]() },
 	} {
 		synctest.Test(t, func(t *testing.T) {
 			c := newCluster(t)

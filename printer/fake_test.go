@@ -203,6 +203,7 @@ type fakeDevice struct {
 	fail          error           // of all requests until it is nil; guarded by mu
 	hang          chan struct{}   // if not nil, Print waits until it is closed or the context ends
 	ignoreContext bool            // Print waits for hang only
+	off           bool            // Open waits until the context ends
 	paper         strings.Builder // what came out
 }
 
@@ -218,7 +219,11 @@ func (f *fakeDevice) failWith(err error) {
 	f.fail = err
 }
 
-func (f *fakeDevice) Open(_ context.Context, o device.Opening) (device.State, error) {
+func (f *fakeDevice) Open(ctx context.Context, o device.Opening) (device.State, error) {
+	if f.off {
+		<-ctx.Done()
+		return device.State{}, ctx.Err()
+	}
 	if err := f.failure(); err != nil {
 		return device.State{}, err
 	}

@@ -28,7 +28,7 @@ func (c *Core) runEmpty() { c.drain, c.runsEmpty = true, true }
 // delaysStop reports whether Finish, WindDown or RunEmpty must still wait for this device.
 func (c *Core) delaysStop(now time.Time) bool {
 	switch {
-	case c.inLongBatch(now):
+	case c.inLongBatch(now), c.opensIdle():
 		return false
 	case c.stopsLocally() && c.session.unclear == c.drive.Work.Attempt: // the log has yet to record where the batch has stopped
 		return true
@@ -40,6 +40,11 @@ func (c *Core) delaysStop(now time.Time) bool {
 	// Silence is not a stop: a busy printer answers no queries while it is behind on its input.
 	stopped := c.drive.Stopped || queue.Blocking(c.trouble.reason) && c.trouble.reason != reasonTimedOut
 	return !stopped && c.drive.Oldest() != nil && (!c.Quiet() || len(c.remoteJobs()) > 0)
+}
+
+// opensIdle reports whether the core only connects to a device that has no job. If the printer is off, that takes until a timeout.
+func (c *Core) opensIdle() bool {
+	return c.op != nil && c.op.Kind == OpenDevice && !c.op.inherits && c.drive.Oldest() == nil && c.abandoned == nil && !c.unwanted()
 }
 
 // completesWindow reports whether the window under way must not be stopped yet. A sliding window is stopped once the printer has
