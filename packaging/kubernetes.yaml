@@ -39,7 +39,7 @@ spec:
     metadata:
       labels: {app: printq}
     spec:
-      terminationGracePeriodSeconds: 45 # a member needs up to 35 to finish its pages and hand over
+      terminationGracePeriodSeconds: 50 # after preStop, a member needs up to 35 to finish its pages and hand over
       automountServiceAccountToken: false
       affinity:
         podAntiAffinity:
@@ -88,6 +88,8 @@ spec:
             readOnlyRootFilesystem: true
             allowPrivilegeEscalation: false
             capabilities: {drop: [ALL]}
+          lifecycle: # keeps accepting connections until the Service has stopped sending them
+            preStop: {sleep: {seconds: 5}}
           startupProbe:
             httpGet: {path: /livez, port: 8631}
             periodSeconds: 2
