@@ -31,7 +31,8 @@ func (x endedIndex) remove(f *finished) {
 		ids := x[key]
 		i, _ := slices.BinarySearch(ids, f.id)
 		copy(ids[1:], ids[:i])
-		if x[key] = ids[1:]; len(ids) == 1 {
+		x[key] = ids[1:]
+		if len(ids) == 1 {
 			delete(x, key)
 		}
 	}
