@@ -149,14 +149,14 @@ func (t *transition) stopWaiting(j *job) {
 	}
 }
 
-// closeJob ends a created job's list of documents. A job without any is aborted, and keeps the cause as its warning.
+// closeJob ends a created job's list of documents. A job without any is aborted, and keeps the cause of a refusal as its warning.
 func (t *transition) closeJob(m *queuepb.CloseJob) error {
 	j := t.find(m.Job)
 	switch {
 	case j == nil:
 		return refuse("no-job", m.Job)
 	case j.incoming():
-		if why := m.Cause.GetWhy(); why != "" && len(why) <= MaxText && t.version >= DailyVersion {
+		if why := m.Cause.GetWhy(); m.Refused && why != "" && len(why) <= MaxText && t.version >= DailyVersion {
 			j.Warnings = []*queuepb.Warning{{Code: reasonNoDocument, Message: why}} // its options no longer matter
 		}
 		t.to(j, Aborted, reasonNoDocument)

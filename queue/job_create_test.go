@@ -306,3 +306,16 @@ func TestJobWithoutDocumentKeepsTheCause(t *testing.T) {
 		}
 	}
 }
+
+func TestOnlyARefusalBecomesAWarning(t *testing.T) {
+	w := setUp(t, nil)
+	for warnings, refused := range []bool{false, true} {
+		id := w.must(createJob("p"))
+		c := closeJob(id)
+		c.GetCloseJob().Cause, c.GetCloseJob().Refused = &queuepb.Cause{Why: "a message"}, refused
+		w.must(c)
+		if got := w.job(id).Warnings; len(got) != warnings {
+			t.Errorf("refused %v: warnings %v", refused, got)
+		}
+	}
+}

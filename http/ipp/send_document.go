@@ -100,7 +100,7 @@ func (h *Handler) endIfRefused(ctx context.Context, j *queue.Job, err error) {
 		return
 	}
 	cause := &queuepb.Cause{Why: clip.UTF8(printable("the document was refused: "+err.Error()), queue.MaxText)}
-	end := &queuepb.Command{Body: &queuepb.Command_CloseJob{CloseJob: &queuepb.CloseJob{Job: j.Id, Cause: cause}}}
+	end := &queuepb.Command{Body: &queuepb.Command_CloseJob{CloseJob: &queuepb.CloseJob{Job: j.Id, Cause: cause, Refused: true}}}
 	if j.Bytes != 0 {
 		if now, err := h.node.Job(j.Id); err != nil || queue.JobState(now.State) != queue.Held || len(now.Attempts) > 0 {
 			return

@@ -5,6 +5,8 @@ import (
 	"fmt"
 	"strconv"
 	"strings"
+
+	"printq/node"
 )
 
 // Commands (RFC 1179 §5), and the subcommands of receiveJob (§6).
@@ -29,6 +31,11 @@ type refusal struct{ error }
 func refuse(format string, args ...any) error { return refusal{fmt.Errorf(format, args...)} }
 
 func (r refusal) Unwrap() error { return r.error }
+
+// A tooLarge is a refusal that counts as node.ErrTooLarge, and keeps its own text.
+type tooLarge struct{ error }
+
+func (e tooLarge) Unwrap() []error { return []error{e.error, node.ErrTooLarge} }
 
 var errCommand = errors.New("not a command of RFC 1179")
 

@@ -172,7 +172,7 @@ func (n *session) receiveFile(ctx context.Context, j *job, f file) error {
 		return noSpace
 	}
 	if f.size > n.options.MaxDocument {
-		return refuse("%w: data file %s has %d bytes: it may have %d", node.ErrTooLarge, f.name, f.size, n.options.MaxDocument)
+		return tooLarge{refuse("data file %s has %d bytes: it may have %d", f.name, f.size, n.options.MaxDocument)}
 	}
 	if j.files[f.name] == nil && len(j.files) == maxFiles {
 		return refuse("the job has more than %d files", maxFiles)

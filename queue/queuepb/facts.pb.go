@@ -9,11 +9,12 @@
 package queuepb
 
 import (
-	protoreflect "google.golang.org/protobuf/reflect/protoreflect"
-	protoimpl "google.golang.org/protobuf/runtime/protoimpl"
 	reflect "reflect"
 	sync "sync"
 	unsafe "unsafe"
+
+	protoreflect "google.golang.org/protobuf/reflect/protoreflect"
+	protoimpl "google.golang.org/protobuf/runtime/protoimpl"
 )
 
 const (
@@ -1001,9 +1002,11 @@ func (x *AttachDocument) GetGather() bool {
 
 // CloseJob says that no further document follows. A created job without any document is aborted.
 type CloseJob struct {
-	state         protoimpl.MessageState `protogen:"open.v1"`
-	Job           uint64                 `protobuf:"varint,1,opt,name=job,proto3" json:"job,omitempty"`
-	Cause         *Cause                 `protobuf:"bytes,2,opt,name=cause,proto3" json:"cause,omitempty"`
+	state protoimpl.MessageState `protogen:"open.v1"`
+	Job   uint64                 `protobuf:"varint,1,opt,name=job,proto3" json:"job,omitempty"`
+	Cause *Cause                 `protobuf:"bytes,2,opt,name=cause,proto3" json:"cause,omitempty"`
+	// The job's document was refused, and the cause says why. From cluster version 15.
+	Refused       bool `protobuf:"varint,3,opt,name=refused,proto3" json:"refused,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -1050,6 +1053,13 @@ func (x *CloseJob) GetCause() *Cause {
 		return x.Cause
 	}
 	return nil
+}
+
+func (x *CloseJob) GetRefused() bool {
+	if x != nil {
+		return x.Refused
+	}
+	return false
 }
 
 // SetJob changes a job that has not printed yet. Fields that are not set stay as they are.
@@ -3961,10 +3971,11 @@ const file_facts_proto_rawDesc = "" +
 	"\x06number\x18\v \x01(\rR\x06number\x121\n" +
 	"\aoptions\x18\f \x03(\v2\x17.printq.queue.v1.OptionR\aoptions\x12/\n" +
 	"\x06intake\x18\r \x01(\v2\x17.printq.queue.v1.IntakeR\x06intake\x12\x16\n" +
-	"\x06gather\x18n \x01(\bR\x06gather\"J\n" +
+	"\x06gather\x18n \x01(\bR\x06gather\"d\n" +
 	"\bCloseJob\x12\x10\n" +
 	"\x03job\x18\x01 \x01(\x04R\x03job\x12,\n" +
-	"\x05cause\x18\x02 \x01(\v2\x16.printq.queue.v1.CauseR\x05cause\"\xb4\x02\n" +
+	"\x05cause\x18\x02 \x01(\v2\x16.printq.queue.v1.CauseR\x05cause\x12\x18\n" +
+	"\arefused\x18\x03 \x01(\bR\arefused\"\xb4\x02\n" +
 	"\x06SetJob\x12\x10\n" +
 	"\x03job\x18\x01 \x01(\x04R\x03job\x12\x1f\n" +
 	"\bpriority\x18\x02 \x01(\rH\x00R\bpriority\x88\x01\x01\x12\x17\n" +
@@ -4202,58 +4213,61 @@ func file_facts_proto_rawDescGZIP() []byte {
 	return file_facts_proto_rawDescData
 }
 
-var file_facts_proto_msgTypes = make([]protoimpl.MessageInfo, 49)
-var file_facts_proto_goTypes = []any{
-	(*Cause)(nil),           // 0: printq.queue.v1.Cause
-	(*Submit)(nil),          // 1: printq.queue.v1.Submit
-	(*Intake)(nil),          // 2: printq.queue.v1.Intake
-	(*Quantity)(nil),        // 3: printq.queue.v1.Quantity
-	(*Warning)(nil),         // 4: printq.queue.v1.Warning
-	(*Option)(nil),          // 5: printq.queue.v1.Option
-	(*Chunk)(nil),           // 6: printq.queue.v1.Chunk
-	(*CreateJob)(nil),       // 7: printq.queue.v1.CreateJob
-	(*AttachDocument)(nil),  // 8: printq.queue.v1.AttachDocument
-	(*CloseJob)(nil),        // 9: printq.queue.v1.CloseJob
-	(*SetJob)(nil),          // 10: printq.queue.v1.SetJob
-	(*SetAccepting)(nil),    // 11: printq.queue.v1.SetAccepting
-	(*SetDefault)(nil),      // 12: printq.queue.v1.SetDefault
-	(*DescribePrinter)(nil), // 13: printq.queue.v1.DescribePrinter
-	(*HoldNew)(nil),         // 14: printq.queue.v1.HoldNew
-	(*Reorder)(nil),         // 15: printq.queue.v1.Reorder
-	(*Seen)(nil),            // 16: printq.queue.v1.Seen
-	(*Subscribe)(nil),       // 17: printq.queue.v1.Subscribe
-	(*Renew)(nil),           // 18: printq.queue.v1.Renew
-	(*Unsubscribe)(nil),     // 19: printq.queue.v1.Unsubscribe
-	(*AddToken)(nil),        // 20: printq.queue.v1.AddToken
-	(*RevokeToken)(nil),     // 21: printq.queue.v1.RevokeToken
-	(*ChangeRole)(nil),      // 22: printq.queue.v1.ChangeRole
-	(*AllowNetwork)(nil),    // 23: printq.queue.v1.AllowNetwork
-	(*ReadDocument)(nil),    // 24: printq.queue.v1.ReadDocument
-	(*RecordBackup)(nil),    // 25: printq.queue.v1.RecordBackup
-	(*Cancel)(nil),          // 26: printq.queue.v1.Cancel
-	(*CancelUnstored)(nil),  // 27: printq.queue.v1.CancelUnstored
-	(*Hold)(nil),            // 28: printq.queue.v1.Hold
-	(*Release)(nil),         // 29: printq.queue.v1.Release
-	(*Move)(nil),            // 30: printq.queue.v1.Move
-	(*Reprint)(nil),         // 31: printq.queue.v1.Reprint
-	(*Resolve)(nil),         // 32: printq.queue.v1.Resolve
-	(*StepAside)(nil),       // 33: printq.queue.v1.StepAside
-	(*SetPrinter)(nil),      // 34: printq.queue.v1.SetPrinter
-	(*Precondition)(nil),    // 35: printq.queue.v1.Precondition
-	(*Networks)(nil),        // 36: printq.queue.v1.Networks
-	(*PrinterSettings)(nil), // 37: printq.queue.v1.PrinterSettings
-	(*RemovePrinter)(nil),   // 38: printq.queue.v1.RemovePrinter
-	(*PausePrinter)(nil),    // 39: printq.queue.v1.PausePrinter
-	(*ResumePrinter)(nil),   // 40: printq.queue.v1.ResumePrinter
-	(*AdoptPrinter)(nil),    // 41: printq.queue.v1.AdoptPrinter
-	(*SetMember)(nil),       // 42: printq.queue.v1.SetMember
-	(*InviteMember)(nil),    // 43: printq.queue.v1.InviteMember
-	(*JoinMember)(nil),      // 44: printq.queue.v1.JoinMember
-	(*RemoveMember)(nil),    // 45: printq.queue.v1.RemoveMember
-	(*RenewAuthority)(nil),  // 46: printq.queue.v1.RenewAuthority
-	(*PinLeader)(nil),       // 47: printq.queue.v1.PinLeader
-	(*HoldVersion)(nil),     // 48: printq.queue.v1.HoldVersion
-}
+var (
+	file_facts_proto_msgTypes = make([]protoimpl.MessageInfo, 49)
+	file_facts_proto_goTypes  = []any{
+		(*Cause)(nil),           // 0: printq.queue.v1.Cause
+		(*Submit)(nil),          // 1: printq.queue.v1.Submit
+		(*Intake)(nil),          // 2: printq.queue.v1.Intake
+		(*Quantity)(nil),        // 3: printq.queue.v1.Quantity
+		(*Warning)(nil),         // 4: printq.queue.v1.Warning
+		(*Option)(nil),          // 5: printq.queue.v1.Option
+		(*Chunk)(nil),           // 6: printq.queue.v1.Chunk
+		(*CreateJob)(nil),       // 7: printq.queue.v1.CreateJob
+		(*AttachDocument)(nil),  // 8: printq.queue.v1.AttachDocument
+		(*CloseJob)(nil),        // 9: printq.queue.v1.CloseJob
+		(*SetJob)(nil),          // 10: printq.queue.v1.SetJob
+		(*SetAccepting)(nil),    // 11: printq.queue.v1.SetAccepting
+		(*SetDefault)(nil),      // 12: printq.queue.v1.SetDefault
+		(*DescribePrinter)(nil), // 13: printq.queue.v1.DescribePrinter
+		(*HoldNew)(nil),         // 14: printq.queue.v1.HoldNew
+		(*Reorder)(nil),         // 15: printq.queue.v1.Reorder
+		(*Seen)(nil),            // 16: printq.queue.v1.Seen
+		(*Subscribe)(nil),       // 17: printq.queue.v1.Subscribe
+		(*Renew)(nil),           // 18: printq.queue.v1.Renew
+		(*Unsubscribe)(nil),     // 19: printq.queue.v1.Unsubscribe
+		(*AddToken)(nil),        // 20: printq.queue.v1.AddToken
+		(*RevokeToken)(nil),     // 21: printq.queue.v1.RevokeToken
+		(*ChangeRole)(nil),      // 22: printq.queue.v1.ChangeRole
+		(*AllowNetwork)(nil),    // 23: printq.queue.v1.AllowNetwork
+		(*ReadDocument)(nil),    // 24: printq.queue.v1.ReadDocument
+		(*RecordBackup)(nil),    // 25: printq.queue.v1.RecordBackup
+		(*Cancel)(nil),          // 26: printq.queue.v1.Cancel
+		(*CancelUnstored)(nil),  // 27: printq.queue.v1.CancelUnstored
+		(*Hold)(nil),            // 28: printq.queue.v1.Hold
+		(*Release)(nil),         // 29: printq.queue.v1.Release
+		(*Move)(nil),            // 30: printq.queue.v1.Move
+		(*Reprint)(nil),         // 31: printq.queue.v1.Reprint
+		(*Resolve)(nil),         // 32: printq.queue.v1.Resolve
+		(*StepAside)(nil),       // 33: printq.queue.v1.StepAside
+		(*SetPrinter)(nil),      // 34: printq.queue.v1.SetPrinter
+		(*Precondition)(nil),    // 35: printq.queue.v1.Precondition
+		(*Networks)(nil),        // 36: printq.queue.v1.Networks
+		(*PrinterSettings)(nil), // 37: printq.queue.v1.PrinterSettings
+		(*RemovePrinter)(nil),   // 38: printq.queue.v1.RemovePrinter
+		(*PausePrinter)(nil),    // 39: printq.queue.v1.PausePrinter
+		(*ResumePrinter)(nil),   // 40: printq.queue.v1.ResumePrinter
+		(*AdoptPrinter)(nil),    // 41: printq.queue.v1.AdoptPrinter
+		(*SetMember)(nil),       // 42: printq.queue.v1.SetMember
+		(*InviteMember)(nil),    // 43: printq.queue.v1.InviteMember
+		(*JoinMember)(nil),      // 44: printq.queue.v1.JoinMember
+		(*RemoveMember)(nil),    // 45: printq.queue.v1.RemoveMember
+		(*RenewAuthority)(nil),  // 46: printq.queue.v1.RenewAuthority
+		(*PinLeader)(nil),       // 47: printq.queue.v1.PinLeader
+		(*HoldVersion)(nil),     // 48: printq.queue.v1.HoldVersion
+	}
+)
+
 var file_facts_proto_depIdxs = []int32{
 	5,  // 0: printq.queue.v1.Submit.options:type_name -> printq.queue.v1.Option
 	2,  // 1: printq.queue.v1.Submit.intake:type_name -> printq.queue.v1.Intake
