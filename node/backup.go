@@ -12,6 +12,7 @@ import (
 
 	"go.etcd.io/raft/v3/raftpb"
 
+	"printq/internal/wait"
 	"printq/node/consensus"
 	"printq/queue"
 )
@@ -22,8 +23,11 @@ func (n *Node) Backup(ctx context.Context, w io.Writer) error {
 	if err := n.awaitStored(ctx); err != nil {
 		return err
 	}
-	return n.serveChecked(ctx, w, func(copied *boltStore, c *contents) error {
-		return n.currentStore().noteDamage(copied.checkChainTo(ctx, c.seq, c.chain))
+	return n.serveChecked(ctx, w, func(frozen *boltStore, c *contents) error {
+		if err := frozen.db.CheckPages(); err != nil {
+			return err
+		}
+		return n.currentStore().noteDamage(frozen.checkChainTo(ctx, c.seq, c.chain))
 	})
 }
 
@@ -48,11 +52,10 @@ func (n *Node) awaitStored(ctx context.Context) error {
 
 // BackupBytes returns about how many bytes Backup writes.
 func (n *Node) BackupBytes() int64 {
-	bytes := int64(n.Stats().LogLiveBytes)
-	if store := n.currentStore(); store != nil {
-		bytes += store.size()
+	if !wait.Closed(n.started) {
+		return 0
 	}
-	return bytes
+	return int64(n.currentLog().Stats().LiveBytes) + n.currentStore().size()
 }
 
 // Contents describe the state in a backup, or that of a surviving member.
@@ -104,7 +107,7 @@ func Verify(backup io.Reader) (Contents, error) {
 
 // receiveBackup is receiveSnapshot, and also checks that no document is missing: no other member could supply it.
 func receiveBackup(path string, backup io.Reader) (*snapshot, error) {
-	s, err := receiveSnapshot(path, bufio.NewReaderSize(backup, 256<<10))
+	s, err := receiveSnapshot(path, bufio.NewReaderSize(backup, 256<<10), func(int64) error { return nil })
 	if err != nil {
 		return nil, err
 	}

@@ -84,7 +84,7 @@ func (s shell) Fetch(m *raftpb.Message) {
 		meta, err := n.fetchSnapshot(ctx, m.GetFrom())
 		if err != nil {
 			n.logger.Warn("cannot fetch a snapshot; the leader will offer another", "from", m.GetFrom(), "error", err)
-			n.post(func(c *consensus.Core) error { c.FetchFailed(); return nil })
+			n.post(func(c *consensus.Core) error { c.FetchFailedWith(err); return nil })
 			return
 		}
 		n.post(func(c *consensus.Core) error { return c.Fetched(meta) })

@@ -2,14 +2,15 @@ package node
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"encoding/binary"
 	"errors"
 	"fmt"
 	"io"
 	"maps"
-	"os"
 	"slices"
+	"sync"
 
 	"go.etcd.io/raft/v3/raftpb"
 	"google.golang.org/protobuf/encoding/protodelim"
@@ -29,50 +30,51 @@ import (
 //
 // Each message has its length before it. The transport protects the stream against damage and marks its end.
 
-// serveSnapshot streams a copy of the store and the entries of its live documents. Both are pinned meanwhile. The store
-// is copied first, so that no transaction stays open for as long as the receiver takes. A pin does not outlast
-// Options.EraseWithin: the stream fails if it comes to a document that was erased.
+// serveSnapshot streams the store and the entries of its live documents. Both are pinned meanwhile, within the limits of
+// guardCopy. A pin does not outlast Options.EraseWithin: the stream fails if it comes to a document that was erased.
 func (n *Node) serveSnapshot(ctx context.Context, w io.Writer) error {
 	// Damaged lines must not keep a member from catching up. It repairs them by itself.
 	return n.serveChecked(ctx, w, func(*boltStore, *contents) error { return nil })
 }
 
-// serveChecked is serveSnapshot with a check of the copy.
+// serveChecked is serveSnapshot with a check of the frozen store.
 func (n *Node) serveChecked(ctx context.Context, w io.Writer, check func(*boltStore, *contents) error) error {
 	if err := n.ask(context.WithoutCancel(ctx), (*consensus.Core).Pin); err != nil { // or the pin could come without its Unpin
 		return err
 	}
-	defer n.post(func(c *consensus.Core) error { c.Unpin(); return nil })
-	path, err := n.copyStore()
-	if err != nil {
-		return err
-	}
-	defer os.Remove(path)
-	store, err := openStore(path)
+	ctx, stop := context.WithCancelCause(ctx)
+	var guard sync.WaitGroup
+	defer guard.Wait()
+	defer stop(nil)
+	live := n.currentStore()
+	guard.Go(func() {
+		n.guardCopy(ctx, live, stop)
+		n.post(func(c *consensus.Core) error { c.Unpin(); return nil }) // even if a write to the receiver still blocks
+	})
+	store, err := live.freeze(ctx)
 	if err != nil {
 		return err
 	}
 	defer store.Close()
 	c, err := n.readContents(store)
+	if err == nil {
+		err = check(store, c)
+	}
+	if err == nil {
+		err = n.sendSnapshot(ctx, w, store, c)
+	}
 	if err != nil {
-		return err
+		return cmp.Or(context.Cause(ctx), err)
 	}
-	if err := check(store, c); err != nil {
-		return err
-	}
-	f, err := os.Open(path)
-	if err != nil {
-		return err
-	}
-	defer f.Close()
-	return n.sendSnapshot(ctx, w, f, store.Head(), c)
+	return nil
 }
 
 // contents holds the parts of the queue's state that are needed to send a snapshot.
 type contents struct {
-	seq, digest uint64
-	chain       [32]byte
-	parts       map[uint64][]log.Part // of live documents, by entry
+	seq, digest   uint64
+	chain         [32]byte
+	parts         map[uint64][]log.Part // of live documents, by entry
+	documentBytes int64
 }
 
 // readContents loads one store at a time, because there is memory for only one copy of the jobs beside the member's own (R33).
@@ -83,43 +85,33 @@ func (n *Node) readContents(store *boltStore) (*contents, error) {
 	if err != nil {
 		return nil, err
 	}
-	c := &contents{state.Seq(), state.Digest(), state.Chain(), map[uint64][]log.Part{}}
+	c := &contents{seq: state.Seq(), digest: state.Digest(), chain: state.Chain(), parts: map[uint64][]log.Part{}}
 	for e := range state.Documents() {
 		c.parts[e.Index] = append(c.parts[e.Index], log.Part{Offset: e.Offset, Length: e.Length})
+	}
+	for _, bytes := range neededBytes(state) {
+		c.documentBytes += int64(bytes)
 	}
 	return c, nil
 }
 
-func (n *Node) copyStore() (path string, err error) {
-	f, err := os.CreateTemp(n.cfg.Dir, "state-copy-*.tmp")
-	if err != nil && n.dataLost.Load() {
-		f, err = os.CreateTemp("", "printq-state-copy-*.tmp")
-	}
-	if err != nil {
-		return "", err
-	}
-	if err := errors.Join(n.currentStore().writeTo(f), f.Close()); err != nil {
-		_ = os.Remove(f.Name())
-		return "", err
-	}
-	return f.Name(), nil
-}
-
-func (n *Node) sendSnapshot(ctx context.Context, w io.Writer, file *os.File, head consensus.Head, c *contents) error {
-	info, err := file.Stat()
+func (n *Node) sendSnapshot(ctx context.Context, w io.Writer, store *boltStore, c *contents) error {
+	file, size, err := store.db.Content()
 	if err != nil {
 		return err
 	}
+	head := store.Head()
 	indexes := slices.Sorted(maps.Keys(c.parts))
 	if _, err := protodelim.MarshalTo(w, &nodepb.SnapshotHeader{
-		Index: head.Applied.Index, Term: head.Applied.Term, StateBytes: info.Size(), Entries: uint64(len(indexes)),
-		Chain: c.chain[:], Digest: c.digest,
+		Index: head.Applied.Index, Term: head.Applied.Term, StateBytes: size, Entries: uint64(len(indexes)),
+		Chain: c.chain[:], Digest: c.digest, DocumentBytes: c.documentBytes,
 	}); err != nil {
 		return err
 	}
-	if _, err := io.Copy(w, file); err != nil {
+	if _, err := io.CopyN(w, file, size); err != nil {
 		return err
 	}
+	_ = store.Close() // the documents may take long, and do not need it
 	lg := n.currentLog()
 	for _, index := range indexes {
 		if ctx.Err() != nil {

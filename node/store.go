@@ -2,10 +2,14 @@ package node
 
 import (
 	"bytes"
+	"context"
 	"encoding/binary"
 	"errors"
 	"fmt"
 	"io"
+	"math"
+	"os"
+	"runtime"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -23,9 +27,10 @@ import (
 
 // boltStore is state.db. It has a bbolt bucket for each of the queue's, and one named "raft" for the head, and the summary of usage.
 type boltStore struct {
-	db   *boltfile.DB
-	path string
-	head consensus.Head
+	db     *boltfile.DB
+	path   string
+	head   consensus.Head
+	mapped int64 // the least size of the memory map, in bytes
 
 	summarized bool                  // the summary of usage has seen all stored lines
 	damage     atomic.Pointer[error] // the first that was found in the lines
@@ -43,17 +48,25 @@ var (
 
 // openStore opens state.db, or creates it. A new store has no head before its first Commit.
 func openStore(path string) (*boltStore, error) {
+	mapped := mapRoom()
+	if info, err := os.Stat(path); err == nil {
+		mapped = min(mapped+info.Size(), math.MaxInt)
+	}
+	if runtime.GOOS == "windows" { // there the file would be as large as the map, and it is only opened to verify a backup
+		mapped = 0
+	}
 	db, err := boltfile.Open(path, bbolt.Options{
-		Timeout:        time.Second,
-		NoFreelistSync: true,
-		FreelistType:   bbolt.FreelistMapType,
+		InitialMmapSize: int(mapped),
+		Timeout:         time.Second,
+		NoFreelistSync:  true,
+		FreelistType:    bbolt.FreelistMapType,
 	})
 	if errors.Is(err, boltfile.ErrDamaged) {
 		return nil, err
 	} else if err != nil {
 		return nil, fmt.Errorf("open state %q: %w", path, err)
 	}
-	s := &boltStore{db: db, path: path}
+	s := &boltStore{db: db, path: path, mapped: mapped}
 	if err := db.View(s.readHead); err != nil {
 		_ = db.Close()
 		return nil, boltfile.Damaged(path, err)
@@ -198,6 +211,19 @@ func putChanges(tx *bbolt.Tx, changes []queue.Change) (err error) {
 		}
 	}
 	return nil
+}
+
+// freeze returns a read-only store that stays as s is now, until it is closed or ctx ends.
+func (s *boltStore) freeze(ctx context.Context) (*boltStore, error) {
+	db, err := s.db.Freeze(ctx)
+	if err != nil {
+		return nil, err
+	}
+	frozen := &boltStore{db: db, path: s.path}
+	if err := db.View(frozen.readHead); err != nil {
+		return nil, errors.Join(fmt.Errorf("read state %q: %w", s.path, err), db.Close())
+	}
+	return frozen, nil
 }
 
 // writeTo writes a consistent copy of the whole store.

@@ -112,7 +112,7 @@ spec:
       spec:
         accessModes: [ReadWriteOnce]
         resources:
-          requests: {storage: 10Gi}
+          requests: {storage: 20Gi} # see docs/operating/planning.md; an existing StatefulSet cannot change this
 ---
 # A node drain stops a member only while the others are ready.
 apiVersion: policy/v1

@@ -8,6 +8,8 @@ const (
 	HeaderBackupBegun = "Printq-Backup-Begun"
 	// HeaderBackupBytes is an estimate of the backup's size.
 	HeaderBackupBytes = "Printq-Backup-Bytes"
+	// HeaderBackupReserve is how many bytes must stay free on the member's disk. It matters if the backup is saved to that disk.
+	HeaderBackupReserve = "Printq-Backup-Reserve"
 )
 
 // Backup is the body of POST /v1/backup.

@@ -144,7 +144,7 @@ func (s *entrySizes) trim(applied, entries, bytes uint64) uint64 {
 		i++
 	}
 	s.first += uint64(i)
-	s.sizes = append(s.sizes[:0:0], s.sizes[i:]...)
+	s.sizes = s.sizes[i:] // the next append that reallocates frees the rest
 	return s.first - 1
 }
 

@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 	"log/slog"
+	"math"
 	"math/rand/v2"
 
 	"go.etcd.io/raft/v3"
@@ -32,7 +33,7 @@ type Config struct {
 	MaxPendingBytes int
 	// Requests that may wait or be under way; 16,384.
 	MaxPending int
-	// Entries, and bytes of entries, kept for slow members; 10,000 and 256 MiB.
+	// Entries, and bytes of entries, kept for slow members; any number, and 256 MiB.
 	RetainEntries uint64
 	RetainBytes   uint64
 	// Log lines kept; as many as the cluster's settings say.
@@ -61,7 +62,7 @@ func (c *Config) buffer(normal, small uint64) uint64 {
 func (c Config) withDefaults() Config {
 	setDefault(&c.MaxPendingBytes, 64<<20)
 	setDefault(&c.MaxPending, 16<<10)
-	setDefault(&c.RetainEntries, 10_000)
+	setDefault(&c.RetainEntries, math.MaxUint64)
 	setDefault(&c.RetainBytes, 256<<20)
 	setDefault(&c.CheckpointEvery, 10_000)
 	setDefault(&c.BatchTicks, 10)

@@ -64,6 +64,7 @@ func (c *Core) checkLagTargets() {
 		switch lag := c.now.Steady - t.at; {
 		case t.index <= c.applied.Index:
 			u.currentAt = max(u.currentAt, t.at)
+			c.snapshots.failures, c.snapshots.failure = 0, "" // a new leader may still have the entries
 			if lag <= caughtUpLag {
 				c.endCatchUp()
 			}
@@ -171,7 +172,9 @@ func (c *Core) lagAlarms() (texts []string) {
 		texts = append(texts, "nothing prints until a member that is far behind has caught up: start the members that are down, and keep the others running")
 	}
 	for _, id := range append(c.Others(), c.id) {
-		if c.behindFor(id) >= lagAlarmAfter && c.passesEntries(id) {
+		if cause := c.snapshotFailure(id); cause != "" {
+			texts = append(texts, fmt.Sprintf("member %d cannot get the snapshot that it needs to catch up, and keeps trying: %s", id, cause))
+		} else if c.behindFor(id) >= lagAlarmAfter && c.passesEntries(id) {
 			texts = append(texts, fmt.Sprintf("member %d has been far behind the leader for over a minute, and does not count toward "+
 				"fault tolerance: keep the other members running, and check its disk and the bandwidth of its network", id))
 		}

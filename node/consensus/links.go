@@ -31,7 +31,7 @@ func (c *Core) Health() *nodepb.Health {
 	h := &nodepb.Health{Receives: filter(c.contacts(), c.receives), Leader: c.leader, Shortage: c.shortage(), Arrivals: new(c.stall.arrivals)}
 	h.SyncNanos, h.Untested = int64(c.pace.typical()), !c.selfTest.passed
 	h.Disk, h.Tight, h.JobMemory = c.space.disk, c.tight(diskSpace), c.space.budgets.own
-	h.BehindNanos = int64(c.catchUp.reported())
+	h.BehindNanos, h.SnapshotFailure = int64(c.catchUp.reported()), c.snapshots.failure
 	h.DelaysReturn, h.FileLimit = c.ticks < c.returnDelay.until, c.files.limit
 	h.LeaderAlarms = c.leaderAlarms()
 	if c.alarms.printers {
@@ -140,7 +140,8 @@ func (c *Core) brokenLinks() (broken []Link) {
 	if !c.settled() {
 		return nil
 	}
-	members := filter(append(c.Others(), c.id), c.takesPart)
+	// A member that is far behind may not know the newer members yet, and then refuses their connections.
+	members := filter(append(c.Others(), c.id), func(id uint64) bool { return c.takesPart(id) && c.behindFor(id) == 0 })
 	slices.Sort(members)
 	for _, from := range members {
 		for _, to := range members {

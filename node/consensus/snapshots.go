@@ -1,13 +1,17 @@
 package consensus
 
 import (
+	"errors"
 	"maps"
 	"slices"
+	"strings"
 
 	"go.etcd.io/raft/v3"
 	"go.etcd.io/raft/v3/raftpb"
 
+	"printq/internal/text/clip"
 	"printq/node/nodepb"
+	"printq/queue"
 )
 
 // How a member that is too far behind gets a snapshot:
@@ -24,6 +28,12 @@ type snapshots struct {
 	resumeAt map[uint64]uint64        // by member, until it has caught up: it needs the entries after this index
 	fetching *raftpb.Message          // the leader's MsgSnap
 	staged   *raftpb.SnapshotMetadata // of one that was fetched and waits for a batch to be written
+
+	// Of the fetches since this member was last up to date:
+	failures int
+	failure  string // the cause of the last one
+	// The leader that is told of the last failure at the tick retryAt, and then announces another snapshot; 0: none.
+	retryFrom, retryAt uint64
 }
 
 // snapshotTicks is how long a leader waits to hear how a snapshot ended: ten minutes.
@@ -40,7 +50,7 @@ func (c *Core) snapshotAnnounced(m *raftpb.Message) {
 		c.ask(m.GetFrom())
 		c.reportSnapshot(m.GetFrom(), false)
 	case c.snapshots.fetching == nil:
-		c.snapshots.fetching = m
+		c.snapshots.fetching, c.snapshots.retryFrom = m, 0
 		c.shell.Fetch(m)
 	case c.snapshots.fetching.GetFrom() != m.GetFrom():
 		if s, ok := c.shell.(fetchAborter); ok && m.GetTerm() > c.snapshots.fetching.GetTerm() {
@@ -93,11 +103,32 @@ func (c *Core) processAll() error {
 }
 
 // FetchFailed tells that the announced snapshot could not be fetched. The leader will announce another one.
-func (c *Core) FetchFailed() {
-	if m := c.snapshots.fetching; m != nil {
-		c.snapshots.fetching, c.snapshots.staged = nil, nil
-		c.reportSnapshot(m.GetFrom(), false)
+func (c *Core) FetchFailed() { c.FetchFailedWith(errors.New("see its log")) }
+
+// FetchFailedWith is FetchFailed with the cause. The first failure is retried at once, because the leader may only have changed.
+// Further failures raise an alarm, and delay the next attempt by 1, 2, 4 and at most 32 seconds.
+func (c *Core) FetchFailedWith(cause error) {
+	s := &c.snapshots
+	if s.fetching == nil {
+		return
 	}
+	leader := s.fetching.GetFrom()
+	s.fetching, s.staged = nil, nil
+	s.failures++
+	if s.failures == 1 {
+		c.reportSnapshot(leader, false)
+		return
+	}
+	s.failure = clip.UTF8(strings.ToValidUTF8(cause.Error(), "?"), queue.MaxText)
+	s.retryFrom, s.retryAt = leader, c.ticks+statusTicks<<min(s.failures-2, 5)
+}
+
+// snapshotFailure returns why a member keeps failing to get a snapshot, or "".
+func (c *Core) snapshotFailure(id uint64) string {
+	if id == c.id {
+		return c.snapshots.failure
+	}
+	return c.healthOf(id).GetSnapshotFailure()
 }
 
 func (c *Core) reportSnapshot(leader uint64, installed bool) {
@@ -122,6 +153,7 @@ func (c *Core) install(rd raft.Ready) error {
 		return err
 	}
 	c.counts.SnapshotsInstalled++
+	c.snapshots.failures, c.snapshots.failure = 0, ""
 	c.checkpoints = nil
 	c.wakeAll()
 	c.sendAll()
@@ -185,8 +217,12 @@ func (c *Core) snapshotEnded(member uint64, installed bool) {
 	c.raft.ReportSnapshot(member, status)
 }
 
-// reportSnapshots gives up snapshots whose receiver is gone or silent.
+// reportSnapshots gives up snapshots whose receiver is gone or silent. It also reports this member's failure once its delay is over.
 func (c *Core) reportSnapshots() {
+	if s := &c.snapshots; s.retryFrom != 0 && c.ticks >= s.retryAt {
+		c.reportSnapshot(s.retryFrom, false)
+		s.retryFrom = 0
+	}
 	for _, member := range slices.Sorted(maps.Keys(c.snapshots.sent)) {
 		age := c.ticks - c.snapshots.sent[member]
 		if age > snapshotTicks || age > electionTicks && !c.peer(member).connected {

@@ -2,8 +2,10 @@ package consensus
 
 import (
 	"bytes"
+	"errors"
 	"fmt"
 	"math/rand/v2"
+	"strings"
 	"testing"
 
 	"printq/queue"
@@ -96,5 +98,59 @@ func TestInstallWhileStreaming(t *testing.T) {
 	behind.core.Unpin()
 	if _, err := behind.log.ReadEntry(at); err != nil {
 		t.Errorf("entry %d, with the document of a job that waits, may go", at)
+	}
+}
+
+// fallBehind cuts a follower off while the others commit so many entries.
+func (w *world) fallBehind(entries int) *member {
+	w.leader().must(setPrinter("p", "tray:/a"), nil)
+	behind := w.follower()
+	w.cut = func(from, to uint64) bool { return from == behind.id || to == behind.id }
+	for i := range entries {
+		d := []byte(fmt.Sprint(i))
+		w.leader().must(submit("p", "", d), d)
+	}
+	w.run(20)
+	w.cut = func(_, _ uint64) bool { return false }
+	return behind
+}
+
+func TestFailedSnapshotIsRetriedLaterAndNamesItsCause(t *testing.T) {
+	w := newWorld(t, 3)
+	w.cfg = func(c *Config) { c.RetainEntries = 20 }
+	for _, m := range w.members {
+		m.start()
+	}
+	behind := w.fallBehind(100)
+	behind.fetchError = errors.New("the disk is too small")
+	w.run(100 * statusTicks)
+	if sent := w.leader().core.counts.SnapshotsSent; sent < 7 || sent > 10 {
+		t.Errorf("%d snapshots in 100 seconds, want 7 to 10", sent)
+	}
+	for _, m := range w.members {
+		if alarms := m.core.Alarms(); len(alarms) != 1 || !strings.HasSuffix(alarms[0], "keeps trying: the disk is too small") {
+			t.Errorf("member %d: %q", m.id, alarms)
+		}
+	}
+	behind.fetchError = nil
+	w.run(40 * statusTicks)
+	w.converged()
+	if alarms := w.leader().core.Alarms(); len(alarms) != 0 {
+		t.Errorf("after the snapshot: %q", alarms)
+	}
+}
+
+func TestSmallEntriesAreKeptByBytes(t *testing.T) {
+	var sizes entrySizes
+	const entries = 100_000
+	for range entries {
+		sizes.add(200)
+	}
+	c := Config{}.withDefaults()
+	if base := sizes.trim(entries, c.RetainEntries, c.RetainBytes); base != 0 {
+		t.Errorf("20 MB of entries are dropped up to %d", base)
+	}
+	if base := sizes.trim(entries, c.RetainEntries, 2000); base != entries-10 {
+		t.Errorf("with room for ten entries, they are dropped up to %d", base)
 	}
 }

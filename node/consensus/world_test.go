@@ -55,6 +55,7 @@ type member struct {
 	write        *Batch
 	fetch        *raftpb.Message
 	fetchHangs   bool
+	fetchError   error // fails each fetch
 	fetchAborted bool
 	staged       *memStore
 	fresh        *logtest.Disk
@@ -172,6 +173,11 @@ func (m *member) HandOver(to uint64) { m.core.Transfer(to) }
 // takeSnapshot is what the shells do with a stream, between two members in memory.
 func (m *member) takeSnapshot() error {
 	leader := m.w.members[m.fetch.GetFrom()]
+	if m.fetchError != nil {
+		m.fetch = nil
+		m.core.FetchFailedWith(m.fetchError)
+		return nil
+	}
 	if leader.core == nil || m.w.cut(leader.id, m.id) {
 		m.core.FetchFailed()
 		return nil

@@ -10,11 +10,12 @@
 package nodepb
 
 import (
-	protoreflect "google.golang.org/protobuf/reflect/protoreflect"
-	protoimpl "google.golang.org/protobuf/runtime/protoimpl"
 	reflect "reflect"
 	sync "sync"
 	unsafe "unsafe"
+
+	protoreflect "google.golang.org/protobuf/reflect/protoreflect"
+	protoimpl "google.golang.org/protobuf/runtime/protoimpl"
 )
 
 const (
@@ -568,9 +569,11 @@ type Health struct {
 	// The bytes of its memory that jobs may take; 0: there is no limit, or its program is too old to tell.
 	JobMemory int64 `protobuf:"varint,32,opt,name=job_memory,json=jobMemory,proto3" json:"job_memory,omitempty"`
 	// How long it has been far behind its leader; 0: it is not, or its program is too old to tell.
-	BehindNanos   int64 `protobuf:"varint,40,opt,name=behind_nanos,json=behindNanos,proto3" json:"behind_nanos,omitempty"`
-	unknownFields protoimpl.UnknownFields
-	sizeCache     protoimpl.SizeCache
+	BehindNanos int64 `protobuf:"varint,40,opt,name=behind_nanos,json=behindNanos,proto3" json:"behind_nanos,omitempty"`
+	// Why it keeps failing to get a snapshot; empty: it does not.
+	SnapshotFailure string `protobuf:"bytes,41,opt,name=snapshot_failure,json=snapshotFailure,proto3" json:"snapshot_failure,omitempty"`
+	unknownFields   protoimpl.UnknownFields
+	sizeCache       protoimpl.SizeCache
 }
 
 func (x *Health) Reset() {
@@ -699,6 +702,13 @@ func (x *Health) GetBehindNanos() int64 {
 		return x.BehindNanos
 	}
 	return 0
+}
+
+func (x *Health) GetSnapshotFailure() string {
+	if x != nil {
+		return x.SnapshotFailure
+	}
+	return ""
 }
 
 // Disk says how many bytes were free after an entry was applied, and below how many space is low.
@@ -1451,13 +1461,15 @@ func (x *SnapshotResult) GetInstalled() bool {
 
 // SnapshotHeader begins the stream of a snapshot. It says what the receiver must find in the state.
 type SnapshotHeader struct {
-	state         protoimpl.MessageState `protogen:"open.v1"`
-	Index         uint64                 `protobuf:"varint,1,opt,name=index,proto3" json:"index,omitempty"`
-	Term          uint64                 `protobuf:"varint,2,opt,name=term,proto3" json:"term,omitempty"`
-	StateBytes    int64                  `protobuf:"varint,3,opt,name=state_bytes,json=stateBytes,proto3" json:"state_bytes,omitempty"`
-	Entries       uint64                 `protobuf:"varint,4,opt,name=entries,proto3" json:"entries,omitempty"`
-	Chain         []byte                 `protobuf:"bytes,5,opt,name=chain,proto3" json:"chain,omitempty"`
-	Digest        uint64                 `protobuf:"fixed64,6,opt,name=digest,proto3" json:"digest,omitempty"`
+	state      protoimpl.MessageState `protogen:"open.v1"`
+	Index      uint64                 `protobuf:"varint,1,opt,name=index,proto3" json:"index,omitempty"`
+	Term       uint64                 `protobuf:"varint,2,opt,name=term,proto3" json:"term,omitempty"`
+	StateBytes int64                  `protobuf:"varint,3,opt,name=state_bytes,json=stateBytes,proto3" json:"state_bytes,omitempty"`
+	Entries    uint64                 `protobuf:"varint,4,opt,name=entries,proto3" json:"entries,omitempty"`
+	Chain      []byte                 `protobuf:"bytes,5,opt,name=chain,proto3" json:"chain,omitempty"`
+	Digest     uint64                 `protobuf:"fixed64,6,opt,name=digest,proto3" json:"digest,omitempty"`
+	// About how many bytes the entries have; 0: none, or the sender's program is too old to tell.
+	DocumentBytes int64 `protobuf:"varint,7,opt,name=document_bytes,json=documentBytes,proto3" json:"document_bytes,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -1530,6 +1542,13 @@ func (x *SnapshotHeader) GetChain() []byte {
 func (x *SnapshotHeader) GetDigest() uint64 {
 	if x != nil {
 		return x.Digest
+	}
+	return 0
+}
+
+func (x *SnapshotHeader) GetDocumentBytes() int64 {
+	if x != nil {
+		return x.DocumentBytes
 	}
 	return 0
 }
@@ -1788,7 +1807,7 @@ const file_node_proto_rawDesc = "" +
 	"\amembers\x18\x06 \x03(\fR\amembers\x121\n" +
 	"\ahistory\x18\a \x01(\v2\x17.printq.node.v1.HistoryR\ahistory\x12.\n" +
 	"\x06health\x18\b \x01(\v2\x16.printq.node.v1.HealthR\x06health\x12\x1a\n" +
-	"\bsoftware\x18\t \x01(\tR\bsoftware\"\xfe\x04\n" +
+	"\bsoftware\x18\t \x01(\tR\bsoftware\"\xa9\x05\n" +
 	"\x06Health\x12\x1a\n" +
 	"\breceives\x18\x01 \x03(\x04R\breceives\x12\x16\n" +
 	"\x06leader\x18\x02 \x01(\x04R\x06leader\x12;\n" +
@@ -1806,7 +1825,8 @@ const file_node_proto_rawDesc = "" +
 	"\x05tight\x18\x1f \x01(\bR\x05tight\x12\x1d\n" +
 	"\n" +
 	"job_memory\x18  \x01(\x03R\tjobMemory\x12!\n" +
-	"\fbehind_nanos\x18( \x01(\x03R\vbehindNanos\"\x90\x01\n" +
+	"\fbehind_nanos\x18( \x01(\x03R\vbehindNanos\x12)\n" +
+	"\x10snapshot_failure\x18) \x01(\tR\x0fsnapshotFailure\"\x90\x01\n" +
 	"\bShortage\x12\b\n" +
 	"\x04NONE\x10\x00\x12\b\n" +
 	"\x04DISK\x10\x01\x12\x0e\n" +
@@ -1884,7 +1904,7 @@ const file_node_proto_rawDesc = "" +
 	"\bTransfer\x12\x0e\n" +
 	"\x02to\x18\x01 \x01(\x04R\x02to\".\n" +
 	"\x0eSnapshotResult\x12\x1c\n" +
-	"\tinstalled\x18\x01 \x01(\bR\tinstalled\"\xa3\x01\n" +
+	"\tinstalled\x18\x01 \x01(\bR\tinstalled\"\xca\x01\n" +
 	"\x0eSnapshotHeader\x12\x14\n" +
 	"\x05index\x18\x01 \x01(\x04R\x05index\x12\x12\n" +
 	"\x04term\x18\x02 \x01(\x04R\x04term\x12\x1f\n" +
@@ -1892,7 +1912,8 @@ const file_node_proto_rawDesc = "" +
 	"stateBytes\x12\x18\n" +
 	"\aentries\x18\x04 \x01(\x04R\aentries\x12\x14\n" +
 	"\x05chain\x18\x05 \x01(\fR\x05chain\x12\x16\n" +
-	"\x06digest\x18\x06 \x01(\x06R\x06digest\"C\n" +
+	"\x06digest\x18\x06 \x01(\x06R\x06digest\x12%\n" +
+	"\x0edocument_bytes\x18\a \x01(\x03R\rdocumentBytes\"C\n" +
 	"\x0fDocumentRequest\x120\n" +
 	"\aextents\x18\x01 \x03(\v2\x16.printq.node.v1.ExtentR\aextents\"N\n" +
 	"\x06Extent\x12\x14\n" +
@@ -1919,36 +1940,39 @@ func file_node_proto_rawDescGZIP() []byte {
 	return file_node_proto_rawDescData
 }
 
-var file_node_proto_enumTypes = make([]protoimpl.EnumInfo, 4)
-var file_node_proto_msgTypes = make([]protoimpl.MessageInfo, 22)
-var file_node_proto_goTypes = []any{
-	(Refused_Reason)(0),     // 0: printq.node.v1.Refused.Reason
-	(Health_Shortage)(0),    // 1: printq.node.v1.Health.Shortage
-	(Finding_Result)(0),     // 2: printq.node.v1.Finding.Result
-	(History_Standing)(0),   // 3: printq.node.v1.History.Standing
-	(*Forward)(nil),         // 4: printq.node.v1.Forward
-	(*Request)(nil),         // 5: printq.node.v1.Request
-	(*Refused)(nil),         // 6: printq.node.v1.Refused
-	(*Status)(nil),          // 7: printq.node.v1.Status
-	(*Health)(nil),          // 8: printq.node.v1.Health
-	(*Disk)(nil),            // 9: printq.node.v1.Disk
-	(*Survey)(nil),          // 10: printq.node.v1.Survey
-	(*Findings)(nil),        // 11: printq.node.v1.Findings
-	(*Finding)(nil),         // 12: printq.node.v1.Finding
-	(*Echo)(nil),            // 13: printq.node.v1.Echo
-	(*History)(nil),         // 14: printq.node.v1.History
-	(*Promise)(nil),         // 15: printq.node.v1.Promise
-	(*Promises)(nil),        // 16: printq.node.v1.Promises
-	(*Checkpoint)(nil),      // 17: printq.node.v1.Checkpoint
-	(*AskStatus)(nil),       // 18: printq.node.v1.AskStatus
-	(*Transfer)(nil),        // 19: printq.node.v1.Transfer
-	(*SnapshotResult)(nil),  // 20: printq.node.v1.SnapshotResult
-	(*SnapshotHeader)(nil),  // 21: printq.node.v1.SnapshotHeader
-	(*DocumentRequest)(nil), // 22: printq.node.v1.DocumentRequest
-	(*Extent)(nil),          // 23: printq.node.v1.Extent
-	(*Lines)(nil),           // 24: printq.node.v1.Lines
-	(*Line)(nil),            // 25: printq.node.v1.Line
-}
+var (
+	file_node_proto_enumTypes = make([]protoimpl.EnumInfo, 4)
+	file_node_proto_msgTypes  = make([]protoimpl.MessageInfo, 22)
+	file_node_proto_goTypes   = []any{
+		Refused_Reason(0),       // 0: printq.node.v1.Refused.Reason
+		Health_Shortage(0),      // 1: printq.node.v1.Health.Shortage
+		Finding_Result(0),       // 2: printq.node.v1.Finding.Result
+		History_Standing(0),     // 3: printq.node.v1.History.Standing
+		(*Forward)(nil),         // 4: printq.node.v1.Forward
+		(*Request)(nil),         // 5: printq.node.v1.Request
+		(*Refused)(nil),         // 6: printq.node.v1.Refused
+		(*Status)(nil),          // 7: printq.node.v1.Status
+		(*Health)(nil),          // 8: printq.node.v1.Health
+		(*Disk)(nil),            // 9: printq.node.v1.Disk
+		(*Survey)(nil),          // 10: printq.node.v1.Survey
+		(*Findings)(nil),        // 11: printq.node.v1.Findings
+		(*Finding)(nil),         // 12: printq.node.v1.Finding
+		(*Echo)(nil),            // 13: printq.node.v1.Echo
+		(*History)(nil),         // 14: printq.node.v1.History
+		(*Promise)(nil),         // 15: printq.node.v1.Promise
+		(*Promises)(nil),        // 16: printq.node.v1.Promises
+		(*Checkpoint)(nil),      // 17: printq.node.v1.Checkpoint
+		(*AskStatus)(nil),       // 18: printq.node.v1.AskStatus
+		(*Transfer)(nil),        // 19: printq.node.v1.Transfer
+		(*SnapshotResult)(nil),  // 20: printq.node.v1.SnapshotResult
+		(*SnapshotHeader)(nil),  // 21: printq.node.v1.SnapshotHeader
+		(*DocumentRequest)(nil), // 22: printq.node.v1.DocumentRequest
+		(*Extent)(nil),          // 23: printq.node.v1.Extent
+		(*Lines)(nil),           // 24: printq.node.v1.Lines
+		(*Line)(nil),            // 25: printq.node.v1.Line
+	}
+)
+
 var file_node_proto_depIdxs = []int32{
 	5,  // 0: printq.node.v1.Forward.requests:type_name -> printq.node.v1.Request
 	0,  // 1: printq.node.v1.Refused.reason:type_name -> printq.node.v1.Refused.Reason

@@ -63,8 +63,11 @@ func (h *Handler) backup(w *call.Response, r *nethttp.Request) error {
 	}
 	w.Header().Set(api.HeaderBackupBegun, header.Begun.Format(time.RFC3339Nano))
 	w.Header().Set(api.HeaderBackupBytes, strconv.FormatInt(h.backups.BackupBytes(), 10))
+	if n, ok := h.backups.(interface{ BackupReserve() int64 }); ok {
+		w.Header().Set(api.HeaderBackupReserve, strconv.FormatInt(n.BackupReserve(), 10))
+	}
 	w.BeginStream(r, "application/octet-stream")
-	if err := w.Push(nil); err != nil { // copying the state may take longer than a client waits for the header
+	if err := w.Push(nil); err != nil { // checking the state may take longer than a client waits for the header
 		return err
 	}
 	return backup.Write(backupWriter{w}, header, recipients, func(w io.Writer) error { return write(r.Context(), w) })

@@ -3,6 +3,7 @@
 package boltfile
 
 import (
+	"context"
 	"errors"
 	"fmt"
 	"io/fs"
@@ -29,6 +30,10 @@ type DB struct {
 	*bbolt.DB
 	file     *os.File
 	pageSize int64
+
+	open   context.Context // ends at Close
+	cancel context.CancelCauseFunc
+	frozen *frozen // nil unless Freeze has made this DB
 }
 
 // Open is bbolt.Open for a private file, after a check of its pages. A missing or empty file is a new database.
@@ -48,6 +53,7 @@ func Open(path string, o bbolt.Options) (*DB, error) {
 
 func open(path string, o bbolt.Options) (*DB, error) {
 	db := new(DB)
+	db.open, db.cancel = context.WithCancelCause(context.Background())
 	o.OpenFile = func(name string, flag int, mode fs.FileMode) (_ *os.File, err error) {
 		db.file, err = os.OpenFile(name, flag, mode)
 		return db.file, err
@@ -85,7 +91,12 @@ func Guard(path string, fn func() error) (err error) {
 }
 
 // View calls fn in a transaction that only reads.
-func (db *DB) View(fn func(*bbolt.Tx) error) error { return db.transact(false, fn) }
+func (db *DB) View(fn func(*bbolt.Tx) error) error {
+	if db.frozen != nil {
+		return db.frozen.view(db.file.Name(), fn)
+	}
+	return db.transact(false, fn)
+}
 
 // ViewBucket is View for one bucket. It does not call fn if there is no such bucket.
 func (db *DB) ViewBucket(name []byte, fn func(*bbolt.Bucket) error) error {
@@ -100,13 +111,17 @@ func (db *DB) ViewBucket(name []byte, fn func(*bbolt.Bucket) error) error {
 // Update calls fn in a transaction, and commits that unless fn fails.
 func (db *DB) Update(fn func(*bbolt.Tx) error) error { return db.transact(true, fn) }
 
-// transact avoids bbolt's Update, which walks the whole file after a panic.
-func (db *DB) transact(write bool, fn func(*bbolt.Tx) error) error {
+func (db *DB) begin(write bool) (*bbolt.Tx, error) {
 	// Begin reads the meta pages under a lock that a panic would never release.
 	if valid, err := db.validMetas(); err == nil && valid == 0 {
-		return Damaged(db.file.Name(), errors.New("its meta pages are missing or corrupt"))
+		return nil, Damaged(db.file.Name(), errors.New("its meta pages are missing or corrupt"))
 	}
-	tx, err := db.Begin(write)
+	return db.Begin(write)
+}
+
+// transact avoids bbolt's Update, which walks the whole file after a panic.
+func (db *DB) transact(write bool, fn func(*bbolt.Tx) error) error {
+	tx, err := db.begin(write)
 	if err != nil {
 		return err
 	}
@@ -117,6 +132,7 @@ func (db *DB) transact(write bool, fn func(*bbolt.Tx) error) error {
 		} else if err != nil || !write {
 			return err
 		}
+		db.AllocSize = int(min(tx.Size(), 16<<20)) // a small file grows in small steps, even if its memory map is large
 		return tx.Commit()
 	})
 }

@@ -54,17 +54,21 @@ func (db *DB) CheckNewest() error {
 	return err
 }
 
-// checkPages checks that the pages in use form a tree with ordered keys, within the file.
-func (db *DB) checkPages(tx *bbolt.Tx) error {
+func (db *DB) checkPages(tx *bbolt.Tx) error { return db.checkTree(rootPage(tx), tx.Size()) }
+
+func rootPage(tx *bbolt.Tx) uint64 { return uint64(tx.Cursor().Bucket().Root()) }
+
+// checkTree checks that the pages in use form a tree with ordered keys, within the file.
+func (db *DB) checkTree(root uint64, size int64) error {
 	info, err := db.file.Stat()
 	if err != nil {
 		return err
 	}
-	if info.Size() < tx.Size() {
-		return Damaged(db.file.Name(), fmt.Errorf("it ends after %d of %d bytes", info.Size(), tx.Size()))
+	if info.Size() < size {
+		return Damaged(db.file.Name(), fmt.Errorf("it ends after %d of %d bytes", info.Size(), size))
 	}
-	w := walk{db, make([]bool, tx.Size()/db.pageSize)}
-	if err := w.page(uint64(tx.Cursor().Bucket().Root()), nil, nil); err != nil {
+	w := walk{db, make([]bool, size/db.pageSize)}
+	if err := w.page(root, nil, nil); err != nil {
 		return Damaged(db.file.Name(), err)
 	}
 	return nil

@@ -23,7 +23,7 @@ type App struct {
 	Version        string
 	Flags          GlobalFlags
 
-	// Set by servers: those of the login that it has chosen, or else how to use a login.
+	// Set by Servers: those of the login that it has chosen, or else how to use a login.
 	signedIn, loginAdvice string
 }
 

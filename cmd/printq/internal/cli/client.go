@@ -40,7 +40,7 @@ func (a *App) WithName(do func(ctx context.Context, c *client.Client, name strin
 }
 
 // Client returns a client for the servers in --server. It checks the global flags.
-func (a *App) Client() (*client.Client, error) { return a.ClientFor(a.servers()) }
+func (a *App) Client() (*client.Client, error) { return a.ClientFor(a.Servers()) }
 
 // ClientFor is Client for other servers.
 func (a *App) ClientFor(servers string) (*client.Client, error) {

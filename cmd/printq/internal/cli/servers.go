@@ -15,13 +15,13 @@ import (
 	"printq/http/client"
 )
 
-// servers returns where commands go. That is the first of:
+// Servers returns where commands go. That is the first of:
 //
 //  1. the value of --server, if the user names a server or a credential;
 //  2. the packaged member, if the user can open its administrator's socket;
 //  3. the cluster of printq login, if there is just one, and this machine has no member;
 //  4. the default of --server.
-func (a *App) servers() string {
+func (a *App) Servers() string {
 	if a.namesServer() {
 		return a.Flags.server
 	}

@@ -80,7 +80,7 @@ type Config struct {
 
 	// MaxDocument is the largest document, in bytes. 0: 4 GiB - 1.
 	MaxDocument int64
-	// RetainEntries is how many log entries are kept for members that are behind. 0: 10,000.
+	// RetainEntries is how many log entries are kept for members that are behind. 0: as many as fit in 256 MiB.
 	RetainEntries uint64
 	// EraseWithin is the time within which a document leaves all files once it is no longer kept. 0: 1 hour.
 	EraseWithin time.Duration

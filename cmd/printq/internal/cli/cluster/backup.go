@@ -9,6 +9,7 @@ import (
 	"fmt"
 	"io"
 	"net/http"
+	"path/filepath"
 	"strconv"
 	"strings"
 	"time"
@@ -126,7 +127,7 @@ func encryption(encrypted bool) string {
 	return "no: whoever has the file can read the documents; it lacks the certificate authority"
 }
 
-// backupSilence is how long a server may send nothing of a backup. It first copies its state, which may be large.
+// backupSilence is how long a server may send nothing of a backup. It first checks its state, which may be large.
 const backupSilence = 10 * time.Minute
 
 // download writes a backup to w, and describes it in saved.
@@ -146,6 +147,12 @@ func download(ctx context.Context, a *cli.App, c *client.Client, request api.Bac
 		return fmt.Errorf("%s did not answer with a backup: is it printq?", resp.Request.URL.Host)
 	}
 	size, _ := strconv.ParseInt(resp.Header.Get(api.HeaderBackupBytes), 10, 64) // without it, there is no bar
+	if saved.File != "-" {
+		reserve, _ := strconv.ParseInt(resp.Header.Get(api.HeaderBackupReserve), 10, 64)
+		if err := checkRoom(filepath.Dir(saved.File), size, a.Servers(), reserve); err != nil {
+			return err
+		}
+	}
 	bar := a.NewBar(saved.File, size)
 	defer bar.Done()
 	silent := time.AfterFunc(backupSilence, func() { cancel(fmt.Errorf("nothing came for %v", backupSilence)) })

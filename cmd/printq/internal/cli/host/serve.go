@@ -106,7 +106,7 @@ func (f *serveFlags) register(c *cobra.Command) {
 
 	p.Int64Var(&f.MaxDocument, "max-document", 0, "refuse documents larger than `BYTES` (default 4 GiB - 1)")
 	p.Uint64Var(&f.LowDisk, "low-disk", 1<<30, "refuse large documents and floods of jobs when free disk space is below `BYTES`")
-	p.Uint64Var(&f.RetainEntries, "log-retain", 10_000, "keep `N` Raft log entries so that members can catch up; a member that is further behind gets a snapshot")
+	p.Uint64Var(&f.RetainEntries, "log-retain", 0, "keep at most `N` Raft log entries so that members can catch up without a snapshot; by default, as many as fit in 256 MiB")
 	p.DurationVar(&f.EraseWithin, "erase-within", time.Hour, "erase an expired document from all files within `TIME`; a member that is offline for a third of this time may need a snapshot")
 	p.DurationVar(&f.RequestTimeout, "request-timeout", 30*time.Second, "wait at most `TIME` for a request to be committed")
 
