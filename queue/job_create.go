@@ -156,7 +156,7 @@ func (t *transition) closeJob(m *queuepb.CloseJob) error {
 	case j == nil:
 		return refuse("no-job", m.Job)
 	case j.incoming():
-		if why := m.Cause.GetWhy(); m.Refused && why != "" && len(why) <= MaxText && t.version >= DailyVersion {
+		if why := m.Cause.GetWhy(); m.Refused && why != "" && len(why) <= MaxText {
 			j.Warnings = []*queuepb.Warning{{Code: reasonNoDocument, Message: why}} // its options no longer matter
 		}
 		t.to(j, Aborted, reasonNoDocument)

@@ -293,20 +293,6 @@ func TestOpenJobsAreBounded(t *testing.T) {
 	w.drain()
 }
 
-func TestJobWithoutDocumentKeepsTheCause(t *testing.T) {
-	for version, want := range map[uint32]int{OwnerVersion: 0, DailyVersion: 1} {
-		w := setUpAt(t, version, nil)
-		id := w.must(createJob("p"))
-		c := closeJob(id)
-		c.GetCloseJob().Cause = &queuepb.Cause{Why: "wrong format"}
-		w.must(c)
-		w.is(id, Aborted, reasonNoDocument)
-		if got := w.job(id).Warnings; len(got) != want || want == 1 && got[0].Message != "wrong format" {
-			t.Errorf("version %d: the warnings are %v", version, got)
-		}
-	}
-}
-
 func TestOnlyARefusalBecomesAWarning(t *testing.T) {
 	w := setUp(t, nil)
 	for warnings, refused := range []bool{false, true} {

@@ -62,7 +62,7 @@ const (
 	// A job's last usage line has its idempotency key, and a device keeps the result of its last check and its late resets.
 	OwnerVersion = 14
 	// DailyVersion added edition 6 of the rules for documents. It also lets a device have render=always.
-	// A job that is closed without a document keeps the cause as a warning.
+	// A job that is closed because its document was refused keeps the cause as a warning.
 	DailyVersion = 15
 )
 
@@ -228,6 +228,8 @@ var since = map[protoreflect.FullName]uint32{
 	"printq.queue.v1.Drain.stopped_at": OwnerVersion,
 	"printq.queue.v1.Move.ask":         OwnerVersion,
 	"printq.queue.v1.Printed.reported": OwnerVersion,
+
+	"printq.queue.v1.CloseJob.refused": DailyVersion,
 }
 
 // keywords holds the values that each printer setting takes, with the version in which they were added.
