@@ -119,6 +119,7 @@ func (t *transition) withdraw(j *job) {
 		t.reconsider(j.printer)
 	}
 	t.noteUnwanted(j)
+	t.noteChange(j)
 	j.leaveQueue()
 	j.printer.counts[j.State]--
 	j.printer.bytes -= ownBytes(&j.Job)

@@ -107,6 +107,7 @@ func (l *loader) meta(_, value []byte) error {
 	l.authority, l.backup, l.gaps = m.Authority, m.Backup, m.Gaps
 	l.pinned, l.spareUsed, l.signOutsForgotten = m.Pinned, m.SpareUsed, m.SignOutsForgotten
 	l.log = logSettings{m.LogKeep, m.LogLines, m.LogHidesNames}
+	l.allChanged = m.Index
 	l.clockDoubt, l.clockJump = clockDoubt{m.ClockDoubt, m.ClockDoubtBefore}, m.ClockJump
 	l.nextSubscription, l.droppedAttempt = max(m.NextSubscription, 1), m.DroppedAttempt
 	l.nextAccessToken, l.nextMember = max(m.NextAccessToken, 1), max(m.NextMember, 1)

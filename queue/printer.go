@@ -28,6 +28,8 @@ type printer struct {
 	bytes        int64              // of their documents; see ownBytes
 	memory       int64              // bytes that they take in memory
 	considered   bool               // in transition.consider
+
+	statusChanged uint64 // index of the last entry that changed its devices or jobs
 }
 
 func (p *printer) bucket() Bucket { return Printers }

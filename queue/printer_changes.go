@@ -1,0 +1,58 @@
+package queue
+
+// This file finds the printers whose status has changed, so that a board of thousands of printers reads only those. It is derived
+// data. No rule reads it.
+
+// noteChange records which printers may look different after a change of k. A change of a printer's own record is rare and can
+// alter any route, so it counts for all printers.
+func (s *State) noteChange(k kept) {
+	switch k := k.(type) {
+	case *printer:
+		s.allChanged = s.index
+	case *device:
+		k.printer.statusChanged = s.index
+	case *job:
+		s.eachAffected(k, func(p *printer) { p.statusChanged = s.index })
+	}
+}
+
+// eachAffected visits the printer of a job, the printer that prints its jobs, and the printer of the device that had the job last.
+func (s *State) eachAffected(j *job, visit func(*printer)) {
+	if j.printer != nil {
+		visit(j.printer)
+		visit(j.printer.host())
+	}
+	if d := s.devices[j.attempt().GetDevice()]; d != nil {
+		visit(d.printer)
+	}
+}
+
+// ChangedPrinters returns, in no order, the names of the printers whose record, counts, times, devices, route or alarms an entry after
+// index may have changed. If all is set, it returns every printer, and any other has been removed. Index 0 asks for all.
+func (s *State) ChangedPrinters(index uint64) (names []string, all bool) {
+	// While the clock is in doubt, time alone changes what a job waits for.
+	all = index == 0 || index < s.allChanged || index > s.index || s.clockDoubt.by != 0
+	for name, p := range s.printers {
+		if all || s.lastChange(p) > index {
+			names = append(names, name)
+		}
+	}
+	return names, all
+}
+
+// lastChange returns the index of the last change of anything that the status of p depends on. After a redirect, jobs can stay at
+// devices that are not on their printer's route.
+func (s *State) lastChange(p *printer) uint64 {
+	last := max(p.statusChanged, p.home().statusChanged, p.host().statusChanged)
+	for _, d := range p.reservations {
+		last = max(last, d.printer.statusChanged)
+	}
+	depend := func(x *printer) { last = max(last, x.statusChanged) }
+	for _, j := range p.shelved[shelfBound].list {
+		s.eachAffected(j.job, depend)
+	}
+	if doubts := &p.shelved[shelfInDoubt]; len(doubts.list) > 0 {
+		s.eachAffected(doubts.first(), depend)
+	}
+	return last
+}
