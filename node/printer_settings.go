@@ -13,7 +13,7 @@ type settingsCache struct {
 	printers []PrinterStatus
 }
 
-// PrinterSettings is Printers for callers that need only names and settings: the rest may be out of date. The list is shared
+// PrinterSettings is Printers for callers that need only names, settings and where each printer prints: the rest may be out of date. The list is shared
 // and must not be changed. It is copied in the loop only after a change, which takes milliseconds with thousands of printers.
 func (n *Node) PrinterSettings() ([]PrinterStatus, error) {
 	c := &n.settings

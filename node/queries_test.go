@@ -1,6 +1,9 @@
 package node
 
 import (
+	"cmp"
+	"errors"
+	"fmt"
 	"slices"
 	"testing"
 	"testing/synctest"
@@ -88,5 +91,44 @@ func TestListingsSkipHistory(t *testing.T) {
 		check(c.leader())
 		c.restart()
 		check(c.leader())
+	})
+}
+
+func TestPrintersAreReadInSlices(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		c := newCluster(t)
+		c.all()
+		defer c.end()
+		n, commands := c.leader(), make([]*queuepb.Command, 2*printerSlice+1)
+		for i := range commands {
+			commands[i] = setPrinter(fmt.Sprintf("p%03d", i), fmt.Sprint("tray:/p", i))
+		}
+		if _, errs := n.ProposeAll(t.Context(), commands, make([][]byte, len(commands))); errors.Join(errs...) != nil {
+			t.Fatal(errors.Join(errs...))
+		}
+		// Each read in the loop takes a place in muchRead and gives it back. The test hands out the places, and counts them.
+		places := n.muchRead
+		n.muchRead = make(chan struct{})
+		defer func() { n.muchRead = places }()
+		var list []PrinterStatus
+		done := make(chan error)
+		go func() {
+			var err error
+			list, err = n.Printers()
+			done <- err
+		}()
+		for reads := 0; ; reads++ {
+			select {
+			case <-n.muchRead:
+				n.muchRead <- struct{}{}
+				continue
+			case err := <-done:
+				sorted := slices.IsSortedFunc(list, func(a, b PrinterStatus) int { return cmp.Compare(a.Name, b.Name) })
+				if err != nil || len(list) != len(commands) || !sorted || reads < 3 {
+					t.Errorf("%d printers in %d reads, sorted: %v: %v", len(list), reads, sorted, err)
+				}
+			}
+			return
+		}
 	})
 }

@@ -1,9 +1,19 @@
 package node
 
-import "printq/node/consensus"
+import (
+	"printq/node/consensus"
+	"printq/queue"
+)
 
 // Stats returns this member's figures.
 func (n *Node) Stats() Stats {
+	s := n.BriefStats()
+	s.Printers, _ = readMuch(n, func(c *consensus.Core) (queue.PrinterCounts, error) { return c.State().PrinterCounts(), nil })
+	return s
+}
+
+// BriefStats is Stats without Printers. Its time does not depend on the number of printers.
+func (n *Node) BriefStats() Stats {
 	s, err := read(n, func(c *consensus.Core) (Stats, error) { return coreStats(c), nil })
 	if err != nil {
 		return Stats{}
@@ -25,6 +35,6 @@ func coreStats(c *consensus.Core) Stats {
 		Leading: cluster.Leader == cluster.ID, Term: cluster.Term, Applied: cluster.Applied, Commit: cluster.Commit,
 		Inflight: uint64(requests), InflightBytes: uint64(bytes),
 		Pending: uint64(q.Pending), Held: uint64(q.Held), InDoubt: uint64(q.InDoubt), Processing: uint64(q.Processing),
-		Stopped: uint64(q.Stopped), Finished: uint64(q.Finished), KeyReach: q.KeyReach, Printers: c.State().PrinterCounts(),
+		Stopped: uint64(q.Stopped), Finished: uint64(q.Finished), KeyReach: q.KeyReach,
 	}
 }
