@@ -168,6 +168,18 @@ func (q *request) requestedOf(names []string) requested {
 	return r
 }
 
+// whole reports whether the client asks for a group as a whole.
+func (r requested) whole(group string) bool { return r["all"] || r[allButCollections] || r[group] }
+
+func (r requested) anyWithPrefix(prefix string) bool {
+	for name := range r {
+		if strings.HasPrefix(name, prefix) {
+			return true
+		}
+	}
+	return false
+}
+
 // of returns those attributes of an object that were requested.
 func (r requested) of(groups ...attributeGroup) goipp.Attributes {
 	attrs := goipp.Attributes{}

@@ -208,13 +208,17 @@ func (c *capabilities) find(name string) *templateAttribute {
 	return nil
 }
 
-// templateGroup returns the Printer attributes that describe the Job Template.
-func (c *capabilities) templateGroup() []goipp.Attribute {
+// templateGroup returns the Printer attributes that describe the Job Template: at least the requested ones.
+func (c *capabilities) templateGroup(r requested) []goipp.Attribute {
 	var attrs []goipp.Attribute
+	whole := r.whole("job-template")
 	for _, a := range c.template {
-		if !isMediaMember(a.name) {
+		if !isMediaMember(a.name) && (whole || r[a.defaults.Name] || r[a.supported.Name]) {
 			attrs = append(attrs, a.defaults, a.supported)
 		}
 	}
-	return withValues(append(attrs, c.mediaTemplate()...))
+	if whole || r.anyWithPrefix("media-") {
+		attrs = append(attrs, c.mediaTemplate()...)
+	}
+	return withValues(attrs)
 }

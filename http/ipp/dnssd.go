@@ -21,7 +21,7 @@ func DNSSDName(p *node.PrinterStatus) string { return clip.UTF8(p.Name, 63) }
 // port, and have to sign in or not. The keys are those of the Bonjour Printing Specification 1.2.1 and AirPrint.
 func (h *Handler) TXT(p *node.PrinterStatus, host string, secure, signIn bool) []string {
 	var attrs goipp.Attributes
-	for _, g := range h.printerAttributes(base{host: host, secure: secure}, p) {
+	for _, g := range h.printerAttributes(base{host: host, secure: secure}, p, requested{"all": true}) {
 		attrs = append(attrs, g.attrs...)
 	}
 	values := func(name string) []string { return textsIn(attrs, name) }

@@ -115,6 +115,8 @@ type Handler struct {
 	// The supported operations, and the same as operations-supported lists them.
 	operations map[goipp.Op]operation
 	supported  []int
+	// general has the attributes of printerCapabilities and subscriptionCapabilities, whose names are the same for all printers.
+	general []goipp.Attribute
 }
 
 // New returns a Handler, or an error that names the option that is wrong.
@@ -132,6 +134,7 @@ func New(o Options) (*Handler, error) {
 		}
 		h.supported = append(h.supported, int(op))
 	}
+	h.general = append(h.printerCapabilities(capabilitiesOf(&node.PrinterStatus{})), subscriptionCapabilities()...)
 	return h, nil
 }
 

@@ -60,7 +60,7 @@ func (h *Handler) printerGroup(q *request, r requested, p *node.PrinterStatus) g
 			d.Detail = "" // it may say where the device is
 		}
 	}
-	return goipp.Group{Tag: goipp.TagPrinterGroup, Attrs: q.forLibcups(r, p.Name, q.forClient(p.Name, r.of(h.printerAttributes(q.base, p)...)))}
+	return goipp.Group{Tag: goipp.TagPrinterGroup, Attrs: q.forLibcups(r, p.Name, q.forClient(p.Name, r.of(h.printerAttributes(q.base, p, r)...)))}
 }
 
 // forClient says in a printer's attributes whether this client has to sign in, and hides the device from clients that may
@@ -77,16 +77,24 @@ func (q *request) forClient(printer string, attrs []goipp.Attribute) []goipp.Att
 	})
 }
 
-func (h *Handler) printerAttributes(b base, p *node.PrinterStatus) []attributeGroup {
+// printerAttributes returns at least the requested attributes. It skips the long lists that have none of them, because
+// CUPS-Get-Printers asks for a few attributes of thousands of printers.
+func (h *Handler) printerAttributes(b base, p *node.PrinterStatus, r requested) []attributeGroup {
 	c := capabilitiesOf(p)
-	template := fitForPPD(c.templateGroup())
+	var supported, subscriptions, database []goipp.Attribute
+	if r.whole("printer-description") || slices.ContainsFunc(h.general, func(a goipp.Attribute) bool { return r[a.Name] }) {
+		supported, subscriptions = h.printerCapabilities(c), subscriptionCapabilities()
+	}
+	if r["media-col-database"] {
+		database = append(database, c.mediaDatabase())
+	}
 	description := slices.Concat(
-		printerStatus(p), h.printerIdentity(b, p, c), h.printerCapabilities(c), c.formatAttributes(), c.speeds(), subscriptionCapabilities(),
+		printerStatus(p), h.printerIdentity(b, p, c), supported, c.formatAttributes(), c.speeds(), subscriptions,
 		printerAlerts(p), printerSupplies(p.Devices), h.classDriverAttributes())
 	return []attributeGroup{
 		{"printer-description", description},
-		{"job-template", template},
-		{"", fitForPPD(goipp.Attributes{c.mediaDatabase()})}, // not part of "all" (PWG 5100.7)
+		{"job-template", fitForPPD(c.templateGroup(r))},
+		{"", fitForPPD(database)}, // not part of "all" (PWG 5100.7)
 	}
 }
 
