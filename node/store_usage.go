@@ -136,6 +136,7 @@ const sliceBytes = 64 << 10
 func (s *boltStore) usageSlice(g usage.Range, after []byte, records []usage.Record) (_ []usage.Record, last []byte, err error) {
 	var groups [][]byte
 	var slice usage.Group
+	printer := []byte(g.Printer)
 	err = s.db.View(func(tx *bbolt.Tx) error {
 		c := summaryOf(tx).groups.Cursor()
 		step := c.Next
@@ -144,7 +145,11 @@ func (s *boltStore) usageSlice(g usage.Range, after []byte, records []usage.Reco
 		}
 		key, group := seekSlice(c, g, after)
 		for size := 0; key != nil && size < sliceBytes; key, group = step() {
-			groups, last, size = append(groups, group), key, size+len(group)
+			// Searching is much faster than decoding. The first group stays, so that the walk sees how far it has come.
+			if size == 0 || bytes.Contains(group, printer) {
+				groups = append(groups, group)
+			}
+			last, size = key, size+len(group)
 		}
 		if g.Newest {
 			slices.Reverse(groups)

@@ -213,3 +213,22 @@ func TestUsageFollowsTheLogOnAllMembers(t *testing.T) {
 		check("after an hour", 1, second)
 	})
 }
+
+func TestUsageOfOnePrinterSkipsOthers(t *testing.T) {
+	var lines []queue.Line
+	for seq := uint64(1); seq <= 5000; seq++ {
+		r := usage.Record{Seq: seq, Time: timeOfSeq(seq), Printer: "busy", Job: seq}
+		if seq == 700 {
+			r.Printer = "quiet"
+		} else if seq == 4000 {
+			r.At = "quiet"
+		}
+		lines = append(lines, usageLine(r))
+	}
+	got, _ := walked(t, tailOf(t, lines, len(lines)), usage.Range{}, usage.Range{Newest: true, Printer: "quiet"}, len(lines))
+	decoded := len(got)
+	got = slices.DeleteFunc(got, func(r usage.Record) bool { return r.Printer != "quiet" && r.At != "quiet" })
+	if len(got) != 2 || decoded > len(lines)/5 {
+		t.Errorf("decoded %d records, and found %d", decoded, len(got))
+	}
+}

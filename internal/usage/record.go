@@ -67,6 +67,8 @@ type Range struct {
 	From, Before uint64
 	// Newest reverses the order.
 	Newest bool
+	// Printer allows a Source to skip records in which neither Printer nor At begins with this text. Empty: it skips none.
+	Printer string
 }
 
 // Place says whether a record lies before the range (-1), in it (0) or after it (1). The log's time never goes back, so

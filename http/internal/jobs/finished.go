@@ -5,6 +5,7 @@ import (
 	"context"
 	nethttp "net/http"
 	"slices"
+	"strings"
 	"time"
 
 	"printq/http/api"
@@ -31,7 +32,8 @@ func (h *Handler) finished(ctx context.Context, f *filter, low, high uint64, lim
 	var floor time.Time
 	j, seen := new(queue.Job), 0
 	wanted := f.states == nil || slices.ContainsFunc(f.states, queue.JobState.Ended)
-	coverage, err := h.usage.Usage(ctx, usage.Range{Since: f.period.Since.Truncate(time.Microsecond), Newest: true}, func(r *usage.Record) bool {
+	lines := usage.Range{Since: f.period.Since.Truncate(time.Microsecond), Newest: true, Printer: strings.TrimSuffix(f.printer, "*")}
+	coverage, err := h.usage.Usage(ctx, lines, func(r *usage.Record) bool {
 		if seen++; !wanted || r.Time.Before(floor) || seen%recordsPerTurn == 0 && !log.AwaitTurn() {
 			return false
 		}
