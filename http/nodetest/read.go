@@ -142,6 +142,15 @@ func (n *Node) Printers() (list []node.PrinterStatus, err error) {
 	return list, nil
 }
 
+// ChangedPrinters lists the printers that an entry after index may have changed, and reports whether those are all.
+func (n *Node) ChangedPrinters(index uint64) (list []node.PrinterStatus, all bool, err error) {
+	n.mu.Lock()
+	names, all := n.state.ChangedPrinters(index)
+	n.mu.Unlock()
+	list, err = n.Printers()
+	return slices.DeleteFunc(list, func(p node.PrinterStatus) bool { return !all && !slices.Contains(names, p.Name) }), all, err
+}
+
 // WaitingAtSites returns how many jobs wait for each site.
 func (n *Node) WaitingAtSites() (map[string]int, error) {
 	if err := n.failure("WaitingAtSites"); err != nil {
@@ -245,6 +254,9 @@ func (n *Node) Transfer(context.Context, uint64) error { return n.failure("Trans
 
 // Ready returns nil unless it is made to fail.
 func (n *Node) Ready() error { return n.failure("Ready") }
+
+// BriefStats is Stats.
+func (n *Node) BriefStats() node.Stats { return n.Stats() }
 
 // Stats returns the counters that describe the log.
 func (n *Node) Stats() node.Stats {

@@ -27,7 +27,7 @@ const batch = 512
 // A Node is what this package uses of the member's node. Package http describes the methods.
 type Node interface {
 	Lines(from uint64, max int) ([]queue.Line, error)
-	Stats() node.Stats
+	BriefStats() node.Stats
 }
 
 // A Log lets searches take turns, so that however many there are, half of the processors stay free for printing.
@@ -55,7 +55,7 @@ type Reader struct {
 
 // Reader returns a Reader that fails when ctx ends.
 func (l *Log) Reader(ctx context.Context) *Reader {
-	stats := l.node.Stats()
+	stats := l.node.BriefStats()
 	return &Reader{Oldest: max(stats.OldestLine, 1), End: stats.Lines + 1, log: l, ctx: ctx}
 }
 
@@ -93,7 +93,7 @@ func (r *Reader) read(from, to, n uint64) []queue.Line {
 		}
 		lines, err := r.log.node.Lines(from, int(min(n, to-from)))
 		if errors.Is(err, node.ErrTrimmed) {
-			if r.Oldest = r.log.node.Stats().OldestLine; r.Oldest > from {
+			if r.Oldest = r.log.node.BriefStats().OldestLine; r.Oldest > from {
 				continue
 			}
 		}

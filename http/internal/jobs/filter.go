@@ -71,7 +71,7 @@ func (h *Handler) printersAt(site string) (map[string]bool, error) {
 	if site == "" {
 		return nil, nil
 	}
-	printers, err := h.node.Printers()
+	printers, err := h.node.PrinterSettings()
 	names := map[string]bool{}
 	for i := range printers {
 		if slices.Contains(view.SitesOf(&printers[i]), strings.ToLower(site)) {
@@ -86,7 +86,7 @@ func (h *Handler) printersAt(site string) (map[string]bool, error) {
 
 // routedTo returns the aliases and redirected printers whose jobs come out at a printer, which may be a pattern.
 func (h *Handler) routedTo(printer string) (map[string]bool, error) {
-	printers, err := h.node.Printers()
+	printers, err := h.node.PrinterSettings()
 	names := map[string]bool{}
 	for i := range printers {
 		if at := printers[i].Route.At; at != "" && queue.Matches(printer, at) {

@@ -23,7 +23,7 @@ type Node interface {
 	WaitJob(ctx context.Context, id, index uint64) (*node.JobStatus, error)
 	OpenDocument(ctx context.Context, job *queue.Job) (io.ReadSeekCloser, error)
 	Printer(name string) (*node.PrinterStatus, error)
-	Printers() ([]node.PrinterStatus, error)
+	PrinterSettings() ([]node.PrinterStatus, error)
 	Ready() error
 	ProposeAll(ctx context.Context, cmds []*queuepb.Command, payloads [][]byte) ([]node.Answer, []error)
 }

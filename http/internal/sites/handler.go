@@ -12,7 +12,7 @@ import (
 
 // A Node is what this package uses of the guarded node. Package http describes the methods.
 type Node interface {
-	Printers() ([]node.PrinterStatus, error)
+	PrinterSettings() ([]node.PrinterStatus, error)
 }
 
 // A ConnectionsFunc returns the leader's tunnels by site.

@@ -86,7 +86,7 @@ func (h *Handler) tunnels(ctx context.Context) (bySite map[string]sitehub.Connec
 
 // printersBySite returns the names of the printers that have a device at each site.
 func (h *Handler) printersBySite() (map[string][]string, error) {
-	printers, err := h.node.Printers()
+	printers, err := h.node.PrinterSettings()
 	bySite := map[string][]string{}
 	for i := range printers {
 		p := &printers[i]

@@ -5,6 +5,8 @@ import (
 	"cmp"
 	"encoding/json"
 	"errors"
+	"maps"
+	"reflect"
 	"slices"
 	"sync"
 	"time"
@@ -32,7 +34,11 @@ type board struct {
 type snapshot struct {
 	taken    time.Time
 	index    uint64
-	printers map[string]*shown
+	printers map[string]*shownPrinter
+	sites    *queue.Sites
+	// If fresh is not nil, it has all printers that differ from those in the snapshot taken at previous, and none was removed since.
+	fresh    map[string]*shownPrinter
+	previous time.Time
 	jobs     map[uint64]*shown
 	inDoubt  uint64
 	cluster  *shown
@@ -43,6 +49,12 @@ type snapshot struct {
 type shown struct {
 	whole, hidden []byte
 	mayKnow       func(*access.Caller) bool // nil: everybody
+}
+
+// A shownPrinter is a printer in JSON, and the value that it was encoded from.
+type shownPrinter struct {
+	shown
+	value api.WatchedPrinter
 }
 
 // For returns the value as a caller may see it.
@@ -75,32 +87,22 @@ func (b *board) look() (*snapshot, error) {
 	return next, err
 }
 
-// take returns a snapshot. Of the jobs it reads only those that have changed since the last one.
+// take returns a snapshot. Of the printers and jobs, it reads only those that have changed since the last one.
 func (b *board) take(last *snapshot) (*snapshot, error) {
-	v := &snapshot{taken: time.Now(), index: b.node.Applied().Index, inDoubt: b.node.Stats().InDoubt, cluster: last.cluster, asked: last.asked}
-	sites := b.node.Access().Sites()
+	v := &snapshot{taken: time.Now(), index: b.node.Applied().Index, inDoubt: b.node.BriefStats().InDoubt, cluster: last.cluster, asked: last.asked}
+	v.sites = b.node.Access().Sites()
 	if v.taken.Sub(v.asked) >= clusterEvery {
-		v.cluster, v.asked = shownCluster(b.cluster(), len(sites.All())).or(last.cluster), v.taken
+		v.cluster, v.asked = shownCluster(b.cluster(), len(v.sites.All())).or(last.cluster), v.taken
 	}
-	if last.index == v.index {
-		v.printers, v.jobs = last.printers, last.jobs
+	if last.index == v.index && last.sites == v.sites {
+		v.printers, v.jobs, v.fresh, v.previous = last.printers, last.jobs, map[string]*shownPrinter{}, last.taken
 		return v, nil
 	}
-	printers, err := b.node.Printers()
+	printing, err := b.takePrinters(v, last)
 	if err != nil {
 		return nil, err
 	}
-	v.printers, v.jobs = make(map[string]*shown, len(printers)), map[uint64]*shown{}
-	var printing []uint64
-	siteJobs := sync.OnceValue(b.siteJobs)
-	for i := range printers {
-		p := watchedPrinter(&printers[i])
-		if p.WaitsForSite = awaitedSite(printers[i].Devices, sites); p.WaitsForSite != nil {
-			p.WaitsForSite.WaitingJobs = siteJobs().At(p.WaitsForSite.Name)
-		}
-		v.printers[p.Name] = (&shown{whole: encode(p)}).or(last.printers[p.Name])
-		printing = append(printing, p.Jobs...)
-	}
+	v.jobs = map[uint64]*shown{}
 	for _, id := range printing {
 		if job := last.jobs[id]; job != nil {
 			v.jobs[id] = job
@@ -111,6 +113,50 @@ func (b *board) take(last *snapshot) (*snapshot, error) {
 		v.jobs[job.Id] = shownJob(job)
 	}
 	return v, err
+}
+
+// takePrinters sets the printers of v, and returns the jobs at their devices.
+func (b *board) takePrinters(v, last *snapshot) (printing []uint64, err error) {
+	since := last.index
+	if v.sites != last.sites {
+		since = 0
+	}
+	printers, all, err := b.node.ChangedPrinters(since)
+	if err != nil {
+		return nil, err
+	}
+	v.printers = make(map[string]*shownPrinter, len(printers))
+	if !all {
+		v.printers, v.fresh, v.previous = maps.Clone(last.printers), map[string]*shownPrinter{}, last.taken
+	}
+	siteJobs := sync.OnceValue(b.siteJobs)
+	show := func(p api.WatchedPrinter) {
+		if p.WaitsForSite != nil {
+			p.WaitsForSite = new(*p.WaitsForSite)
+			p.WaitsForSite.WaitingJobs = siteJobs().At(p.WaitsForSite.Name)
+		}
+		now := &shownPrinter{shown{whole: encode(p)}, p}
+		if old := last.printers[p.Name]; old != nil && bytes.Equal(old.whole, now.whole) {
+			now = old
+		}
+		v.printers[p.Name] = now
+		if !all {
+			v.fresh[p.Name] = now
+		}
+	}
+	for i := range printers {
+		p := watchedPrinter(&printers[i])
+		p.WaitsForSite = awaitedSite(printers[i].Devices, v.sites)
+		show(p)
+	}
+	for _, p := range v.printers {
+		// A site's number of jobs also changes with its other printers.
+		if site := p.value.WaitsForSite; site != nil && !reflect.DeepEqual(site.WaitingJobs, siteJobs().At(site.Name)) {
+			show(p.value)
+		}
+		printing = append(printing, p.value.Jobs...)
+	}
+	return printing, nil
 }
 
 // cluster also calls this member cut off if it gets no entries from its leader or is quarantined, so that a page goes on at another.

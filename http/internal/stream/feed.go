@@ -38,7 +38,7 @@ func (f *feed) subscribe() (unsubscribe func()) {
 		ctx, stop := context.WithCancel(context.Background())
 		f.stop, f.done = stop, make(chan struct{})
 		f.recent, f.changed, f.err = nil, make(chan struct{}), nil
-		go f.run(ctx, f.node.Stats().Lines+1, f.done)
+		go f.run(ctx, f.node.BriefStats().Lines+1, f.done)
 	}
 	return f.unsubscribe
 }

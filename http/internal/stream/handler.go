@@ -19,10 +19,10 @@ type Node interface {
 	Applied() node.Position
 	ChangedJobs(ids []uint64, index uint64) ([]*queue.Job, error)
 	Cluster() node.ClusterStatus
-	Printers() ([]node.PrinterStatus, error)
+	ChangedPrinters(index uint64) (list []node.PrinterStatus, all bool, err error)
 	Lines(from uint64, max int) ([]queue.Line, error)
 	WaitLines(ctx context.Context, seq uint64) error
-	Stats() node.Stats
+	BriefStats() node.Stats
 }
 
 // A Handler answers requests for streams.

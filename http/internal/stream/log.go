@@ -116,7 +116,7 @@ func parseFormat(q *call.Query, r *nethttp.Request) string {
 // withOldest adds to node.ErrTrimmed where the kept part of the log begins.
 func (h *Handler) withOldest(err error) error {
 	if errors.Is(err, node.ErrTrimmed) {
-		return &call.TrimmedError{Oldest: h.node.Stats().OldestLine}
+		return &call.TrimmedError{Oldest: h.node.BriefStats().OldestLine}
 	}
 	return err
 }

@@ -80,7 +80,7 @@ func (t *tail) otherLine() error {
 func (t *tail) rolledBack(sign string) error {
 	return &call.HistoryError{
 		Why:  sign + ", so its data was rolled back or this is another cluster, and lines that were read before may differ",
-		Next: max(t.handler.node.Stats().OldestLine, 1),
+		Next: max(t.handler.node.BriefStats().OldestLine, 1),
 	}
 }
 

@@ -62,11 +62,11 @@ func (h *Handler) watch(w *call.Response, r *nethttp.Request) error {
 
 // since returns the message for a caller who has seen an earlier snapshot, or nil if it would say nothing.
 func (v *snapshot) since(old *snapshot, c *access.Caller) []byte {
-	parts := [][]byte{
-		list("printers", changed(v.printers, old.printers, c)),
-		list("jobs", changed(v.jobs, old.jobs, c)),
-		list("gone", gone(v.printers, old.printers)),
+	printers, removed := v.fresh, [][]byte(nil)
+	if printers == nil || !v.previous.Equal(old.taken) {
+		printers, removed = v.printers, gone(v.printers, old.printers)
 	}
+	parts := [][]byte{list("printers", changed(printers, old.printers, c)), list("jobs", changed(v.jobs, old.jobs, c)), list("gone", removed)}
 	if v.cluster != old.cluster {
 		parts = append(parts, fmt.Appendf(nil, `,"cluster":%s`, v.cluster.For(c)))
 	}
@@ -88,7 +88,10 @@ func list(name string, items [][]byte) []byte {
 }
 
 // changed returns those items that differ from the old ones, as a caller may see them, in no order.
-func changed[K string | uint64](items, old map[K]*shown, c *access.Caller) (texts [][]byte) {
+func changed[K comparable, V interface {
+	comparable
+	For(*access.Caller) []byte
+}](items, old map[K]V, c *access.Caller) (texts [][]byte) {
 	for key, item := range items {
 		if item != old[key] {
 			texts = append(texts, item.For(c))
@@ -97,7 +100,7 @@ func changed[K string | uint64](items, old map[K]*shown, c *access.Caller) (text
 	return texts
 }
 
-func gone(items, old map[string]*shown) (names [][]byte) {
+func gone(items, old map[string]*shownPrinter) (names [][]byte) {
 	for name := range old {
 		if _, ok := items[name]; !ok {
 			names = append(names, encode(name))
