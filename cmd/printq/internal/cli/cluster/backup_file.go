@@ -29,7 +29,7 @@ func replaceBackup(file string, write func(io.Writer) error) error {
 		return fmt.Errorf("write to the folder of %s: %w", file, errors.Unwrap(err))
 	}
 	defer os.Remove(f.Name())
-	if err = write(f); err == nil {
+	if err = write(&steadyFile{f: f}); err == nil {
 		err = f.Sync()
 	}
 	if err := errors.Join(err, f.Close()); err != nil {
@@ -40,6 +40,20 @@ func replaceBackup(file string, write func(io.Writer) error) error {
 	}
 	_ = durable.SyncDir(filepath.Dir(file)) // not every system can sync a directory
 	return nil
+}
+
+// A steadyFile syncs as it is written. One sync of gigabytes would hold up a member on the same disk for seconds.
+type steadyFile struct {
+	f        *os.File
+	unsynced int
+}
+
+func (s *steadyFile) Write(p []byte) (int, error) {
+	n, err := s.f.Write(p)
+	if s.unsynced += n; err == nil && s.unsynced >= 16<<20 {
+		s.unsynced, err = 0, s.f.Sync()
+	}
+	return n, err
 }
 
 // checkRoom refuses a backup that does not fit in a folder. If server is a data directory on the same disk, the member's reserve must
