@@ -12,6 +12,7 @@ import (
 
 	"go.etcd.io/raft/v3/raftpb"
 
+	"printq/internal/disk/space"
 	"printq/internal/wait"
 	"printq/node/consensus"
 	"printq/queue"
@@ -93,7 +94,7 @@ func Verify(backup io.Reader) (Contents, error) {
 		return Contents{}, err
 	}
 	defer os.RemoveAll(temp)
-	s, err := receiveBackup(filepath.Join(temp, "state.db"), backup)
+	s, err := receiveBackup(filepath.Join(temp, "state.db"), backup, false)
 	if err != nil {
 		return Contents{}, err
 	}
@@ -106,8 +107,17 @@ func Verify(backup io.Reader) (Contents, error) {
 }
 
 // receiveBackup is receiveSnapshot, and also checks that no document is missing: no other member could supply it.
-func receiveBackup(path string, backup io.Reader) (*snapshot, error) {
-	s, err := receiveSnapshot(path, bufio.NewReaderSize(backup, 256<<10), func(int64) error { return nil })
+func receiveBackup(path string, backup io.Reader, keepsDocuments bool) (*snapshot, error) {
+	s, err := receiveSnapshot(path, bufio.NewReaderSize(backup, 256<<10), func(stateBytes, documentBytes int64) error {
+		size, dir := stateBytes, filepath.Dir(path)
+		if keepsDocuments {
+			size += documentBytes
+		}
+		if free, _ := space.Free(dir); free > 0 && size > int64(free) {
+			return fmt.Errorf("the data of the backup takes %s, and %s has only %s free", space.Format(size), dir, space.Format(int64(free)))
+		}
+		return nil
+	})
 	if err != nil {
 		return nil, err
 	}

@@ -55,7 +55,7 @@ func Restore(path string, backup io.Reader, ca *authority.Authority) (_ *Restore
 	}
 	r := queue.Restoration{Member: 1, Key: key.Public().(ed25519.PublicKey), FromBackup: true}
 	return d.succeed(manifest{}, r, func(path string) (*snapshot, error) {
-		s, err := receiveBackup(path, backup)
+		s, err := receiveBackup(path, backup, true)
 		if err == nil {
 			s.authority = ca
 		}

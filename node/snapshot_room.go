@@ -58,11 +58,13 @@ func (n *Node) guardCopy(ctx context.Context, store *boltStore, stop context.Can
 
 var errOutgrown = errors.New("the copy of the state was stopped to let the database file grow: try again")
 
-// checkRoom returns an error if this member's disk cannot take a snapshot of that size beside its present data.
+// checkRoom returns an error if this member's disk cannot take a snapshot of that size beside its present data. The amount that it
+// names includes the reserve, without which the member could catch up, but would not accept jobs or become a voter.
 func (n *Node) checkRoom(bytes int64) error {
 	free, err := space.Free(n.cfg.Dir)
-	if missing := bytes + n.slack() - int64(free); err == nil && missing > 0 {
-		return fmt.Errorf("a snapshot takes %s, so the disk of member %d needs %s more free space", space.Format(bytes), n.cfg.ID, space.Format(missing))
+	if err == nil && bytes+n.slack() > int64(free) {
+		return fmt.Errorf("a snapshot takes %s and new jobs need %s, so the disk of member %d needs %s more free space",
+			space.Format(bytes), space.Format(n.BackupReserve()), n.cfg.ID, space.Format(bytes+n.BackupReserve()-int64(free)))
 	}
 	return nil
 }

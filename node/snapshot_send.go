@@ -2,7 +2,6 @@ package node
 
 import (
 	"bytes"
-	"cmp"
 	"context"
 	"encoding/binary"
 	"errors"
@@ -63,10 +62,10 @@ func (n *Node) serveChecked(ctx context.Context, w io.Writer, check func(*boltSt
 	if err == nil {
 		err = n.sendSnapshot(ctx, w, store, c)
 	}
-	if err != nil {
-		return cmp.Or(context.Cause(ctx), err)
+	if cause := context.Cause(ctx); err != nil && cause != ctx.Err() { // guardCopy has ended it
+		return cause
 	}
-	return nil
+	return err
 }
 
 // contents holds the parts of the queue's state that are needed to send a snapshot.

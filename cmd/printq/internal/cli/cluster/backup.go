@@ -158,7 +158,9 @@ func download(ctx context.Context, a *cli.App, c *client.Client, request api.Bac
 	silent := time.AfterFunc(backupSilence, func() { cancel(fmt.Errorf("nothing came for %v", backupSilence)) })
 	defer silent.Stop()
 	body, sum := &watchedReader{r: bar.Reader(resp.Body), alive: func() { silent.Reset(backupSilence) }}, sha256.New()
-	if saved.Bytes, err = io.Copy(io.MultiWriter(w, sum), body); body.err != nil {
+	if saved.Bytes, err = io.Copy(io.MultiWriter(w, sum), body); body.err != nil && errors.Is(context.Cause(ctx), context.Canceled) {
+		return fmt.Errorf("the backup was interrupted after %d bytes", saved.Bytes)
+	} else if body.err != nil {
 		return fmt.Errorf("the backup broke off after %d bytes: %w; the log of member %s may say why",
 			saved.Bytes, cmp.Or(context.Cause(ctx), err), resp.Header.Get(api.HeaderMember))
 	}
