@@ -42,6 +42,12 @@ func (s *Server) checkEncrypted(r *nethttp.Request) (*nethttp.Request, error) {
 	return r, fmt.Errorf("%w: use https://%s, or ipps:// to print%s", call.ErrPlain, r.Host, exposed)
 }
 
+// isFromAddressBar reports whether a browser asks for a page. A request with a token gets the error instead, which says to revoke it.
+func isFromAddressBar(r *nethttp.Request) bool {
+	asksForPage := r.Method == nethttp.MethodGet && strings.Contains(r.Header.Get("Accept"), "text/html")
+	return asksForPage && r.Host != "" && r.Header.Get("Authorization") == "" && !strings.HasPrefix(r.URL.Path, "/v1/") && !isProbe(r)
+}
+
 // isForPrinting reports whether a request is one that IPP clients need: an operation, a printer's icon or its PPD.
 func (s *Server) isForPrinting(r *nethttp.Request) bool {
 	if isIPP(r) {

@@ -97,6 +97,27 @@ func TestOtherHostsNeedTLS(t *testing.T) {
 	}
 }
 
+func TestBrowserIsSentToTLS(t *testing.T) {
+	s := newServer(t, nodetest.New("p"), func(o *Options) { o.TLS, o.Insecure = new(tls.Config), false })
+	for _, c := range []struct{ method, path, accept, token, location string }{
+		{"GET", "/", "text/html,*/*", "", "https://127.0.0.1:8631/"},
+		{"GET", "/console/?a=b", "text/html", "", "https://127.0.0.1:8631/console/?a=b"},
+		{"GET", "/", "*/*", "", ""},
+		{"GET", "/v1/printers", "text/html, image/gif", "", ""}, // as Java sends by default
+		{"GET", "/", "text/html", "Bearer x", ""},
+		{"POST", "/", "text/html", "", ""},
+	} {
+		r, w := httptest.NewRequest(c.method, c.path, nil), httptest.NewRecorder()
+		r.RemoteAddr, r.Host = "10.0.0.7:5", "127.0.0.1:8631"
+		r.Header.Set("Accept", c.accept)
+		r.Header.Set("Authorization", c.token)
+		s.Handler().ServeHTTP(w, r)
+		if want := map[bool]int{false: 307, true: 426}[c.location == ""]; w.Code != want || w.Header().Get("Location") != c.location {
+			t.Errorf("%+v: %d to %q", c, w.Code, w.Header().Get("Location"))
+		}
+	}
+}
+
 func readResponse(t *testing.T, c net.Conn) {
 	t.Helper()
 	c.SetReadDeadline(time.Now().Add(10 * time.Second))
