@@ -1,6 +1,7 @@
 package http
 
 import (
+	"fmt"
 	"slices"
 	"strings"
 	"testing"
@@ -62,6 +63,15 @@ func TestLabelFields(t *testing.T) {
 	ask(s, "POST", "/v1/printers/p/jobs", "text")
 	if got := decodeAs[api.LabelFields](t, ask(s, "GET", "/v1/jobs/1/pages/2/fields", "")); !slices.Equal(got.Fields, []string{"<two>"}) {
 		t.Error(got)
+	}
+	for i, c := range []struct {
+		label   string
+		degrees int
+	}{{"^A0N,30^FDa", 0}, {"^A0R,30^FDa", 90}, {"^BCR^FD1^FS^ADB^FDa", 270}, {"^FWB^FS^A0,30^FDa", 270}} {
+		ask(s, "POST", "/v1/printers/p/jobs", "^XA"+c.label+"^FS^XZ")
+		if got := decodeAs[api.LabelFields](t, ask(s, "GET", fmt.Sprintf("/v1/jobs/%d/pages/1/fields", i+3), "")); got.Rotation != c.degrees {
+			t.Errorf("%s: %+v", c.label, got)
+		}
 	}
 	for path, want := range map[string]int{"1/pages/3": 404, "2/pages/1": 400} {
 		if a := ask(s, "GET", "/v1/jobs/"+path+"/fields", ""); a.Code != want {

@@ -234,6 +234,8 @@ type Indivisible struct {
 // LabelFields are the texts of a ZPL label, barcodes included, in the order of its source.
 type LabelFields struct {
 	Fields []string `json:"fields"`
+	// Rotation is by how many degrees clockwise the first text is rotated: 0, 90, 180 or 270.
+	Rotation int `json:"rotation,omitempty"`
 }
 
 // An Attempt is one try to print a job on a device.

@@ -119,7 +119,7 @@ func TestMessagesOfFirstView(t *testing.T) {
 	for _, language := range append(translations(t), "en") {
 		part := readCatalog(t, language)
 		for name := range first {
-			sharedWithBoard := name == "words.js" || name == "sheet.js" || name == "sender.js"
+			sharedWithBoard := name == "words.js" || name == "rolls.js" || name == "sheet.js" || name == "sender.js"
 			if strings.HasPrefix(name, "messages") || sharedWithBoard && language != "en" {
 				continue
 			}

@@ -91,7 +91,7 @@ func (b *browser) networks(ctx context.Context, h *hospital) {
 		b.choose("Change: Printing without sign-in")
 		b.tabTo("Go back")
 		b.fill("Addresses or networks", typed)
-		b.reads(strings.Join(append([]string{"Programs on a member’s own machine"}, want...), ", ") + "\n")
+		b.reads(strings.Join(append([]string{"Programs on a server’s own machine"}, want...), ", ") + "\n")
 		p := new(api.Printer)
 		h.must(ctx, http.MethodGet, "/v1/printers/kitchen", nil, p)
 		if !slices.Equal(p.Networks, want) {
@@ -108,7 +108,7 @@ func (b *browser) networks(ctx context.Context, h *hospital) {
 // upkeep does what changes no server.
 func (b *browser) upkeep(ctx context.Context, h *hospital) {
 	b.t.Helper()
-	b.choose("Members")
+	b.choose("Servers")
 	b.reads("Maintenance")
 	b.choose("Change: Leader election")
 	b.choose("Save")
@@ -123,15 +123,15 @@ func (b *browser) upkeep(ctx context.Context, h *hospital) {
 	b.fill("Days", "365")
 	b.reads("Kept for 365 days, at most 10,000,000 lines")
 	b.reads("Job names are omitted")
-	b.choose("Replace: Failed member")
+	b.choose("Replace: Failed server")
 	b.sees("dialog[open]")
 	b.run(chromedp.KeyEvent(kb.ArrowDown + kb.ArrowDown))
 	b.choose("Replace")
 	b.reads("printq serve --join")
 	b.choose("Done")
-	b.reads("It takes the place of member 2")
-	b.choose("Withdraw: Member 4")
-	b.reads("Member 4 may no longer join")
+	b.reads("It takes the place of server 2")
+	b.choose("Withdraw: Server 4")
+	b.reads("Server 4 may no longer join")
 	b.choose("Rotate: Certificates")
 	b.reads("all access tokens must be replaced")
 	b.choose("Go back")
@@ -143,7 +143,7 @@ func (b *browser) upkeep(ctx context.Context, h *hospital) {
 // newServer adds a server with the line that the page shows, and removes it again.
 func (b *browser) newServer(ctx context.Context, h *hospital) {
 	b.t.Helper()
-	b.choose("Add: New member")
+	b.choose("Add: New server")
 	b.reads("printq serve --join")
 	line, err := chromedp.Run(b.ctx, chromedp.Evaluate[string](`document.querySelector("dialog code").textContent`))
 	if err != nil {
@@ -157,17 +157,17 @@ func (b *browser) newServer(ctx context.Context, h *hospital) {
 	b.choose("Done")
 	h.Start(fifth)
 	h.Members = append(h.Members, fifth)
-	b.reads("All four members are online")
+	b.reads("All four servers are online")
 	b.reads("Joining")
 	h.Kill(fifth, h.Members[2]) // two of the three that vote are left
-	b.reads("2 of 4 members online, printing continues")
+	b.reads("2 of 4 servers online, printing continues")
 	h.Start(fifth, h.Members[2])
-	b.reads("All four members are online")
+	b.reads("All four servers are online")
 	fifth.ExitExpected = true
-	b.choose("Remove: Unused member")
+	b.choose("Remove: Unused server")
 	b.sees("dialog[open]")
 	b.run(chromedp.KeyEvent(strings.Repeat(kb.ArrowDown, len(h.Members))))
 	b.choose("Remove")
-	b.reads("Member 5 is leaving")
-	b.reads("All three members are online")
+	b.reads("Server 5 is leaving")
+	b.reads("All three servers are online")
 }

@@ -35,7 +35,7 @@ func TestConsole(t *testing.T) {
 	b.press("Print")
 	b.reads("is printing on")
 	killLeader()
-	b.reads("This page now uses member")
+	b.reads("This page now uses server")
 	b.reads("Is page")
 
 	b.press("Answer")
@@ -90,7 +90,7 @@ func TestConsolePages(t *testing.T) {
 		{"#/printers/print-room", "Settings"},
 		{"#/printers/long", "Settings"},
 		{"#/jobs/14", "is printing on"},
-		{"#/servers", "All three members are online"},
+		{"#/servers", "All three servers are online"},
 		{"#/people", "One access token is in use"},
 		{"#/print", "Drop a file here"},
 		{"#/wall", "need attention"},
@@ -115,13 +115,13 @@ func TestConsoleWithoutMajority(t *testing.T) {
 	b.signIn(h.password)
 	h.Kill(h.Members[1])
 	h.Kill(h.Members[2])
-	b.reads("Nothing prints until another member is back")
+	b.reads("Nothing prints until another server is back")
 	b.open("#/jobs")
 	b.reads("Menu, week 52")
 	b.open("#/servers")
-	b.reads("Two members do not answer")
+	b.reads("Two servers do not answer")
 	h.Start(h.Members[1])
-	b.reads("One member does not answer")
+	b.reads("One server does not answer")
 	b.open("#/")
 	b.reads("The printer is fine")
 }
@@ -191,7 +191,7 @@ func TestConsoleWithSingleMember(t *testing.T) {
 	b.run(chromedp.Navigate("http://" + h.Members[0].Addr))
 	b.signIn(h.password)
 	b.open("#/servers")
-	b.reads("A single member is a supported setup, without failover or replication")
-	b.reads("failover needs three members")
+	b.reads("A single server is a supported setup, without failover or replication")
+	b.reads("failover needs three servers")
 	b.savePicture("single-member")
 }

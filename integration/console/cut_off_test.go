@@ -30,11 +30,11 @@ func TestConsoleCutOff(t *testing.T) {
 	b.signIn(made.Token)
 	b.reads("Add\u00a0a\u00a0printer")
 	b.open("#/servers")
-	b.reads("All three members are online")
+	b.reads("All three servers are online")
 	for _, other := range h.Others(cut) {
 		h.Network.Link(uint64(other.ID), uint64(cut.ID)).Set(link.Fault{Kind: link.Cut})
 	}
-	b.reads("This page now uses member")
-	b.reads("Member 3 is cut off from the others")
-	b.reads("2 of 3 members online, printing continues")
+	b.reads("This page now uses server")
+	b.reads("Server 3 is cut off from the others")
+	b.reads("2 of 3 servers online, printing continues")
 }

@@ -51,8 +51,8 @@ func TestDemoInBrowser(t *testing.T) {
 	b.run(chromedp.Navigate(address))
 	b.reads("behind this page dies at page 9")
 	post("/v1/printers/demo/resume")
-	b.reads("This page now uses member")
-	b.reads("The member that was printing it stopped, and another took over")
+	b.reads("This page now uses server")
+	b.reads("The server that was printing it stopped, and another took over")
 	b.reads("Nothing is missing, and nothing came out twice")
 	b.clean("the demo")
 }

@@ -35,9 +35,10 @@ func TestManyPrinters(t *testing.T) {
 	h.submitAs(ctx, "ward-002-10", "Letter", "Ana", letter(1))
 	b.run(chromedp.Navigate("http://" + h.Members[0].Addr))
 	b.signIn(h.password)
-	b.reads("These also need attention")
+	b.reads("One printer needs attention")
+	b.reads("idle printers do not answer")
 	b.reads("more. Find them")
-	if n, _ := strconv.Atoi(b.measure(`String(document.querySelectorAll("main li").length)`)); n < 200 || n > 270 {
+	if n, _ := strconv.Atoi(b.measure(`String(document.querySelectorAll("main li:not(details:not([open]) li)").length)`)); n < 200 || n > 270 {
 		t.Errorf("the board shows %d printers, want 200 that are ready and a few that are not", n)
 	}
 	b.usableAtAnyWidth("the board of a fleet")

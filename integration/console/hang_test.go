@@ -119,7 +119,7 @@ func TestConsoleHungServer(t *testing.T) {
 	wake := h.hang(ctx, h.Members[0])
 	b.run(chromedp.KeyEvent(h.password + "\r"))
 	b.reads("One job is waiting for you")
-	b.reads("Member 1 does not answer. This page now uses member")
+	b.reads("Server 1 does not answer. This page now uses server")
 	wake()
 	// The page asks its own member for the cookie in the background. That member answers 503 until it reaches a leader.
 	harness.Until(ctx, t, "member 1 has set the cookie", func() bool { return b.whoAmI().Name == "Ana" })
@@ -181,7 +181,7 @@ func TestConsoleGivesUp(t *testing.T) {
 	signingIn.run(chromedp.KeyEvent(h.password + "\r"))
 	releasing.reads("Not known whether it was printed")
 	printing.reads("Not known whether it was sent")
-	signingIn.reads("No member answers, so you are not signed in")
+	signingIn.reads("No server answers, so you are not signed in")
 	if left := evaluate[string](signingIn, `document.querySelector("[name=password]").value`); left != "" {
 		t.Error("the password is still in its field")
 	}

@@ -186,8 +186,8 @@ func (d *desk) update() {
 	}`))
 	b.open("#/")
 	b.open("#/servers")
-	b.reads("1 of 3 members is updated")
-	b.inSequence("v7.1.0, updated", "Older, not updated yet", "Not known", "New features wait for members 2 and 3.")
+	b.reads("1 of 3 servers is updated")
+	b.inSequence("v7.1.0, updated", "Older, not updated yet", "Not known", "New features wait for servers 2 and 3.")
 }
 
 func (d *desk) auditLog() {

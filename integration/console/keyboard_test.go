@@ -42,8 +42,8 @@ func TestConsoleKeyboard(t *testing.T) {
 	b.sees("dialog[open]")
 	b.choose("Adopt the printer")
 	b.reads("Staff room prints again")
-	b.choose("Members")
-	b.choose(fmt.Sprintf("Make member %d the leader", h.Leader(ctx).ID%len(h.Members)+1))
+	b.choose("Servers")
+	b.choose(fmt.Sprintf("Make server %d the leader", h.Leader(ctx).ID%len(h.Members)+1))
 	b.reads("takes over when")
 	b.clean("the keyboard")
 }

@@ -31,7 +31,7 @@ func TestConsoleIdlePrinters(t *testing.T) {
 	h.add(ctx, "till", "Till", "Canteen", socketOf(t, emulator.NewJetDirect(emulator.Options{}), "?pjl=off&poll=off"))
 	b.run(chromedp.Navigate("http://" + h.Members[0].Addr))
 	b.signIn(h.password)
-	for _, text := range []string{"No printer reports a problem", "Ready", "Switched on", "Not checked"} {
+	for _, text := range []string{"No printer reports a problem", "Ready\n2 printers", "Not checked"} {
 		b.reads(text)
 	}
 	b.usableAtAnyWidth("idle")

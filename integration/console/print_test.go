@@ -67,7 +67,7 @@ func TestConsolePrintPage(t *testing.T) {
 	b.drop("first.txt", "Dear patient,")
 	b.lists(".preview", "Choose a printer")
 	b.printAt("Sample")
-	b.reads("That job’s sender or an operator has to answer. " + helpDesk)
+	b.reads("Ask an operator of this printer, or your help desk. " + helpDesk)
 	b.run(chromedp.Click(chromedp.CSS("[role=combobox]")))
 	b.sees("[role=option]")
 	if got := evaluate[string](b, `[...document.querySelectorAll("[role=option] b")].map((name) => name.textContent).sort().join()`); got != "Sample labels,secure" {
@@ -92,7 +92,7 @@ func TestConsolePrintPage(t *testing.T) {
 	waiting := h.submitWith(ctx, ben.Token, "samples", "Urgent sample", "", []byte("^XA^FDother^FS^XZ"))
 	for _, page := range []string{fmt.Sprint("#/jobs/", waiting), "#/release/samples", "#/doubt"} {
 		b.open(page)
-		b.reads("That job’s sender or an operator has to answer. " + helpDesk)
+		b.reads("Ask an operator of this printer, or your help desk. " + helpDesk)
 	}
 	b.reads(fmt.Sprintf("Urgent sample waits for job %d, which is in doubt.", doubtful))
 	b.usableAtAnyWidth("behind-doubt")

@@ -214,7 +214,7 @@ func TestConsoleReleaseSign(t *testing.T) {
 	b.run(chromedp.Evaluate[chromedp.Void](`import("./watch.js").then(({ cluster }) => {
 		cluster.value = { ...cluster.value, members: cluster.value.members.map((m) => (m.id === 2 ? { ...m, http: "print.example.org:8631" } : m)) };
 	})`, chromedp.EvalAwaitPromise))
-	b.reads("This is the address of member 2 alone.")
+	b.reads("This is the address of server 2 alone.")
 }
 
 // wantSign prints the page on paper of a size in inches. It must give one sheet whose code has the address.

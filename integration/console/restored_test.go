@@ -45,7 +45,7 @@ func TestConsoleAfterRestore(t *testing.T) {
 	b.reads("March is released, and waits for Payslips")
 	b.open("#/printers/payslips")
 	b.choose("Adopt the printer")
-	b.reads("Make sure that the old members are off for good")
+	b.reads("Make sure that the old servers are off for good")
 	b.choose("Adopt the printer")
 	harness.Until(ctx, t, "the job is completed", func() bool { return h.job(ctx, id).State == "completed" })
 

@@ -19,22 +19,23 @@ const offers = `
 submit: Printers, Jobs, In doubt, Find a job, Print a file
   #/printers/kitchen: Print a test page, Copy, Copy, Copy
   #/print: Choose a file, Choose a file to print
-operate: Printers, Jobs, In doubt, Usage, Members, Find a job
-  #/: Answer
+operate: Printers, Jobs, In doubt, Usage, Servers, Find a job
+  #/: Answer, Resume Kitchen
   #/jobs/1: Move, Cancel, Let the others go first, Answer
   #/doubt: Yes, it is complete, No, missing or half printed, An earlier page is missing, too, Do not print the rest, Let the others go first
   #/printers/kitchen: Resume, Redirect, Add a reason, Accepting jobs, Fewer settings, Open: Release sign
-admin: Printers, Jobs, In doubt, Usage, Members, People, Find a job
+admin: Printers, Jobs, In doubt, Usage, Servers, People, Find a job
   #/: Answer, Add a printer
   #/jobs/1: Let the others go first, Answer
   #/doubt: Yes, it is complete, No, missing or half printed, An earlier page is missing, too, Let the others go first
   #/printers/kitchen: Change: Name and location, Change: Address, Change: Connection, Change: Secure release, Fewer settings, Change: When a page is in doubt, Change: Job expiration, Open: Release sign, Change: Keep printed documents, Change: Job history, Default printer, Change: Default options, Change: Print options, Change: Durability, Change: Printing without sign-in, Remove this printer, Copy, Copy, Copy
-  #/servers: Make member N the leader, Make member N the leader, Add email recipients, Add a webhook, Add: New member, Replace: Failed member, Remove: Unused member, Add a site: Printers at another site, Change: Leader election, Hold: Cluster version, Change: Audit log retention, Rotate: Certificates
+  #/servers: Make server N the leader, Make server N the leader, Add email recipients, Add a webhook, Add: New server, Replace: Failed server, Remove: Unused server, Add a site: Printers at another site, Change: Leader election, Hold: Cluster version, Change: Audit log retention, Rotate: Certificates
   #/people: New access token, Change: Ana, Revoke: Ana, Change: Ben, Revoke: Ben, Change: Ben, Revoke: Ben, Change: Ben, Revoke: Ben
-audit: Printers, Jobs, Usage, Audit log, Members, Find a job
-operate:kitchen: Printers, Jobs, In doubt, Usage, Members, Find a job
+audit: Printers, Jobs, Usage, Audit log, Servers, Find a job
+operate:kitchen: Printers, Jobs, In doubt, Usage, Servers, Find a job
+  #/: Resume Kitchen
   #/printers/kitchen: Resume, Redirect, Add a reason, Accepting jobs, Fewer settings, Open: Release sign
-admin:kitchen: Printers, Jobs, In doubt, Usage, Members, Find a job
+admin:kitchen: Printers, Jobs, In doubt, Usage, Servers, Find a job
   #/printers/kitchen: Change: Name and location, Change: Address, Change: Connection, Change: Secure release, Fewer settings, Change: When a page is in doubt, Change: Job expiration, Open: Release sign, Change: Keep printed documents, Change: Job history, Default printer, Change: Default options, Change: Print options, Change: Durability, Change: Printing without sign-in, Remove this printer, Copy, Copy, Copy
 `
 
@@ -52,7 +53,7 @@ func TestConsoleRoles(t *testing.T) {
 		made := new(api.AccessToken)
 		h.must(ctx, http.MethodPost, "/v1/tokens", api.NewToken{Name: "Ben", Roles: []string{role}}, made)
 		b.run(chromedp.EmulateViewport(1280, 844), chromedp.Navigate("about:blank"), chromedp.Navigate(home+made.Token))
-		b.reads("Ready")
+		b.reads("Paused")
 		fmt.Fprintf(&got, "\n%s: %s", role, b.offered("header"))
 		for _, page := range [][2]string{ // and what is there last
 			{"#/", "[data-state=doubt]"}, {"#/jobs?person=all", "table"}, {"#/jobs/1", ".side"}, {"#/doubt", "h1"}, {"#/printers/kitchen", ".side"}, {"#/servers", "h1 + p"}, {"#/people", "h1"}, {"#/print", "h1"},
@@ -92,7 +93,7 @@ func (b *browser) offered(part string) string {
 	b.t.Helper()
 	names, err := chromedp.Run(b.ctx, chromedp.Evaluate[string](fmt.Sprintf(`[...document.querySelectorAll("%[1]s :is(nav a, a.btn, main button, [role=switch])")]
 		.filter((e) => e.checkVisibility() && !e.disabled && e.ariaDisabled !== "true")
-		.map((e) => (e.ariaLabel ?? (e.querySelector("b") ?? e).innerText).split("\n")[0].trim().replace(/member \d/, "member N").replace(/^Copy: .*/, "Copy")).join(", ")`, part)))
+		.map((e) => (e.ariaLabel ?? (e.querySelector("b") ?? e).innerText).split("\n")[0].trim().replace(/server \d/, "server N").replace(/^Copy: .*/, "Copy")).join(", ")`, part)))
 	if err != nil {
 		b.t.Fatal(err)
 	}

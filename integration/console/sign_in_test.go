@@ -140,7 +140,7 @@ func TestNoLoginPrompt(t *testing.T) {
 	// A page that has gone on at another server signs out there, too.
 	b.sees(".live i")
 	h.Kill(h.Members[0])
-	b.reads("This page now uses member")
+	b.reads("This page now uses server")
 	b.signOut()
 	b.press("Continue without signing in")
 	b.sees(`a[href="#/sign-in"]`)

@@ -83,7 +83,7 @@ func TestSignOutAtAnotherServer(t *testing.T) {
 	pass := second.pass()
 
 	h.Kill(h.Members[0])
-	b.reads("This page now uses member")
+	b.reads("This page now uses server")
 	b.signOut()
 	b.reads("You are signed out")
 	for _, m := range h.Members[1:] {
@@ -128,7 +128,7 @@ func TestSignOutUnconfirmed(t *testing.T) {
 	wake := h.hang(ctx, h.Members...)
 	b.signOut()
 	b.lacks("Ana", "Discharge letter")
-	b.reads("No member has confirmed your sign-out")
+	b.reads("No server has confirmed your sign-out")
 	b.usableAtAnyWidth("sign-out-unconfirmed")
 	wake()
 	b.reads("You are signed out")
@@ -142,7 +142,7 @@ func TestSignOutUnconfirmed(t *testing.T) {
 		h.Kill(m)
 	}
 	b.signOut()
-	b.reads("No member has confirmed your sign-out")
+	b.reads("No server has confirmed your sign-out")
 	b.run(chromedp.Navigate("about:blank"))
 	h.Start(h.Members...)
 	h.Ready(ctx, h.Members...)
@@ -335,7 +335,7 @@ func TestSignOutReachesOtherOrigin(t *testing.T) {
 	}
 	b.signOut()
 	b.run(chromedp.Navigate("about:blank"))
-	second.reads("No member has confirmed your sign-out")
+	second.reads("No server has confirmed your sign-out")
 	second.lacks("Ana", "Discharge letter")
 	h.Start(h.Members[0], h.Members[2])
 	second.reads("You are signed out")

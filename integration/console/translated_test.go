@@ -141,7 +141,7 @@ func TestConsoleTranslated(t *testing.T) {
 	b.readsGerman("Zu viele falsche Passwörter")
 	b.run(chromedp.SendKeys(chromedp.CSS("input[name=password]"), h.password+"\n"))
 	b.reads("Is label 2 complete?") // the board stays English, in a German frame
-	b.readsGerman("3 von 3 Mitgliedern laufen")
+	b.readsGerman("3 von 3 Servern laufen")
 	b.run(chromedp.KeyEvent("?"))
 	b.readsGerman("Tastenkürzel ausschalten")
 	b.pressGerman("Schließen")
@@ -167,7 +167,7 @@ func TestConsoleTranslated(t *testing.T) {
 	b.readsGerman("Ihre Sitzung endet")
 	b.run(chromedp.Evaluate[chromedp.Void](`import("./session.js").then(({ renew }) => renew())`, chromedp.EvalAwaitPromise))
 	h.Kill(h.Members[0])
-	b.readsGerman("Diese Seite nutzt jetzt Mitglied")
+	b.readsGerman("Diese Seite nutzt jetzt Server")
 	b.pressGerman("Abmelden")
 	b.readsGerman("Sie sind abgemeldet")
 }

@@ -138,7 +138,7 @@ func TestConsoleHalfLoaded(t *testing.T) {
 	b.open("#/print")
 	b.reads("This page did not load")
 	h.Kill(h.Members[0])
-	b.reads("This page now uses member")
+	b.reads("This page now uses server")
 	b.press("Reload")
 	b.reads("Drop a file here")
 }

@@ -107,7 +107,7 @@ func TestConsolePauseSaysWhy(t *testing.T) {
 	b.reads("Accepting jobs\nYes\nIf you switch this off, the jobs that are here still print.")
 	b.lists("section:not(.connect) .rows > li > b", "Accepting jobs", "Name and location", "Address", "Printer language", "Paper size", "Resolution", "Connection", "Secure release")
 	b.press("More settings")
-	b.reads("Printing without sign-in\nPrograms on a member’s own machine\n")
+	b.reads("Printing without sign-in\nPrograms on a server’s own machine\n")
 	b.reads("LASERJET 4")
 	b.press("Pause")
 	b.reads("Paused by ")
@@ -121,7 +121,7 @@ func TestConsolePauseSaysWhy(t *testing.T) {
 	b.reads("Waiting, printer is paused")
 	b.reads("Technician until 14:00")
 	b.open("#/")
-	b.reads(": Technician until 14:00)")
+	b.reads("(Technician until 14:00)")
 	b.usableAtAnyWidth("pause-board")
 }
 

@@ -163,7 +163,7 @@ func (w *wards) rules(context.Context) {
 
 func (w *wards) board(context.Context) {
 	b := w.b
-	b.lists(".bays.wide h2", "Labels, Ward 2")
+	b.lists(".off a", "Labels, Ward 2")
 	b.lists(".low .bar .note", "6 printers")
 	b.reads("more. Find them")
 	b.lists(".call button", "Add a printer")
@@ -229,8 +229,9 @@ func (w *wards) supplies(context.Context) {
 func (w *wards) wrongKind(context.Context) {
 	b := w.b
 	b.open("#/")
-	b.reads("It has never answered. Check its power and its cable. Check its address and its type.")
+	b.reads("Has never answered")
 	b.open("#/printers/ward2-labels")
+	b.reads("It has never answered. Check its power and its cable. Check its address and its type.")
 	b.reads("It is set up as “Office printer (IPP, AirPrint)”. If it is another type, change Connection")
 	b.usable("a printer that has never answered")
 }
@@ -322,7 +323,7 @@ func (w *wards) doubt(ctx context.Context) {
 	nurse := w.token(ctx, "Nora", "submit:ward4-*", "submit:bands")
 	h.must(ctx, http.MethodPost, "/v1/printers/ward4-charts/redirect", api.Redirect{To: "ward4-wristbands", Force: true}, nil)
 	w.signIn(nurse)
-	b.reads("None of your printers reports a problem")
+	b.reads("One of your printers is paused")
 	b.lists(".bays h2")
 	h.payslips.PaperOut()
 	id := h.submitWith(ctx, nurse, "bands", "Wristbands", "", cheques(20).Text())
@@ -336,7 +337,7 @@ func (w *wards) doubt(ctx context.Context) {
 
 	w.signIn(w.token(ctx, "Otto", "operate:ward2-*"))
 	b.sees(".ready [data-state=doubt]")
-	b.lists(".bays h2", "Labels, Ward 2")
+	b.lists(".bays h2, .off a", "Labels, Ward 2")
 	b.reads("and nothing is in doubt")
 	b.lists(".nav .count")
 	b.open("#/printers/ward4-wristbands")
@@ -344,6 +345,6 @@ func (w *wards) doubt(ctx context.Context) {
 	b.reads("Ask its sender, or your administrator.")
 
 	w.signIn(h.password)
-	b.lists(".bays h2", "Wristbands, Ward 4", "Labels, Ward 2")
-	b.lists(".call h1", "Two printers need attention")
+	b.lists(".bays h2, .off a", "Wristbands, Ward 4", "Labels, Ward 2")
+	b.lists(".call h1", "One printer needs attention")
 }

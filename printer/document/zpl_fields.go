@@ -22,7 +22,14 @@ func LabelFields(document io.Reader, unit int) ([]string, error) {
 
 // LabelFieldsEdition is like [LabelFields] for the units of the given edition.
 func LabelFieldsEdition(edition uint32, document io.Reader, unit int) ([]string, error) {
+	fields, _, err := LabelText(edition, document, unit)
+	return fields, err
+}
+
+// LabelText is [LabelFieldsEdition], and also returns by how many degrees clockwise the unit's first text is rotated.
+func LabelText(edition uint32, document io.Reader, unit int) (_ []string, degrees int, _ error) {
 	var (
+		turn    textRotation
 		fields  []string
 		escape  byte   // set by ^FH for one field; 0: none
 		charset string // set by ^CI until the next one
@@ -30,6 +37,7 @@ func LabelFieldsEdition(edition uint32, document io.Reader, unit int) ([]string,
 	z, current := newLabelScanner(), 1
 	z.observe = func(name string, data []byte) {
 		z.note(name, data)
+		turn.note(name, data, current == unit)
 		switch name {
 		case "CI":
 			charset = z.parameters()[0]
@@ -64,10 +72,36 @@ func LabelFieldsEdition(edition uint32, document io.Reader, unit int) ([]string,
 		if err == io.EOF {
 			break
 		} else if err != nil {
-			return nil, err
+			return nil, 0, err
 		}
 	}
-	return fields, nil
+	return fields, turn.first, nil
+}
+
+// A textRotation follows the ZPL commands that rotate text.
+type textRotation struct {
+	usual, field   int // degrees set by ^FW, and those of the current field
+	barcode, found bool
+	first          int
+}
+
+func (r *textRotation) note(name string, data []byte, wanted bool) {
+	given := -1
+	if len(data) > 0 {
+		given = 90 * strings.IndexByte("NRIB", data[0])
+	}
+	switch {
+	case name == "FW" && given >= 0:
+		r.usual, r.field = given, given
+	case strings.HasPrefix(name, "A") && given >= 0:
+		r.field = given
+	case strings.HasPrefix(name, "B") && name != "BY":
+		r.barcode = true
+	case name == "FS":
+		r.field, r.barcode = r.usual, false
+	case (name == "FD" || name == "FV") && wanted && !r.barcode && !r.found:
+		r.first, r.found = r.field, true
+	}
 }
 
 // unescapeField replaces the escape character and the two hexadecimal digits after it by their byte.

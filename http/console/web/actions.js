@@ -213,7 +213,7 @@ export const resume = (p) => attempt("changed", () => change(p, "resume"), { tex
 
 /** What an administrator has to know before a printer goes on that is not the one that the servers remember; undefined: it is. */
 export const strangeness = (p) => ({
-  restored: "The cluster was restored from a backup. Make sure that the old members are off for good. Its held jobs stay held.",
+  restored: "The cluster was restored from a backup. Make sure that the old servers are off for good. Its held jobs stay held.",
   "identity-changed": "A different printer is now at this address. If you adopt it, the waiting jobs print there.",
   "history-lost": "It has printed pages that the cluster has no record of. Compare its jobs with the paper first, and cancel those that are there: they would print again.",
 })[p.only_holds && p.to_adopt ? "restored" : p.reason];

@@ -160,7 +160,7 @@ async function detect({ address, name, site }) {
     (caught) => {
       if (site && [409, 503].includes(caught.status)) return { summary: `${sentence(caught.message)} If you know what the printer is, add it now.` };
       if (site || ![404, 405, 409].includes(caught.status)) throw Object.assign(caught, { message: leftToRight(caught.message) }); // it quotes the address
-      return { summary: "The members cannot look for a printer until all of them are updated." };
+      return { summary: "The servers cannot look for a printer until all of them are updated." };
     },
   );
   if (found.in_use) throw new Problem({ detail: `${found.used_by ? titleOf(found.used_by) : "another printer"} prints there already` });

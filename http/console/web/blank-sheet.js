@@ -19,9 +19,11 @@ const numberOn = (job, unit) => (job.reordered || isCounted(job) ? unit : pageOf
  */
 export function BlankSheet({ job, unit, state, width = 160, style, label, title, image }) {
   const usual = ["label", "batch"].includes(unitOf(job)) ? [100, 70] : [210, 297];
-  const [w, h] = image?.shown ?? usual;
+  const [left, top, wide, high] = image?.shown ?? [0, 0, ...usual];
+  const [w, h] = image?.turn % 180 ? [high, wide] : [wide, high];
+  const place = `translate(${w / 2} ${h / 2}) rotate(${image?.turn ?? 0}) translate(${-left - wide / 2} ${-top - high / 2})`;
   const face = image
-    ? html`<image href=${image.url} width=${image.width} height=${image.height}/>`
+    ? html`<image href=${image.url} width=${image.width} height=${image.height} transform=${place}/>`
     : html`<text x=${w / 2} y=${h / 2} font-size=${h / 4} text-anchor="middle" dominant-baseline="central" fill="currentColor">${unitOf(job) === "document" ? "" : numberOn(job, unit)}</text>`;
   return html`<span class="sheet" data-state=${state} style=${`--shape: ${w / h}; aspect-ratio: var(--shape); ${style ?? ""}`} role=${label && "img"} aria-label=${label} title=${title} aria-hidden=${label ? undefined : "true"}>
     <svg viewBox=${`0 0 ${w} ${h}`}>${face}</svg>

@@ -2,20 +2,22 @@
 
 import { signal } from "@preact/signals";
 import { BlankSheet } from "./blank-sheet.js";
-import { useDoubts, useFailed, useMishaps } from "./fetched.js";
+import { useDoubts, useFailed } from "./fetched.js";
 import { FirstRun } from "./first-run.js";
+import { Call, NoServer } from "./headline.js";
 import { html, memo } from "./html.js";
 import { Icon } from "./icons.js";
 import { addPrinter, later } from "./later.js";
 import { needInWords, needOf, troubleFor } from "./needs.js";
-import { Outages, outagesOf } from "./outages.js";
+import { useMishaps } from "./mishaps.js";
+import { Outages } from "./outages.js";
 import { isRedirected, Redirected } from "./redirect.js";
-import { administers, mayAnswer, owns, stranded } from "./server.js";
+import { administers, mayAnswer, owns } from "./server.js";
 import { idleWord, LowSupplies } from "./supplies.js";
 import { followersOf, isStopped, ownPrinters, paperAt, triage, waitingAt } from "./triage.js";
 import { afterVisit } from "./visit.js";
-import { cluster, inDoubt, isCutOff, jobs, printers, titleOf } from "./watch.js";
-import { accident, byName, compare, count, doubtOf, failureOf, isAway, isWhole, jobName, lower, nameBesidePlace, nextOf, notice, number, outOf, plural, printerName, question, total, trouble, unitOf, warningOf, word } from "./words.js";
+import { cluster, inDoubt, jobs, printers, titleOf, unreachable } from "./watch.js";
+import { accident, byName, compare, count, doubtOf, failureOf, isAway, isWhole, jobName, lower, nameBesidePlace, nextOf, notice, number, outOf, plural, printerName, question, total, trouble, unitOf, warningOf } from "./words.js";
 
 /** So many printers are too many to draw each one. */
 const many = 30;
@@ -33,6 +35,7 @@ export function Board({ wall = false }) {
   const { doubts = [] } = useDoubts(), failedAt = Map.groupBy(useFailed(), (job) => job.printer), mishaps = useMishaps();
   if (!cluster.value) return null; // the stream has not begun
   const all = [...printers.value.values()];
+  if (unreachable.value) return html`<${NoServer}/>`;
   if (!all.length) return html`<${FirstRun}/>`;
   const sorted = triage(doubts), { kindOf, withCauses } = sorted;
   const answerable = doubts.filter(mayAnswer), named = ownPrinters(all);
@@ -55,20 +58,21 @@ export function Board({ wall = false }) {
 
 /** The user's printers, by what they need. */
 function Sections({ list, sorted, failedAt, mishaps, wall, searched }) {
-  const { doubtAt, kindOf, needsOf, stops, urgency } = sorted;
-  const { needed = [], waiting = [], printing = [], ready = [] } = Object.groupBy(list, kindOf);
+  const { doubts, doubtAt, kindOf, needsOf, stops, urgency } = sorted;
+  const { needed = [], waiting = [], printing = [], ready = [], paused = [], off = [] } = Object.groupBy(list, kindOf);
   const room = needed.length < many ? many : Math.min(Math.max(6, needed.filter((p) => doubtAt.has(p.name)).length), many);
   const bays = needed.toSorted((a, b) => urgency(b) - urgency(a)).slice(0, room), inBay = new Set(bays);
-  const idle = wholePlaces(ready, mostLines), idleAs = (title) => (p) => idleWord(p) === title;
+  const idle = wholePlaces(ready, mostLines), idleAs = (title) => (p) => idleWord(p).replace("Switched on", "Ready") === title;
   return html`
     <${Outages} printers=${list} wall=${wall}/>
     ${needed.length > 0 && html`<ul class="bays wide">${bays.map((p) => doubtAt.has(p.name)
-      ? html`<${DoubtBay} key=${p.name} p=${p} job=${doubtAt.get(p.name)}/>`
+      ? html`<${DoubtBay} key=${p.name} p=${p} job=${doubtAt.get(p.name)} doubts=${doubts}/>`
       : stops(p) ? html`<${StoppedBay} key=${p.name} p=${p}/>`
       : failedAt.has(p.name) ? html`<${FailedBay} key=${p.name} p=${p} failed=${failedAt.get(p.name)} wall=${wall}/>`
       : html`<${NeedBay} key=${p.name} p=${p} need=${needsOf(p)[0]}/>`)}</ul>`}
     ${needed.length > bays.length && html`<section class="section"><div class="bar"><h2>These also need attention</h2></div>
       <${Lines} printers=${needed.filter((p) => !inBay.has(p))} most=${2 * many} sorted=${sorted}/></section>`}
+    ${later.value.Paused && html`<${later.value.Paused} printers=${paused} wall=${wall}/>`}
     <${Redirected} printers=${list.filter(isRedirected)} most=${mostLines}/>
     ${mishaps.length > 0 && html`<section class="section"><div class="bar"><h2>Check these jobs</h2></div>
       <ul class="rows">${mishaps.map((job) => html`<${Mishap} key=${job.id} job=${job}/>`)}</ul></section>`}
@@ -78,7 +82,9 @@ function Sections({ list, sorted, failedAt, mishaps, wall, searched }) {
         ? html`<ul class="bays">${printing.map((p) => html`<${PrintingBay} key=${p.name} p=${p} job=${jobAt(p)}/>`)}</ul>`
         : html`<${Lines} printers=${printing}/>`}</section>`}
     ${waiting.length > 0 && html`<section class="section"><div class="bar"><h2>Waiting for their site</h2></div><${Lines} printers=${waiting}/></section>`}
-    ${["Ready", "Switched on", "Not checked yet", "Not checked"].map((title) => html`<${Idle} key=${title} title=${title} all=${ready.filter(idleAs(title))} shown=${idle.filter(idleAs(title))} placed=${ready.length >= many}/>`)}
+    ${off.length > 0 && html`<details class="section off" open=${off.length < 4 || searched}><summary>${count(off.length, "idle printer")} ${off.length === 1 ? "does" : "do"} not answer</summary>
+      <${Lines} printers=${off} sorted=${sorted}/></details>`}
+    ${["Ready", "Not checked yet", "Not checked"].map((title) => html`<${Idle} key=${title} title=${title} all=${ready.filter(idleAs(title))} shown=${idle.filter(idleAs(title))} placed=${ready.length >= many}/>`)}
     <${More} left=${ready.length - idle.length}/>`;
 }
 
@@ -95,29 +101,6 @@ const Idle = ({ title, all, shown, placed }) => shown.length > 0 && html`<sectio
   <div class="bar"><h2>${title}</h2><span class="note">${number(all.length)} ${plural(all.length, "printer")}${all.some((p) => p.pending) ? "" : ", idle"}</span></div>
   <${Lines} printers=${shown} most=${Infinity} placed=${placed}/></section>`;
 
-/** The headline is the answer. It is about the user's own printers; some says that there are others. */
-function Call({ own, some, kindOf, doubts, aborted, children }) {
-  if (isCutOff()) return html`<section class="call" role="status"><h1>This member is <mark>cut off</mark></h1><p>The other members continue printing.</p></section>`;
-  if (stranded.value) return html`<section class="call" role="status"><h1><mark>Nothing prints</mark> until another member is back</h1><p>No job is lost.</p></section>`;
-  const [needed, redirected, printing] = ["needed", "redirected", "printing"].map((kind) => own.filter((p) => kindOf(p) === kind).length);
-  const those = (n) => (some ? `${word(n)} of your printers` : count(n, "printer"));
-  const sites = outagesOf(own).length, who = [sites && count(sites, "site"), needed && (sites ? lower(those(needed)) : those(needed))].filter(Boolean);
-  const looks = doubts === 1 ? "One job is in doubt" : `${count(doubts, "job")} are in doubt`;
-  return html`<section class="call" role="status">
-    <h1>${who.length
-      ? html`<mark>${who.join(" and ")}</mark> ${sites + needed === 1 ? "needs" : "need"} attention`
-      : aborted ? html`<mark>${count(aborted, "job")}</mark> ${aborted === 1 ? "has" : "have"} failed`
-      : own.some((p) => p.waits_for_site) ? "No job waits for a site that is not connected"
-      : own.some((p) => p.checked !== "state") ? `${some ? "None of your printers" : "No printer"} reports a problem`
-      : redirected ? `${those(redirected)} ${redirected === 1 ? "is" : "are"} redirected`
-      : own.length === 1 ? `${some ? "Your" : "The"} printer is fine` : `All ${number(own.length)} ${some ? "of your " : ""}printers are fine`}</h1>
-    <p>${doubts
-      ? `${looks}: only someone who looks at the paper can say what came out.`
-      : `${printing ? `${count(printing, "printer")} ${printing === 1 ? "is" : "are"} printing` : "Nothing is printing"}, and nothing is in doubt.`}</p>
-    <div class="btns">${children}</div>
-  </section>`;
-}
-
 const Bay = ({ state, sheet, tally, p, to, heading = "h2", children }) => html`<li class="bay" data-state=${state}>
   <div class="bed">${sheet}<p class="tally"><b>${number(tally[0])}</b> ${tally[1]}</p></div>
   <${heading}><a href=${to ?? `#/printers/${p.name}`}>${nameBesidePlace(p)}</a><//>
@@ -126,11 +109,12 @@ const Bay = ({ state, sheet, tally, p, to, heading = "h2", children }) => html`<
   ${state !== "printing" && followersOf(p).length > 0 && html`<p class="note">Also prints for ${followersOf(p).slice(0, 3).map(printerName).join("; ")}${followersOf(p).length > 3 && "; and more"}.</p>`}
 </li>`;
 
-function DoubtBay({ p, job }) {
+function DoubtBay({ p, job, doubts }) {
   const { from } = doubtOf(job), answers = mayAnswer(job), waiting = waitingAt(p);
-  return html`<${Bay} state="doubt" p=${p} to=${answers ? `#/doubt/${job.id}` : undefined} tally=${[total(job) - outOf(job), "to go"]}
+  const together = doubts.filter((other) => job.in_doubt.together?.includes(other.id)).length, several = together > 1;
+  return html`<${Bay} state="doubt" p=${p} to=${answers ? `#/doubt/${job.id}` : undefined} tally=${several ? [together, "in doubt"] : [total(job) - outOf(job), "to go"]}
     sheet=${html`<${BlankSheet} job=${job} unit=${from} state="doubt" style="--w:84px;--out:88px"/>`}>
-    <p class="says"><mark>${question(job)}</mark></p><p>${accident(job)}${job.reserved && p.state === "stopped" && waiting > 0 && ` ${count(waiting, "job")} ${waiting === 1 ? "waits" : "wait"} for the answer.`}${!answers && " Ask its sender, or your administrator."}</p><//>`;
+    <p class="says"><mark>${several ? `Which ${unitOf(job) === "label" ? "labels" : "sheets"} came out?` : question(job)}</mark></p><p>${several ? `The printer had ${lower(count(together, "job"))}, and cannot say which came out.` : accident(job)}${job.reserved && p.state === "stopped" && waiting > 0 && ` ${count(waiting, "job")} ${waiting === 1 ? "waits" : "wait"} for the answer.`}${!answers && " Ask an operator of this printer, or your help desk."}</p><//>`;
 }
 
 function StoppedBay({ p }) {
@@ -199,7 +183,7 @@ function Lines({ printers: list, most = mostLines, sorted, placed = list.length 
 /** What is the matter with a printer, in a few words; "": nothing. */
 function wantOf(p, { doubtAt, needsOf }) {
   if (doubtAt.has(p.name)) return "A job is in doubt";
-  if (isStopped(p)) return trouble(p)[0];
+  if (isStopped(p)) return isAway(p) && p.never_answered ? "Has never answered" : trouble(p)[0];
   return needsOf(p).length ? needInWords(p, needsOf(p)[0])[0] : isRedirected(p) ? "Redirected" : "";
 }
 

@@ -43,6 +43,9 @@ const hasExpired = (job) => cluster.value?.version >= 14 && job.ttl && earliest(
 /** @param {{group: Job[], answer: (job: Job, answer: {came_out: number}) => Promise<void>}} props */
 export function AskTogether({ group, answer }) {
   const [there, setThere] = useState({});
+  const [texts, setTexts] = useState({});
+  /** @param {Job} job */
+  const named = (job) => (texts[job.id] ? `${distinctName(job)}: ${texts[job.id][0]}` : distinctName(job));
   const pending = usePending(() =>
     attempt("answered", async () => {
       const sent = [];
@@ -63,7 +66,9 @@ export function AskTogether({ group, answer }) {
   const kind = unitOf(first);
   const missing = group.filter((job) => !there[job.id]);
   const reprints = missing.filter((job) => !hasExpired(job));
-  const again = reprints.length ? t("together.again", { jobs: reprints.map(distinctName).join(", ") }) : t("together.nothing");
+  const again = reprints.length
+    ? t("together.again", { jobs: reprints.map(named).join(reprints.some((job) => texts[job.id]) ? "; " : ", ") })
+    : t("together.nothing");
   const does = `${t("together.count", { n: group.length - missing.length, all: group.length })}. ${again}.`;
   const title = t(reprints.length ? "together.print" : "doubt.finish", { n: reprints.length });
   const twins = new Set(group.map((job) => job.sha256 || job.bytes)).size < group.length; // not everybody may see the hash
@@ -77,10 +82,13 @@ export function AskTogether({ group, answer }) {
       <${EndsHold} jobs=${group}/>
     </div>
     <ol class="evidence together">${group.map(
-      (job) => html`<li key=${job.id}><label class="check">
+      (job) => html`<li key=${job.id}><label><span class="check">
         <input type="checkbox" checked=${Boolean(there[job.id])} disabled=${pending.pressed !== null && pending.left === 0} onChange=${() => tick(job)}/>
-        <span><b>${jobName(job)}</b> (${keyAndTime(job)})<br/>${t(there[job.id] ? "together.ticked" : reprints.includes(job) ? "together.unticked" : "together.expired")} ${job.in_doubt.code === "page-torn" && accident(job)}</span>
-        <span><${Sheet} job=${job} unit=${1} state="printed" width=${large} noted label=${t("doubt.picture", aboutUnit(job, 1))}/></span></label></li>`,
+        <span><b>${jobName(job)}</b> (${keyAndTime(job)})${texts[job.id] && html`<b class="texts">${texts[job.id].slice(0, 3).join(" · ")}</b>`}
+          <span>${t(there[job.id] ? "together.ticked" : reprints.includes(job) ? "together.unticked" : "together.expired")}</span></span></span>
+        <span class="picture">${job.in_doubt.code === "page-torn" && html`<span>${accident(job)}</span>`}
+          <${Sheet} job=${job} unit=${1} state="printed" width=${large} noted label=${t("doubt.picture", aboutUnit(job, 1))}
+            onText=${(/** @type {string[]} */ fields) => setTexts((/** @type {object} */ before) => ({ ...before, [job.id]: fields }))}/></span></label></li>`,
     )}</ol>
     <div class="answers"><${Answers} pending=${pending} answers=${[{ title, does, torn: missing.length > 0 }]}/></div>
   </article>`;

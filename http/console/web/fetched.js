@@ -67,18 +67,3 @@ export function useFailed() {
   const { data } = useFetched([...printers.value.values()].some(held) ? "/v1/jobs?state=held&failed=true&limit=1000" : null, get, 3000);
   return data?.jobs.filter((job) => held(printers.value.get(job.printer))) ?? [];
 }
-
-/** How long the board names a job that has ended, in milliseconds. */
-const lately = 15 * 60 * 1000;
-
-/** Those of the latest jobs that were given up or have warnings. */
-export function useMishaps() {
-  const { data, reload } = useFetched("/v1/jobs?limit=20", get, 3000);
-  const mishap = (job) => job.state === "aborted" || job.warnings && job.state !== "canceled" && !job.failure;
-  const found = data?.jobs.filter((job) => mishap(job) && (!job.ended || Date.now() - new Date(job.ended) < lately)) ?? [];
-  useLayoutEffect(() => { // they also go when nothing else happens
-    const timer = found.length > 0 && setInterval(reload, 60000);
-    return () => clearInterval(timer);
-  }, [found.length > 0]);
-  return found;
-}

@@ -9,7 +9,7 @@ import { administers, homeId, may, mayAnswer, me, onlyPrints, server } from "./s
 import { signOut } from "./session.js";
 import { answersAll } from "./triage.js";
 import { afterVisit } from "./visit.js";
-import { cluster, hasMajority, heard, inDoubt, isCutOff, live } from "./watch.js";
+import { cluster, hasMajority, heard, inDoubt, isCutOff, live, unreachable } from "./watch.js";
 import { clock } from "./words.js";
 
 /** The main links: [name, address, message, who gets it], the last if not everybody does. */
@@ -70,7 +70,7 @@ afterVisit(() => keepPrinter("", ""));
 export function Strip({ always = false }) {
   const known = cluster.value;
   if (!known) return html`<div class="strip" lang=${readerLanguage()} role="status"><div><span>${live.value ? "" : t("frame.connecting")}</span></div></div>`;
-  const all = known.members, works = (m) => live.value ? m.connected : m.id !== known.id && m.connected;
+  const all = known.members, works = (m) => live.value ? m.connected : !unreachable.value && m.id !== known.id && m.connected;
   const working = all.filter(works).length, majority = hasMajority(all, works);
   const moved = live.value && server.value !== location.origin && homeId.value > 0 && !all.find((m) => m.id === homeId.value)?.connected && all.find((m) => server.value.endsWith(m.http));
   const lost = !live.value || !majority || !known.leader || isCutOff(), more = offers("servers") ? "#/servers" : undefined;
@@ -86,6 +86,7 @@ export function Strip({ always = false }) {
 
 function health({ known, all, working, majority, more }) {
   const values = { id: String(known.id), n: working, all: all.length };
+  if (unreachable.value) return html`<span>${t("frame.noServer", { n: all.length })}</span>`;
   if (!live.value) return html`<span>${t(all.length > 1 ? "frame.tryingOthers" : "frame.tryingAgain", values)}</span>`;
   if (isCutOff()) return html`<span>${t("frame.cutOff", values)}</span>`;
   if (!majority) return html`<span>${t("frame.noMajority", values)}</span>`;

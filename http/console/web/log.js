@@ -107,7 +107,7 @@ export function Lines({ lines, stale }) {
   const row = (line) => html`<tr key=${line.seq}><td><time datetime=${line.time}>${clock(line.time, true)}</time></td>
     <td>${sentenceOf(line, { name: names.get(line.job) ?? jobs.value.get(line.job)?.name })}${remarksOf(line) && html` <span class="note">${remarksOf(line)}</span>`}</td>
     <td class="where">${line.job && line.printer && html`<${PrinterLink} name=${line.printer}/>`}</td>
-    <td class="where">${line.via && (line.from || "On a member’s machine")}</td><td class="num">${line.seq}</td></tr>`;
+    <td class="where">${line.via && (line.from || "On a server’s machine")}</td><td class="num">${line.seq}</td></tr>`;
   return html`<table class="tail" aria-busy=${stale || undefined}>
     <thead><tr><th>Time</th><th>Event</th><th class="where">Printer</th><th class="where">Source</th><th class="num">Line</th></tr></thead>
     <tbody>${lines.map(row)}</tbody></table>`;

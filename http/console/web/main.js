@@ -30,7 +30,7 @@ afterVisit(() => {
 /** The pages by the first word of the address: [component, the main link that it belongs to, title]. */
 const pages = {
   "": ["Board", "printers", "Printers"], printers: ["Printer", "printers", "Printer"], jobs: ["Jobs", "jobs", "Jobs"],
-  doubt: ["Doubt", "doubt", "frame.doubt"], servers: ["Servers", "servers", "Members"],
+  doubt: ["Doubt", "doubt", "frame.doubt"], servers: ["Servers", "servers", "Servers"],
   sites: ["Sites", "sites", "Sites"], people: ["People", "people", "People"], print: ["Print", "", "frame.print"],
   usage: ["Usage", "usage", "Usage"], log: ["Log", "log", "Audit log"],
   release: ["Release", "", "title.release"], sign: ["ReleaseSign", "printers", "title.sign"],

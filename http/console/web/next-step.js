@@ -12,7 +12,7 @@ import { printers } from "./watch.js";
  */
 const steps = {
   adoption: "An administrator has to press Adopt the printer, on the printer’s page.",
-  clock: "An administrator has to set the members’ clocks.",
+  clock: "An administrator has to set the servers’ clocks.",
   "possible-duplicate": "Cancel it, or release it if both are wanted.",
 };
 
@@ -32,7 +32,8 @@ function afterFailure({ reason, remedies = [] }) {
 export function nextStepOf(job) {
   const p = printers.value.get(job.printer);
   if (job.ended || job.state === "processing") return "";
-  if (job.reason === "in-doubt") return mayAnswer(job) ? "Look at the paper, and answer." : "Its sender or an operator has to look at the paper.";
+  if (job.reason === "in-doubt")
+    return mayAnswer(job) ? "Look at the paper, and answer." : "Ask an operator of this printer, or your help desk, to look at the paper.";
   if (job.failure) return afterFailure(job);
   if (job.restored) return needsCount(job) ? "Count what came out, and open the job." : "Release it if it has not come out, or else cancel it.";
   if (Object.hasOwn(steps, job.wait_cause)) return steps[job.wait_cause];

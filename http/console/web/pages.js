@@ -4,6 +4,7 @@ import { catalogs, completeCatalog } from "./messages.js";
 import later from "./messages-en-later.js";
 
 export { addPrinter } from "./add-printer.js";
+export { Paused } from "./board-pauses.js";
 export { Question, Said } from "./dialog.js";
 export { Doubt } from "./doubt.js";
 export { findPrinters } from "./find-printer.js";

@@ -100,7 +100,7 @@ function Queue({ jobs: list, following }) {
 
 function Side({ p, settings }) {
   const supplies = settings.status.map((d) => notice({ ...p, paused: false, accepting: true, reason: d.reason })).filter(Boolean);
-  const state = (d) => (p.waits_for_site ? "waiting for its site" : d.reason && !/-(warning|report)$/.test(d.reason) ? lower(trouble({ ...p, ...d })[0]) : d.job ? "printing" : d.unchecked ? "not checked yet" : d.condition?.source === "connect" ? "switched on" : d.condition || d.uri.startsWith("tray:") ? "ready" : "not checked");
+  const state = (d) => (p.reason === "no-server" ? "state not known" : p.waits_for_site ? "waiting for its site" : d.reason && !/-(warning|report)$/.test(d.reason) ? lower(trouble({ ...p, ...d })[0]) : d.job ? "printing" : d.unchecked ? "not checked yet" : d.condition?.source === "connect" ? "switched on" : d.condition || d.uri.startsWith("tray:") ? "ready" : "not checked");
   const now = isSilent(p) ? "Not known" : p.state === "stopped" && !p.paused && p.reason !== "reserved-for-job" ? trouble(p)[0] : supplies[0] ?? (p.low_supplies ? "Supplies are low" : p.checked === "state" ? "OK" : "Not known");
   return html`<aside class="side">
     <h2>Supplies</h2>

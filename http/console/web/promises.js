@@ -2,7 +2,7 @@
 
 /** By the keyword of a promise, or from older servers by the device's class. @type {Record<string, string>} */
 const promises = {
-  exact: "Every page is confirmed, even if a member fails.",
+  exact: "Every page is confirmed, even if a server fails.",
   counted: "Pages are confirmed by its counter, and are in doubt only if that cannot tell.",
   "whole-job": "Whole jobs are confirmed, and one is in doubt only if the printer forgets it. Behind LPrint or CUPS, jobs are usually only sent.",
   confirmed: "Each page is confirmed, but after a failure the last ones are in doubt.",

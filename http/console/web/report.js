@@ -42,7 +42,7 @@ export function useReport(path, load = (from) => call("GET", from, { slow: true 
 function explain({ status, message }) {
   if (status === 403) return "You do not have permission to see this. Choose a printer that you manage, or ask your administrator.";
   if (status === 404 || (status === 400 && /^unknown parameter/.test(message)))
-    return "This member runs an older version, which does not support this. Try again when all members are updated.";
+    return "This server runs an older version, which does not support this. Try again when all servers are updated.";
   return status >= 400 && status < 500 ? sentence(message) : "printq is busy or does not answer.";
 }
 

@@ -112,13 +112,13 @@ async function repeat(request) {
     open ||= request.change && (!problem || problem.outcome === "unknown");
     if (problem && (!open || problem.status < 500 || !request.repeatable)) throw problem;
     const found = goOn(asked);
-    if (!request.repeatable) throw new Problem({ outcome: "unknown", detail: "The member stopped before it could answer." });
+    if (!request.repeatable) throw new Problem({ outcome: "unknown", detail: "The server stopped before it could answer." });
     await Promise.race([found.then(() => sleep(Math.min(tries * 250, 1000))), sleep(left())]);
   }
   throw open ? Object.assign(noAnswer("unknown"), { settled: settle(request) }) : noAnswer("none");
 }
 
-const noAnswer = (outcome) => new Problem({ outcome, code: "no-answer", detail: "No member has answered in time." });
+const noAnswer = (outcome) => new Problem({ outcome, code: "no-answer", detail: "No server has answered in time." });
 
 /** How long the page tries to find out what came of a change that it has given up, in milliseconds. */
 const inquiry = 10 * 60_000;

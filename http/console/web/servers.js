@@ -27,7 +27,7 @@ export function Servers() {
   if (!known) return null;
   const all = known.members, absent = all.filter((m) => !m.connected), working = all.length - absent.length, details = new Map(data?.members.map((m) => [m.id, m])), wrong = notices(all, known); // those about the absent come first
   return html`<div class="head"><div>
-      <h1>${working === all.length ? (all.length === 1 ? "The member is online" : `All ${lower(count(all.length, "member"))} are online`) : html`<mark>${count(all.length - working, "member")}</mark> ${all.length - working === 1 ? "does" : "do"} not ${all.some((m) => m.cut_off) ? "work" : "answer"}`}</h1>
+      <h1>${working === all.length ? (all.length === 1 ? "The server is online" : `All ${lower(count(all.length, "server"))} are online`) : html`<mark>${count(all.length - working, "server")}</mark> ${all.length - working === 1 ? "does" : "do"} not ${all.some((m) => m.cut_off) ? "work" : "answer"}`}</h1>
       <p>${reserve(all, data)}</p></div></div>
     <ul class="members">${all.map((m) => html`<${Member} key=${m.id} m=${m} known=${known} more=${details.get(m.id)} next=${data?.next_version}/>`)}</ul>
     ${wrong.length > 0 && html`<section class="section" id="notices"><div class="bar"><h2>Needs attention</h2></div>
@@ -41,28 +41,28 @@ export function Servers() {
 
 /** What happens if another server stops. */
 function reserve(all, data) {
-  if (isCutOff()) return "The other members continue printing.";
+  if (isCutOff()) return "The other servers continue printing.";
   if (stranded.value) return "Nothing prints until another one is back. No job is lost.";
   if (!data) return "\u00a0";
   const behind = data.members.find((m) => m.behind && m.voter);
-  if (behind && data.tolerates < 1) return `${data.tolerates < 0 ? "Nothing" : "If another one stops, nothing"} prints until member ${behind.id} has caught up.`;
-  if (all.length === 1) return "A single member is a supported setup, without failover or replication. Nothing prints while it is down, and only its disk has the jobs. You can add two more members without downtime.";
+  if (behind && data.tolerates < 1) return `${data.tolerates < 0 ? "Nothing" : "If another one stops, nothing"} prints until server ${behind.id} has caught up.`;
+  if (all.length === 1) return "A single server is a supported setup, without failover or replication. Nothing prints while it is down, and only its disk has the jobs. You can add two more servers without downtime.";
   if (data.tolerates < 1) return "If another one stops, nothing prints until it is back.";
-  return `If ${data.tolerates === 1 ? "one stops" : `${lower(count(data.tolerates, "member"))} stop`}, the others continue automatically.`;
+  return `If ${data.tolerates === 1 ? "one stops" : `${lower(count(data.tolerates, "server"))} stop`}, the others continue automatically.`;
 }
 
 function Member({ m, known, more = {}, next }) {
   const leads = m.id === known.leader, behind = more.lag > 0 ? more.lag : 0;
   const lead = () => {
-    attempt("changed", () => post("/v1/leader/transfer", { to: m.id }, { slow: true }), { text: `Member ${m.id} is the leader.` });
-    say(`Member ${m.id} takes over when the current pages have printed.`); // until the attempt has ended
+    attempt("changed", () => post("/v1/leader/transfer", { to: m.id }, { slow: true }), { text: `Server ${m.id} is the leader.` });
+    say(`Server ${m.id} takes over when the current pages have printed.`); // until the attempt has ended
   };
-  return html`<li class="member" data-is=${leads ? "leads" : "follows"}><h2>Member ${m.id} <span>${doing({ ...m, ...more, leads })}</span></h2>
+  return html`<li class="member" data-is=${leads ? "leads" : "follows"}><h2>Server ${m.id} <span>${doing({ ...m, ...more, leads })}</span></h2>
     <div class="ticks" style=${`--behind:${m.connected ? Math.min(behind, 60) : 60}`} aria-hidden="true"></div>
     <dl class="facts"><div><dt>Address</dt><dd>${m.http.replace(/:8631$/, "")}</dd></div>
       ${more.lag >= 0 && html`<div><dt>Replication lag</dt><dd>${behind ? `${number(behind)} ${behind === 1 ? "entry" : "entries"}` : "None"}</dd></div>`}
       ${(more.software || next) && html`<div><dt>Version</dt><dd>${more.software ?? (more.knows_version ? "Older" : "Not known")}${next && more.knows_version && `, ${more.knows_version >= next ? "updated" : "not updated yet"}`}</dd></div>`}</dl>
-    ${!leads && known.leader > 0 && m.connected && m.voter && administers() && html`<button class="btn" type="button" onClick=${lead}>Make member ${m.id} the leader</button>`}</li>`;
+    ${!leads && known.leader > 0 && m.connected && m.voter && administers() && html`<button class="btn" type="button" onClick=${lead}>Make server ${m.id} the leader</button>`}</li>`;
 }
 
 function doing(m) {
@@ -77,9 +77,9 @@ function doing(m) {
 /** How far an update has come, and what its new features wait for. */
 function Update({ status: { members, next_version: next, version_waits_for: awaited = [], version_held: held } }) {
   const updated = members.filter((m) => m.knows_version >= next).length;
-  const waits = awaited.length ? `New features wait for ${plural(awaited.length, "member")} ${new Intl.ListFormat("en").format(awaited.map(String))}.` : held ? "New features are off until an administrator releases the cluster version." : "New features start in a moment.";
+  const waits = awaited.length ? `New features wait for ${plural(awaited.length, "server")} ${new Intl.ListFormat("en").format(awaited.map(String))}.` : held ? "New features are off until an administrator releases the cluster version." : "New features start in a moment.";
   return html`<section class="section" id="update"><div class="bar"><h2>Update</h2></div>
-    <ul class="rows loose"><li><b>${updated} of ${members.length} members ${updated === 1 ? "is" : "are"} updated</b><span>${waits}</span></li></ul></section>`;
+    <ul class="rows loose"><li><b>${updated} of ${members.length} servers ${updated === 1 ? "is" : "are"} updated</b><span>${waits}</span></li></ul></section>`;
 }
 
 /** A backup is old after so many milliseconds. The alert and the notification take the same two days. */
@@ -91,7 +91,7 @@ function Backup({ begun }) {
   const old = hours < 1 ? "Less than an hour old" : `${hours < 48 ? count(hours, "hour") : count(Math.floor(hours / 24), "day")} old`;
   const well = begun && age < backupOverdue;
   return html`<section class="section" id="backup"><div class="bar"><h2>Backup</h2></div>
-    <ul class="rows loose"><li><b>${well ? old : html`<mark>${begun ? old : "None yet"}</mark>`}</b><span>${begun ? `The newest is from ${clock(begun)}.` : `If ${cluster.value.members.length === 1 ? "this member’s disk is" : "all members are"} lost, so are the printers’ settings and the jobs.`}
+    <ul class="rows loose"><li><b>${well ? old : html`<mark>${begun ? old : "None yet"}</mark>`}</b><span>${begun ? `The newest is from ${clock(begun)}.` : `If ${cluster.value.members.length === 1 ? "this server’s disk is" : "all servers are"} lost, so are the printers’ settings and the jobs.`}
       ${!well && html`<span class="note">An administrator can make one with <code>printq backup</code>, ideally every night.</span>`}</span></li></ul></section>`;
 }
 

@@ -32,7 +32,7 @@ export const settingWords = {
   },
   durability: {
     title: "Durability",
-    values: { majority: "Stored on a majority of members", zones: "Stored on a majority, and in every zone", all: "Stored on all members" },
+    values: { majority: "Stored on a majority of servers", zones: "Stored on a majority, and in every zone", all: "Stored on all servers" },
   },
   ttl: { title: "Job expiration", values: { "0s": "Never", "1h0m0s": "After one hour", "24h0m0s": "After one day" } },
   hold_for_release: {

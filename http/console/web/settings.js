@@ -70,7 +70,7 @@ export function Settings({ p, settings }) {
       <${Row} title="Print options" value=${choicesOf(settings.choices)} change=${admin && (() => changeOffers(settings.offers, (offers) => save({ offers })))}/>
       ${settings.devices.length > 1 && pick("pool")}
       ${pick("durability")}
-      <${Row} title="Printing without sign-in" value=${["Programs on a member’s own machine", ...settings.networks ?? []].join(", ")} note=${networksNote(settings)} change=${admin && (() => changeNetworks(settings, path))}/>
+      <${Row} title="Printing without sign-in" value=${["Programs on a server’s own machine", ...settings.networks ?? []].join(", ")} note=${networksNote(settings)} change=${admin && (() => changeNetworks(settings, path))}/>
     </ul>`}
     ${admin && html`<p class="asked"><button class="word" type="button" onClick=${() => removePrinter(p, settings)}>Remove this printer</button></p>`}</section>`;
 }
@@ -146,7 +146,7 @@ const promote = (p, base) => confirmed({
   yes: "Save", done: "changed", after: `${p.name} is the primary name now.`,
   work: () => post(`${pathOf(p)}/promote`).catch((caught) => {
     const unknown = [404, 405].includes(caught.status) && !caught.code;
-    throw unknown ? new Problem({ outcome: "none", detail: "this member cannot do that until it is updated" }) : caught;
+    throw unknown ? new Problem({ outcome: "none", detail: "this server cannot do that until it is updated" }) : caught;
   }),
 });
 

@@ -30,13 +30,14 @@ export function pathOf(job, unit, width) {
 }
 
 /**
- * Reads the texts of a ZPL label for screen readers. Only the owner gets them: anybody else's request adds a line to the audit log.
+ * Reads the texts of a ZPL label, and their rotation. A request by anybody but the owner adds a line to the audit log, so it is made
+ * only where a question needs it: to tell several labels apart, or to turn a long one.
  * @param {Job} job
  * @param {string} path The path of the label's picture.
- * @returns {Promise<string[]>}
+ * @param {boolean} long
+ * @returns {Promise<{fields?: string[], rotation?: number}>}
  */
-export async function readFields(job, path) {
-  if (!owns(job)) return [];
-  const answer = await get(path.replace(/\?width=\d+&?/, "/fields?")).catch(() => null);
-  return answer?.fields ?? [];
+export async function readFields(job, path, long) {
+  if (!owns(job) && !long && !job.in_doubt?.together) return {};
+  return await get(path.replace(/\?width=\d+&?/, "/fields?")).catch(() => ({}));
 }

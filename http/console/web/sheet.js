@@ -3,7 +3,7 @@
 import { useEffect, useState } from "preact/hooks";
 import { BlankSheet } from "./blank-sheet.js";
 import { html } from "./html.js";
-import { inkedSize } from "./ink.js";
+import { inkedPart, isLong } from "./ink.js";
 import { t } from "./messages.js";
 import { paperOf } from "./paper.js";
 import { call } from "./server.js";
@@ -28,7 +28,7 @@ export const large = 1240;
 /** Whether a job prints labels or receipts, which often differ only in small print. */
 export const isOnRoll = (job) => ["label", "batch", "receipt"].includes(unitOf(job)) || paperOf(job) !== "sheets";
 
-/** Reads a picture of a page: {url, width, height, shown, approximate, fields}, or null if there is none. shown is the size of the part to show. */
+/** Reads a picture of a page: {url, width, height, shown, turn, approximate, fields}, or null if there is none. shown is the part to show, and turn by how many degrees clockwise. */
 async function readPicture(job, path) {
   const visit = thisVisit(), read = async (answer) => ({ blob: await answer.blob(), approximate: answer.headers.get("Printq-Approximate") });
   const { blob, approximate } = await call("GET", path, { slow: true, repeatable: false, read }).catch((problem) => {
@@ -38,9 +38,11 @@ async function readPicture(job, path) {
   });
   if (!blob) return null;
   const image = await createImageBitmap(blob), { width, height } = image;
-  const fields = approximate === "drawing" && width > 160 ? await readFields(job, path) : [];
+  const legible = !path.includes("width=160"), long = legible && isLong(image) && isOnRoll(job) && unitOf(job) !== "receipt" && paperOf(job) !== "receipts" && approximate !== "text";
+  const { fields = [], rotation = 0 } = approximate === "drawing" && legible ? await readFields(job, path, long) : {};
+  const turn = long ? -(fields.length ? rotation : 90) : 0; // the direction of a bitmap's text is not known
   visit.throwIfAborted();
-  return { url: URL.createObjectURL(blob), width, height, shown: isOnRoll(job) ? inkedSize(image) : [width, height], approximate, fields };
+  return { url: URL.createObjectURL(blob), width, height, shown: isOnRoll(job) ? inkedPart(image) : [0, 0, width, height], turn, approximate, fields };
 }
 
 /**
@@ -61,9 +63,9 @@ function picture(job, path, wanted) {
 
 /**
  * One page. unit counts over all copies. state is printed, printing, doubt, waiting or none. With label, screen readers
- * hear of it. With noted, a line above it says if the picture is approximate or missing.
+ * hear of it. With noted, a line above it says if the picture is approximate or missing. onText gets the texts of a ZPL label.
  */
-export function Sheet({ job, unit, state, width = 160, style, label, noted }) {
+export function Sheet({ job, unit, state, width = 160, style, label, noted, onText }) {
   const see = maySee(job, unit) && state !== "none", path = pathOf(job, unit, width), [image, setImage] = useState(kept.get(path));
   useEffect(() => {
     let ended = false;
@@ -76,6 +78,7 @@ export function Sheet({ job, unit, state, width = 160, style, label, noted }) {
     if (see && !kept.has(path)) load();
     return () => { ended = true; };
   }, [path, see]);
+  useEffect(() => { if (image?.fields.length) onText?.(image.fields); }, [image]);
   const kind = image === null ? "none" : image?.approximate, title = kind ? t("unit.picture", { kind }) : undefined;
   const loading = see && image === undefined && width > 160, note = loading ? t("unit.loading") : noted && title;
   const spoken = label && [label, ...(image?.fields ?? [])].join(", ");

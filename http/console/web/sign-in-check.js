@@ -38,7 +38,7 @@ export function SignInCheck({ byGroup }) {
       <button class="btn" aria-disabled=${busy || undefined}>${busy ? "Checking" : "Check"}</button></form>
     <p role="status">${check && verdict(check)}</p>
     ${check && html`<${Result} check=${check}/>`}
-    <p class="note after">This asks the member that you use now. The command <code>printq sign-in check</code> asks all of them.</p>
+    <p class="note after">This asks the server that you use now. The command <code>printq sign-in check</code> asks all of them.</p>
   </section>`;
 }
 

@@ -27,7 +27,7 @@ const named = 20;
 /** @param {{known?: string[]}} props */
 const Address = ({ known }) => html`<label class="field"><span>Public address (optional)</span>
   <input name="addresses" defaultValue=${known?.join(" ")} spellcheck="false" autocapitalize="off" placeholder="print.example.org:443"/>
-  <small>Where the site reaches the members: a host and port, or a URL. Without it, the site uses the members’ own addresses.</small></label>`;
+  <small>Where the site reaches the servers: a host and port, or a URL. Without it, the site uses the servers’ own addresses.</small></label>`;
 
 /**
  * Asks for a code, and shows the command that uses it. Returns whether one was made.
@@ -60,7 +60,7 @@ async function makeCode(path, { fields, known, ...asked }) {
 export async function addSite() {
   const added = await makeCode("/v1/sites", {
     title: "Add a site",
-    text: "An agent at the site connects its printers to the members. Nothing prints there while the internet connection is down.",
+    text: "An agent at the site connects its printers to the servers. Nothing prints there while the internet connection is down.",
     fields: html`<label class="field"><span>Name</span><input name="name" required spellcheck="false" autocapitalize="off" placeholder="shop-17"/>
       <small>Lower-case letters, digits and hyphens.</small></label>`,
     yes: "Add",

@@ -8,7 +8,7 @@ import { cluster } from "./watch.js";
 import { compare } from "./words.js";
 
 /** No site can have this name. With an empty one, the picker would fall back on it after a typing error. */
-const none = { name: "-", info: "No site", location: "The members reach it directly" };
+const none = { name: "-", info: "No site", location: "The servers reach it directly" };
 
 const words = { choose: "Choose a site", undecided: "Choose a site from the list.", none: "No site found" };
 

@@ -46,7 +46,7 @@ export function Sites({ id = "" }) {
   const unread = problem && html`<${Unread} problem=${problem} what=${data ? "This list may be out of date." : undefined}/>`;
   if (!data) return unread;
   return html`<div class="head">
-      <div><h1>${headlineOf(data.sites)}</h1><p>A site is a shop or a branch where an agent connects the printers to the members.</p></div>
+      <div><h1>${headlineOf(data.sites)}</h1><p>A site is a shop or a branch where an agent connects the printers to the servers.</p></div>
       <div class="btns"><button class="btn" type="button" onClick=${addSite}>Add a site</button></div>
     </div>
     ${unread}${data.sites.length > 0 && html`<${List} sites=${data.sites} sought=${id}/>`}`;

@@ -73,7 +73,7 @@ export function storyOf(job, allLines) {
       printed(line);
       close();
       leader = line.term;
-      add(line, { what: "The member that was printing it stopped, and another took over", is: "server", note: tookOver(job, line, out) });
+      add(line, { what: "The server that was printing it stopped, and another took over", is: "server", note: tookOver(job, line, out) });
     } else if (line.type === "resolve") {
       close();
       const seen = Math.min(line.came_out ?? 0, outIn(line)), pages = seen > out ? [out + 1, seen] : undefined;

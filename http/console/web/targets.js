@@ -79,7 +79,7 @@ const targetOf = (form) => ({ name: textOf(form, "name"), url: textOf(form, "url
 function addMail() {
   return confirmed({
     title: "Add email recipients",
-    text: "They are notified once of a job in doubt, a stopped printer, a lost member and an old backup, and again when it is over.",
+    text: "They are notified once of a job in doubt, a stopped printer, a lost server and an old backup, and again when it is over.",
     fields: html`<${Name}/>
       <${Field} label="To" name="to" example="helpdesk@example.org" hint="Comma-separated addresses."/>
       <${Field} label="From" name="from" example="printq@example.org" hint="An address that the mail server accepts."/>

@@ -15,7 +15,7 @@ import { count } from "./words.js";
 const tasks = {
   submit: ["Print on all printers", "Print on"],
   operate: ["Manage all jobs", "Manage the jobs of"],
-  admin: ["Change printers, members and people", "Change the settings of"],
+  admin: ["Change printers, servers and people", "Change the settings of"],
   audit: ["Read the audit log", "Read the audit log of"],
 };
 

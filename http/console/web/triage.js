@@ -5,6 +5,7 @@ import { needOf } from "./needs.js";
 import { isRedirected } from "./redirect.js";
 import { mayAnswer, me } from "./server.js";
 import { printers } from "./watch.js";
+import { isAway } from "./words.js";
 
 /** @typedef {Record<string, any>} Printer As the stream shows it. */
 /** @typedef {{printer: string, prints_at?: string, reserved?: number}} Job */
@@ -62,10 +63,12 @@ export function triage(doubts) {
   const stops = (p) => isStopped(p) && !causeOf(p) && !p.waits_for_site;
   /** @param {Printer} p */
   const kindOf = (p) => {
-    if (doubtAt.has(p.name) || stops(p) || needsOf(p).length > 0) return "needed";
+    if (doubtAt.has(p.name) || needsOf(p).length > 0) return "needed";
+    if (stops(p)) return isAway(p) && waitingAt(p) === 0 ? "off" : "needed";
     if (isRedirected(/** @type {any} */ (p))) return "redirected";
     if (causeOf(p)) return "follows";
     if (p.waits_for_site) return "waiting";
+    if ((p.paused || p.paused_by) && !p.processing) return "paused";
     return p.processing > 0 || p.state === "processing" ? "printing" : "ready";
   };
   /** Adds the printers at which the trouble of these is shown. @param {Printer[]} list @returns {Printer[]} */
@@ -79,7 +82,7 @@ export function triage(doubts) {
     const doubt = doubtAt.get(p.name);
     return doubt ? 2 + Number(mayAnswer(doubt)) : Number(Boolean(p.needs_person) || waitingAt(p) > 0);
   };
-  return { doubtAt, needsOf, stops, kindOf, withCauses, urgency };
+  return { doubts, doubtAt, needsOf, stops, kindOf, withCauses, urgency };
 }
 
 const byHost = computed(() => Map.groupBy(printers.value.values(), (/** @type {Printer} */ p) => p.prints_at));

@@ -101,7 +101,7 @@ function summary({ scope, total }, printer) {
  * @param {{reason: string, since?: string, until?: string}} gap
  */
 function gapOf({ reason, since, until }) {
-  if (!until) return "Counting begins when all members are upgraded.";
+  if (!until) return "Counting begins when all servers are upgraded.";
   if (reason === "restore")
     return `The cluster was restored from a backup, which lacks the time ${since ? `from ${clock(since)} to` : "before"} ${clock(until)}.`;
   return reason === "upgrade" ? `Nothing was counted before ${clock(until)}.` : `The audit log no longer has the time before ${clock(until)}.`;

@@ -16,6 +16,8 @@ export const cluster = signal(null);
 export const inDoubt = signal(0);
 /** Whether the page is up to date, and when it last was. */
 export const live = signal(false);
+/** Whether no server has answered for some seconds. */
+export const unreachable = signal(false);
 export const heard = signal(new Date());
 
 afterVisit(() => {
@@ -106,6 +108,15 @@ const streams = 4, pause = 2000;
 const counted = (work) => navigator.locks?.request("stream", { mode: "shared" }, work) ?? work();
 const areMany = async () => (await navigator.locks?.query())?.held.length > streams;
 
+/** The timer that runs while the page looks for a server. A failover takes less time. */
+let givingUp;
+
+/** What the printers last reported says nothing about them now. */
+function giveUp() {
+  unreachable.value = true;
+  printers.value = new Map([...printers.value].map(([name, p]) => [name, { ...p, state: "stopped", reason: "no-server", jobs: [], paused: false, paused_by: "" }]));
+}
+
 /** The page leaves a server that is cut off, but only once: it may reach no other. */
 let wasCutOff = false;
 
@@ -121,6 +132,9 @@ async function follow(stop) {
       clearTimeout(timer);
       timer = setTimeout(() => dead.abort(), silence);
       live.value = true;
+      clearTimeout(givingUp);
+      givingUp = undefined;
+      if (message) unreachable.value = false;
       heard.value = new Date();
       if (!message) continue;
       apply(message, first);
@@ -149,7 +163,9 @@ export async function watch() {
     release();
     if (again !== undefined && !stop.signal.aborted) continue;
     live.value = false;
-    if (!stop.signal.aborted && me.value?.roles.length) await goOn(asked);
+    if (stop.signal.aborted || !me.value?.roles.length) continue;
+    givingUp ??= setTimeout(giveUp, cluster.value?.members.length > 1 ? 6000 : 2000);
+    await goOn(asked);
   }
 }
 

@@ -2,6 +2,7 @@
 // What the translated pages show comes from the catalogs (messages.js). What is spelled out here is only for English pages.
 
 import { inEnglish, numerals, pageLanguage, t } from "./messages.js";
+import { rollName, rollsOf } from "./rolls.js";
 import { withPause } from "./text.js";
 
 /** "Three", "13": numbers up to twelve are words at the beginning of a sentence. */
@@ -147,11 +148,14 @@ export const siteRemedy = (state) => ({
 export const lacksDevice = (p) => p?.needs_person?.some((need) => need.cause === "no-device");
 
 function causeOf(p) {
+  if (p.reason === "no-server") return ["noServer", "Nothing prints until it is back. No job is lost."];
+  if (rollsOf(p).length) return ["otherRoll", resumesWhen(`load ${rollsOf(p)[0]}`)];
   if (lacksDevice(p)) return ["noDevice", "Move its jobs to another printer, or tell your administrator."];
   if (p.reason === "waiting-for-site") return ["site", siteRemedy(p.waits_for_site?.state)];
   const known = Object.entries(troubles).find(([reason]) => p.reason?.startsWith(reason))?.[1];
   if (known?.[0] === "paper" && labels(p)) return ["labels", resumesWhen("load a new roll")];
   if (known === away && p.since && !p.never_answered) return ["awaySince", away[1]];
+  if (known?.[0] === "otherPaper" && p.detail) return [known[0], `${sentence(p.detail)} ${known[1]}`];
   return known ?? ["other", p.detail ? upper(p.detail) : "Look at its display."];
 }
 
@@ -160,8 +164,8 @@ function causeOf(p) {
  * @returns {[string, string]}
  */
 export function trouble(p) {
-  const [kind, remedy] = causeOf(p);
-  return [t("trouble", { kind, id: String(p.waits_for), time: p.since && clock(p.since) }), remedy];
+  const [kind, remedy] = causeOf(p), [needed, loaded] = rollsOf(p).map(rollName);
+  return [t("trouble", { kind, needed, loaded, id: String(p.waits_for), time: p.since && clock(p.since) }), remedy];
 }
 
 export const isAway = (p) => p.state === "stopped" && /^(timed-out|connecting-to-device|shutdown)/.test(p.reason ?? "");

@@ -50,11 +50,11 @@ func (h *Handler) labelFields(w *call.Response, r *nethttp.Request) error {
 		case p.number > int(job.Units):
 			return failure.NoPage
 		}
-		fields, err := document.LabelFieldsEdition(job.Edition, p.doc, documentPage(job, p.number))
+		fields, rotation, err := document.LabelText(job.Edition, p.doc, documentPage(job, p.number))
 		if err != nil {
 			return err
 		}
-		return w.JSON(nethttp.StatusOK, api.LabelFields{Fields: append([]string{}, fields...)})
+		return w.JSON(nethttp.StatusOK, api.LabelFields{Fields: append([]string{}, fields...), Rotation: rotation})
 	})
 }
 
