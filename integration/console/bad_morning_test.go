@@ -129,7 +129,7 @@ func TestConsoleOnABadMorning(t *testing.T) {
 	b.press("Resume")
 	b.reads("Pharmacy labels is no longer paused")
 	h.Kill(h.Members[0])
-	b.reads("Nothing prints: the print server is not responding")
+	b.reads("Nothing prints without a server, but no job is lost")
 	b.readable("morning-board-no-server")
 	b.open("#/printers/paused")
 	b.reads("The print server is not responding, and")
@@ -158,6 +158,18 @@ func TestConsoleFramesEachWristband(t *testing.T) {
 	}
 	if shape := evaluate[float64](b, `+document.querySelector(".together .sheet").style.getPropertyValue("--shape")`); shape < 4 || shape > 7 {
 		t.Errorf("a band without its blank ends is about 5 times as wide as high, got %.1f", shape)
+	}
+	const place = `JSON.stringify(document.querySelector(".answer").getBoundingClientRect())`
+	b.run(chromedp.Evaluate[chromedp.Void](`scrollTo(0, 1e6)`))
+	before := evaluate[string](b, place)
+	if pressed := evaluate[string](b, `(async () => {
+		const press = () => (document.querySelector(".answer").click(), new Promise((drawn) => setTimeout(drawn)));
+		await press();
+		const box = `+place+`;
+		await press();
+		return box;
+	})()`); pressed != before {
+		t.Errorf("a press moves the button from %s to %s, so that a second press can tick a label", before, pressed)
 	}
 	// Tall pictures are the hard case.
 	for _, style := range []string{"", "--shape: .3; aspect-ratio: .3"} {
@@ -202,7 +214,7 @@ func TestConsoleStaysCalm(t *testing.T) {
 		harness.Until(ctx, t, "the job has printed with a warning", func() bool { j := h.job(ctx, id+1); return j.State == "completed" && len(j.Warnings) > 0 })
 	}
 	b.reads("Four idle printers do not answer")
-	b.reads("No printer needs attention")
+	b.reads("One job may not have printed correctly")
 	b.reads("Two-sided")
 	if text := b.text(); strings.Contains(text, "In color") || strings.Contains(text, "Labels 1") {
 		t.Errorf("the board says:\n%s", text)

@@ -47,7 +47,7 @@ export function Board({ wall = false }) {
   const { true: first = [], false: rest = [] } = Object.groupBy(byName(withCauses(found)), (p) => own.has(p));
   const ownMishaps = mishaps.filter(isOwn);
   return html`
-    <${Call} own=${[...own]} some=${some} kindOf=${kindOf} doubts=${some ? doubts.filter(isOwn).length : inDoubt.value} aborted=${ownMishaps.filter((job) => job.state === "aborted").length}>
+    <${Call} own=${[...own]} some=${some} kindOf=${kindOf} doubts=${some ? doubts.filter(isOwn).length : inDoubt.value} mishaps=${ownMishaps}>
       ${!wall && answerable.length > 0 && html`<a class="btn ink" href="#/doubt">Answer</a>`}
       ${!wall && administers() && html`<button class="btn" type="button" onClick=${addPrinter}>Add a printer</button>`}<//>
     ${finds && html`<${FindPrinter} matches=${found.length} more=${best.length + others.length - found.length}/>`}

@@ -69,12 +69,15 @@ export function usePending(send) {
  * @param {{answers: {title: string, does: string, torn?: boolean}[], pending: ReturnType<typeof usePending>}} props
  */
 export function Answers({ answers, pending: { pressed, left, press, takeBack } }) {
+  /** @param {number} i */
+  const counts = (i) => pressed === i && left > 0;
   return html`<div class="alternatives">${answers.map(
     (
       answer,
       i,
     ) => html`<button class="answer" type="button" aria-pressed=${pressed === i} onClick=${(/** @type {MouseEvent} */ event) => event.detail < 2 && (pressed === i ? takeBack() : press(i, answer))}>
-      <${answer.torn ? Torn : Full}/><b>${answer.title}</b><span>${pressed === i && left > 0 ? t("doubt.countdown", { seconds: left }) : answer.does}</span></button>`,
+      <${answer.torn ? Torn : Full}/><b>${answer.title}</b><span class="does">
+      <span data-hidden=${counts(i) || undefined}>${answer.does}</span><span data-hidden=${!counts(i) || undefined}>${t("doubt.countdown", { seconds: left })}</span></span></button>`,
   )}</div>
     <p class="sr" role="status">${answers[pressed] && t("doubt.pressed", { answer: answers[pressed].title, n: patience })}</p>`;
 }

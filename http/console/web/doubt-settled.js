@@ -62,7 +62,8 @@ function OneOfGroup({ id }) {
 export function Settled({ id, asked, group = [], own }) {
   const { data: job } = useFetched(`/v1/jobs/${id}`);
   const { data: lines = [] } = useFetched(!own && job && mayAnswer(job) ? `/v1/jobs/${id}/events` : null, getLines);
-  if (own && group.length > 1) return html`<h1>${t("together.now")}</h1>${group.map((j) => html`<${OneOfGroup} key=${j.id} id=${j.id}/>`)}`;
+  if (group.length > 1)
+    return html`<h1>${own ? t("together.now") : whoAnswered(lines, asked?.in_doubt.id)}</h1>${group.map((j) => html`<${OneOfGroup} key=${j.id} id=${j.id}/>`)}`;
   const spoiled = asked && Number(own?.came_out) < doubtOf(asked).to;
   return html`<h1>${own ? outcomeOf(job ?? asked, own) : whoAnswered(lines, asked?.in_doubt.id)}</h1>
     ${job && html`<${Whereabouts} job=${job}/>`}

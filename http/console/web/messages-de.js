@@ -30,8 +30,8 @@ export default {
   "frame.tryingOthers": "Server {id} antwortet nicht. Ein anderer wird gesucht.",
   "frame.tryingAgain": "Server {id} antwortet nicht. Ein neuer Versuch läuft.",
   "frame.noServer": {
-    one: "Der Druckserver antwortet nicht. Es wird nichts gedruckt. Kein Auftrag geht verloren.",
-    other: "Kein Druckserver antwortet. Es wird nichts gedruckt. Kein Auftrag geht verloren.",
+    one: "Der Druckserver antwortet nicht. Ohne Server wird nichts gedruckt. Kein Auftrag geht verloren.",
+    other: "Kein Druckserver antwortet. Ohne Server wird nichts gedruckt. Kein Auftrag geht verloren.",
   },
   "frame.cutOff": "Server {id} ist von den anderen getrennt. Diese drucken weiter. Die Anzeige kann veraltet sein.",
   "frame.noMajority": {

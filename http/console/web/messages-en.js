@@ -30,8 +30,8 @@ export default {
   "frame.tryingOthers": "Server {id} does not answer. Trying the others.",
   "frame.tryingAgain": "Server {id} does not answer. Trying again.",
   "frame.noServer": {
-    one: "The print server is not responding. Nothing prints. No job is lost.",
-    other: "No print server is responding. Nothing prints. No job is lost.",
+    one: "The print server is not responding. Nothing prints without a server. No job is lost.",
+    other: "No print server is responding. Nothing prints without a server. No job is lost.",
   },
   "frame.cutOff": "Server {id} is cut off from the others, which continue printing. This page may be out of date.",
   "frame.noMajority": {
@@ -196,6 +196,7 @@ export default {
   "job.name": "Job {id}",
   "job.noLanguage": "The printer language is not set.",
   warning: {
+    "document-unfinished": "It is incomplete, and may not have printed",
     "pages-unconfirmed": "Some of it may be missing",
     "option-ignored": "An option is ignored",
     "option-unsupported": "An option is ignored",

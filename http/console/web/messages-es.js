@@ -30,8 +30,8 @@ export default {
   "frame.tryingOthers": "El servidor {id} no responde. Buscando otro.",
   "frame.tryingAgain": "El servidor {id} no responde. Reintentando.",
   "frame.noServer": {
-    one: "El servidor de impresión no responde. No se imprime nada. No se pierde ningún trabajo.",
-    other: "Ningún servidor de impresión responde. No se imprime nada. No se pierde ningún trabajo.",
+    one: "El servidor de impresión no responde. Sin servidor no se imprime nada. No se pierde ningún trabajo.",
+    other: "Ningún servidor de impresión responde. Sin servidor no se imprime nada. No se pierde ningún trabajo.",
   },
   "frame.cutOff": "El servidor {id} está aislado de los demás, que siguen imprimiendo. Puede que esta página no esté al día.",
   "frame.noMajority": {

@@ -31,8 +31,8 @@ export default {
   "frame.tryingOthers": "Le serveur {id} ne répond pas. Recherche d’un autre serveur.",
   "frame.tryingAgain": "Le serveur {id} ne répond pas. Nouvel essai en cours.",
   "frame.noServer": {
-    one: "Le serveur d’impression ne répond pas. Rien ne s’imprime. Aucune tâche n’est perdue.",
-    other: "Aucun serveur d’impression ne répond. Rien ne s’imprime. Aucune tâche n’est perdue.",
+    one: "Le serveur d’impression ne répond pas. Sans serveur, rien ne s’imprime. Aucune tâche n’est perdue.",
+    other: "Aucun serveur d’impression ne répond. Sans serveur, rien ne s’imprime. Aucune tâche n’est perdue.",
   },
   "frame.cutOff": "Le serveur {id} est isolé des autres, qui continuent d’imprimer. Cette page n’est peut-être pas à jour.",
   "frame.noMajority": {

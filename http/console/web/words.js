@@ -148,7 +148,7 @@ export const siteRemedy = (state) => ({
 export const lacksDevice = (p) => p?.needs_person?.some((need) => need.cause === "no-device");
 
 function causeOf(p) {
-  if (p.reason === "no-server") return ["noServer", "Nothing prints until it is back. No job is lost."];
+  if (p.reason === "no-server") return ["noServer", "Nothing prints without a server. No job is lost."];
   if (rollsOf(p).length) return ["otherRoll", resumesWhen(`load ${rollsOf(p)[0]}`)];
   if (lacksDevice(p)) return ["noDevice", "Move its jobs to another printer, or tell your administrator."];
   if (p.reason === "waiting-for-site") return ["site", siteRemedy(p.waits_for_site?.state)];
