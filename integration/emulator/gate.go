@@ -2,6 +2,7 @@ package emulator
 
 import (
 	"context"
+	"crypto/tls"
 	"errors"
 	"net"
 	"sync"
@@ -25,6 +26,7 @@ type gate struct {
 	closings     int  // how often it was closed
 	bufferSize   int  // size of the receive buffers; 0: the system's default
 
+	key  *Key                  // nil: no TLS
 	port *freeport.Reservation // nil if the caller has chosen the address
 }
 
@@ -173,6 +175,9 @@ func (g *gate) Addr() net.Addr {
 
 // reset closes a connection. Over TCP, the peer sees a reset.
 func reset(conn net.Conn) {
+	if secure, ok := conn.(*tls.Conn); ok {
+		conn = secure.NetConn()
+	}
 	if tcp, ok := conn.(*net.TCPConn); ok {
 		tcp.SetLinger(0)
 	}

@@ -15,7 +15,7 @@ type JetDirect struct {
 	options Options
 
 	// Engine.mu guards the fields below.
-	gate     *gate
+	gates    []*gate    // at most one with TLS, and one without
 	sessions []*session // the connections that are served
 	count    int        // the page counter, which survives a power failure unless SavesEvery is set
 	cancel   bool       // CancelJob was called, and no job has noticed yet
@@ -52,11 +52,14 @@ func NewJetDirect(o Options) *JetDirect {
 }
 
 // Start serves a free port of 127.0.0.1 until Close, and returns its address.
-func (p *JetDirect) Start() (string, error) {
+func (p *JetDirect) Start() (string, error) { return p.start(nil) }
+
+func (p *JetDirect) start(key *Key) (string, error) {
 	g, err := listen(p.options.SocketBuffer)
 	if err != nil {
 		return "", err
 	}
+	g.key = key
 	if err := p.enter(g); err != nil {
 		g.Close()
 		return "", err
@@ -67,24 +70,15 @@ func (p *JetDirect) Start() (string, error) {
 
 // Serve serves the connections of a listener until Close, and then returns nil. It also returns when the listener
 // fails. It closes the listener.
-func (p *JetDirect) Serve(ln net.Listener) error {
-	g := newGate(ln, false)
-	if err := p.enter(g); err != nil {
-		ln.Close()
-		return err
-	}
-	p.serving.Add(1)
-	defer p.serving.Done()
-	return p.serve(g)
-}
+func (p *JetDirect) Serve(ln net.Listener) error { return p.ServeTLS(ln, nil) }
 
 func (p *JetDirect) enter(g *gate) error {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	if p.closed || p.gate != nil {
+	if p.closed || slices.ContainsFunc(p.gates, func(other *gate) bool { return (other.key == nil) == (g.key == nil) }) {
 		return errors.New("the printer is closed, or already serves a listener")
 	}
-	p.gate = g
+	p.gates = append(p.gates, g)
 	if p.off {
 		g.close()
 	}
@@ -104,7 +98,7 @@ func (p *JetDirect) serve(g *gate) error {
 			}
 			return err
 		}
-		s := p.begin(conn, func() bool { return g.unclosedSince(closings) })
+		s := p.begin(g.key.Server(conn), func() bool { return g.unclosedSince(closings) })
 		switch {
 		case s == nil:
 			reset(conn)
@@ -145,10 +139,10 @@ func (p *JetDirect) Close() error {
 	for _, agent := range p.agents {
 		agent.Close()
 	}
-	g := p.gate
+	gates := p.gates
 	p.cond.Broadcast()
 	p.mu.Unlock()
-	if g != nil {
+	for _, g := range gates {
 		g.Close()
 	}
 	p.serving.Wait()

@@ -15,9 +15,7 @@ func (p *JetDirect) PowerOff() {
 	}
 	p.loseCounts()
 	p.thermal = newThermal(p)
-	if p.gate != nil {
-		p.gate.close()
-	}
+	p.closeGates()
 	for _, s := range p.sessions {
 		reset(s.conn)
 	}
@@ -38,10 +36,22 @@ func (p *JetDirect) PowerOn() error {
 		return nil
 	}
 	p.started = time.Now()
-	if p.gate == nil {
-		return nil
+	return p.openGates()
+}
+
+func (p *JetDirect) closeGates() {
+	for _, g := range p.gates {
+		g.close()
 	}
-	return p.gate.open()
+}
+
+func (p *JetDirect) openGates() error {
+	for _, g := range p.gates {
+		if err := g.open(); err != nil {
+			return err
+		}
+	}
+	return nil
 }
 
 // Refuse lets the printer refuse new connections, or accept them again. It returns an error where another program has
@@ -50,15 +60,13 @@ func (p *JetDirect) Refuse(refuse bool) error {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	switch {
-	case p.gate == nil:
-		return nil
 	case refuse:
-		p.gate.close()
+		p.closeGates()
 		return nil
 	case p.off:
 		return nil // PowerOn opens the gate
 	}
-	return p.gate.open()
+	return p.openGates()
 }
 
 // Hang lets the firmware hang, or continue. A printer that hangs does not read, answer or start a page. It keeps its

@@ -4,13 +4,7 @@ import "slices"
 
 // StartAt is like [JetDirect.Start], at an address that the caller has reserved. A printer that stays off for long needs
 // that, or another test's printer may take its port.
-func (p *JetDirect) StartAt(addr string) error {
-	g, err := gateAt(addr, p.options.SocketBuffer, p.enter)
-	if err == nil {
-		p.serving.Go(func() { p.serve(g) })
-	}
-	return err
-}
+func (p *JetDirect) StartAt(addr string) error { return p.StartTLSAt(addr, nil) }
 
 // StartAt is like [JetDirect.StartAt].
 func (p *IPP) StartAt(addr string) error {

@@ -14,6 +14,7 @@ import (
 
 	"github.com/OpenPrinting/goipp"
 
+	"printq/internal/device/pin"
 	"printq/internal/device/uri"
 	"printq/printer/device"
 	"printq/printer/reach"
@@ -52,7 +53,7 @@ func Find(ctx context.Context, hostPort string, policy *reach.Policy, connect ti
 		}
 	}
 	if bad, ok := errors.AsType[*tls.CertificateVerificationError](err); ok && len(bad.UnverifiedCertificates) > 0 {
-		f.at.Pin, _ = hex.DecodeString(fingerprint(bad.UnverifiedCertificates[0]))
+		f.at.Pin = pin.Of(bad.UnverifiedCertificates[0])
 		return f.find(ctx)
 	}
 	return found, err

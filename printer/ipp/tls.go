@@ -2,16 +2,14 @@ package ipp
 
 import (
 	"context"
-	"crypto/sha256"
-	"crypto/subtle"
 	"crypto/tls"
 	"crypto/x509"
-	"encoding/hex"
 	"errors"
 	"fmt"
 	"net"
 	"time"
 
+	"printq/internal/device/pin"
 	"printq/internal/notify/expiry"
 	"printq/internal/text/typed"
 	"printq/printer/reach"
@@ -34,25 +32,9 @@ func handshake(ctx context.Context, conn net.Conn, config *tls.Config, limit tim
 func remedy(err error) string {
 	if bad, ok := errors.AsType[*tls.CertificateVerificationError](err); ok && len(bad.UnverifiedCertificates) > 0 {
 		return fmt.Sprintf("; if this is the right printer, add ?pin=%s to its URI, or ?ca=FILE with the certificate of its issuer",
-			fingerprint(bad.UnverifiedCertificates[0]))
+			pin.Of(bad.UnverifiedCertificates[0]))
 	}
-	switch {
-	case errors.Is(err, errOtherKey), errors.Is(err, context.DeadlineExceeded), errors.Is(err, context.Canceled):
-		return ""
-	case errors.As(err, new(tls.RecordHeaderError)):
-		return "; the printer does not speak TLS on this port: name its TLS port, or write ipp://"
-	}
-	// Old firmware sends an alert, answers in its own version, or just closes the connection.
-	return "; the printer probably offers only RSA key exchange or TLS 1.0 and 1.1, which printq refuses as insecure: " +
-		"update its firmware or turn on TLS 1.2 with ECDHE there, or write ipp:// on a trusted network"
-}
-
-var errOtherKey = errors.New("not the pinned one")
-
-// fingerprint returns the SHA-256 of a certificate's public key, in hex.
-func fingerprint(c *x509.Certificate) string {
-	sum := sha256.Sum256(c.RawSubjectPublicKeyInfo)
-	return hex.EncodeToString(sum[:])
+	return pin.Remedy(err, "write ipp://")
 }
 
 // maxCA is the size of the largest file of certificates, in bytes. The system's own has about 200 KiB.
@@ -74,13 +56,7 @@ func (a *Address) tlsConfig(policy *reach.Policy) (*tls.Config, error) {
 	}
 	if a.Pin != nil {
 		config.InsecureSkipVerify = true // VerifyConnection is stricter: it checks the key itself
-		config.VerifyConnection = func(s tls.ConnectionState) error {
-			seen := sha256.Sum256(s.PeerCertificates[0].RawSubjectPublicKeyInfo)
-			if subtle.ConstantTimeCompare(seen[:], a.Pin) != 1 {
-				return fmt.Errorf("the printer's key is %x, which is %w; if the printer has a new key, write ?pin=%[1]x", seen, errOtherKey)
-			}
-			return nil
-		}
+		config.VerifyConnection = pin.Pin(a.Pin).Verify
 	}
 	return config, nil
 }

@@ -2,7 +2,6 @@ package ipp
 
 import (
 	"cmp"
-	"encoding/hex"
 	"errors"
 	"fmt"
 	"net"
@@ -10,6 +9,7 @@ import (
 	"strconv"
 	"strings"
 
+	"printq/internal/device/pin"
 	"printq/internal/device/uri"
 	"printq/printer/internal/setting"
 )
@@ -85,8 +85,8 @@ func Parse(device string) (Address, error) {
 func (a *Address) option(name, value string) (err error) {
 	switch name {
 	case "pin":
-		if a.Pin, err = hex.DecodeString(strings.ReplaceAll(value, ":", "")); err != nil || len(a.Pin) != 32 {
-			return fmt.Errorf("pin must be a SHA-256 of 64 hex digits, got %s", value)
+		if a.Pin, err = pin.Parse(value); err != nil {
+			return err
 		}
 	case "ca":
 		a.CA = value
