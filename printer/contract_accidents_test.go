@@ -12,6 +12,7 @@ import (
 
 	"printq/integration/emulator"
 	"printq/integration/testsize"
+	"printq/internal/device/pin"
 	"printq/queue"
 )
 
@@ -27,7 +28,10 @@ const (
 )
 
 // An accident is one mishap at a fixed moment.
-type accident struct{ printer, mishap, moment, way string }
+type accident struct {
+	printer, mishap, moment, way string
+	tls                          bool // it makes no difference to the result
+}
 
 // accidentMoments says how many sheets are out when the mishap begins.
 var accidentMoments = map[string]int{"first": 0, "midway": 4, "last": 11}
@@ -51,7 +55,7 @@ func allAccidents() (all []accident) {
 		for _, m := range names.accidentMishaps() {
 			for _, printer := range shiftPrinters {
 				for moment := range accidentMoments {
-					all = append(all, accident{printer, m.name, moment, way})
+					all = append(all, accident{printer, m.name, moment, way, false})
 				}
 			}
 		}
@@ -68,6 +72,9 @@ func (a accident) run(t *testing.T) (result string) {
 		p.model.Mechanics.PathTime = 5 * time.Second
 	}
 	p.model.PageTime = max(p.model.PageTime, 300*time.Millisecond) + 7013*time.Microsecond
+	if a.tls {
+		p.options.TLS = pin.Pin(nil).Config()
+	}
 	onWay(t, a.way, p.model, p.options, func(x *route) {
 		s := &shift{route: x}
 		x.printer("q", spareURI)
@@ -161,6 +168,25 @@ func TestAccidents(t *testing.T) {
 		writeAccidents(t, results)
 	} else if len(recorded) != len(all) {
 		t.Errorf("%s has %d accidents, want %d", accidentsFile, len(recorded), len(all))
+	}
+}
+
+// TestAccidentsOverTLS expects the results of plain TCP at a Zebra. Only the long run tries all of them.
+func TestAccidentsOverTLS(t *testing.T) {
+	t.Parallel()
+	recorded := readAccidents(t)
+	zebras := slices.DeleteFunc(allAccidents(), func(a accident) bool { return !contractPrinters[a.printer].options.HostStatus })
+	for i, a := range zebras {
+		if !testsize.Long() && i%7 != 0 {
+			continue
+		}
+		t.Run(a.String(), func(t *testing.T) {
+			testsize.Sample(t, "accidents over TLS", i/7, 11)
+			a.tls = true
+			if got, want := a.run(t), recorded[a.String()]; !slices.Contains(want, got) {
+				t.Fatalf("\ngot  %s\nwant %s", got, strings.Join(want, "\nor   "))
+			}
+		})
 	}
 }
 

@@ -2,6 +2,7 @@ package printer
 
 import (
 	"context"
+	"crypto/tls"
 	"fmt"
 	"net"
 	"regexp"
@@ -22,6 +23,7 @@ import (
 type zebraRig struct {
 	*fakeLog
 	zebra *emulator.JetDirect
+	key   *emulator.Key // nil: no TLS
 
 	conns  chan net.Conn
 	closed context.Context
@@ -89,6 +91,9 @@ func (x *zebraRig) cutAt(text string, bytes int) {
 func (x *zebraRig) otherHost(data string) {
 	here, there := net.Pipe()
 	x.conns <- there
+	if x.key != nil {
+		here = tls.Client(here, &tls.Config{InsecureSkipVerify: true})
+	}
 	here.Write([]byte(data))
 	here.Close()
 }

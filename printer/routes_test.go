@@ -176,11 +176,14 @@ func (l *fakeLog) listen() *zebraRig {
 }
 
 // plugIn starts a printer, which the caller closes.
-func (l *fakeLog) plugIn(model emulator.Options) *zebraRig {
+func (l *fakeLog) plugIn(model emulator.Options) *zebraRig { return l.plugInWith(model, nil) }
+
+// plugInWith is like plugIn. With a key, the printer speaks TLS.
+func (l *fakeLog) plugInWith(model emulator.Options, key *emulator.Key) *zebraRig {
 	model.PageTime, model.Thermal.Count = cmp.Or(model.PageTime, 300*time.Millisecond), 1000
 	x := l.listen()
 	x.zebra = emulator.NewJetDirect(model)
-	go x.zebra.Serve(x)
+	go x.zebra.ServeTLS(x, key)
 	return x
 }
 
@@ -226,7 +229,12 @@ func onWay(t *testing.T, way string, model emulator.Options, o stream.Options, t
 			return opened, nil
 		}
 	}, func(l *fakeLog, _ []*fakeDevice) {
-		x.zebraRig, x.spare = l.plugIn(model), l.plugIn(model)
+		var key *emulator.Key
+		if o.TLS != nil {
+			key = emulator.NewKey()
+		}
+		x.zebraRig, x.spare = l.plugInWith(model, key), l.plugInWith(model, key)
+		x.key = key
 		defer x.zebra.Close()
 		defer x.spare.zebra.Close()
 		p := stream.New("printer", x.connect, o)

@@ -118,7 +118,7 @@ func devicesVersion(uris []string) (version uint32) {
 		options, _ := url.ParseQuery(query)                                    // a malformed query is refused where devices are opened
 		relative := !strings.HasPrefix(strings.TrimPrefix(address, "//"), "/") // older members accept only absolute paths
 		switch {
-		case lastOption(query, "render") == "always":
+		case lastOption(query, "render") == "always", options.Has("tls"):
 			version = max(version, DailyVersion)
 		case options.Has("jobs"), options.Has("rewrite"), options.Has("waiteof"), namesLanguage(options, ownerLanguages),
 			options.Has("site") && winpath.OfURI(uri) != "" && relative:
@@ -188,6 +188,9 @@ func plainAddressOf(uri string) (address, error) {
 	}
 	location := strings.ToLower(scheme) + ":" + host + path.Clean(rest)
 	service, endpoint := serviceOf(location)
+	if host, ok := strings.CutSuffix(endpoint, ":9143/"); ok && strings.HasPrefix(host, "socket:") && lastOption(query, "tls") != "" {
+		endpoint = host + ":9100/" // the same printer; no URI has the option tls before DailyVersion
+	}
 	return address{location, memberOf(query), service, endpoint, ""}, nil
 }
 

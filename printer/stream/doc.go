@@ -2,7 +2,7 @@
 // character devices, FIFOs and plain files. All of them are one [Device], which is a device.Stream; they differ in how
 // they are opened.
 //
-//	socket://HOST[:9100]   a raw TCP printer
+//	socket://HOST[:9100]   a raw TCP printer; with tls=on and pin=SHA256, over TLS
 //	file:PATH              a character device such as /dev/usb/lp0, a FIFO, or a plain file, which is appended to
 //
 // Options follow a question mark. docs/reference/device-uris.md lists them.

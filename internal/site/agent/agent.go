@@ -49,7 +49,7 @@ type Options struct {
 // DefaultNets returns the ports of printers in private networks. The other ports there belong to tills and routers.
 func DefaultNets() (nets []string) {
 	for _, network := range []string{"10.0.0.0/8", "172.16.0.0/12", "192.168.0.0/16", "fc00::/7"} {
-		for _, port := range []string{"161", "515", "631", "9100", "9101", "9102"} {
+		for _, port := range []string{"161", "515", "631", "9100", "9101", "9102", "9143"} {
 			nets = append(nets, network+":"+port)
 		}
 	}

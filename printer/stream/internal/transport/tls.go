@@ -3,19 +3,180 @@ package transport
 import (
 	"context"
 	"crypto/tls"
+	"errors"
+	"fmt"
+	"io"
 	"net"
+	"os"
+	"slices"
+	"sync"
+	"sync/atomic"
+	"time"
 
+	"printq/internal/connect/sockerr"
 	"printq/internal/device/pin"
+	"printq/internal/wait"
+	"printq/printer/device"
 )
 
-// UseTLS makes every connection to a socket use TLS.
-func (e *Endpoint) UseTLS(key pin.Pin) {
-	dial := e.Dial
-	e.Dial = func(ctx context.Context) (Raw, error) {
-		conn, err := dial(ctx)
-		if err != nil {
-			return nil, err
-		}
-		return tls.Client(conn.(net.Conn), key.Config()), nil
+const (
+	// maxRecord limits the data in a TLS record. A printer can read only whole records, and a record that has begun must be finished.
+	maxRecord = 4 << 10
+	// recordOverhead is the most that a record adds: 57 bytes with AES-CBC, and 29 with AES-GCM.
+	recordOverhead = 57
+)
+
+// secure makes the handshake if the endpoint has TLS. After an error the connection is closed, and the printer has received no data.
+func (e *Endpoint) secure(ctx context.Context, conn Raw) (Raw, error) {
+	if e.TLS == nil {
+		return conn, nil
 	}
+	limited, cancel := context.WithTimeout(ctx, e.Timeout)
+	defer cancel()
+	config := e.TLS.Clone()
+	config.DynamicRecordSizingDisabled = true // one write makes one record
+	w := &wire{Conn: resumable(conn).(net.Conn), lock: make(chan struct{}, 1)}
+	s := &secureConn{Conn: tls.Client(w, config), wire: w, stalled: make(chan struct{}, 1), closed: make(chan struct{})}
+	err := s.HandshakeContext(limited)
+	if err == nil {
+		w.queues = true
+		s.finishing.Go(s.finishRecords)
+		return s, nil
+	}
+	_ = conn.Close() // only the handshake was sent
+	switch {
+	case errors.Is(err, pin.ErrOtherKey):
+		return nil, &device.Trouble{Reason: "other", Detail: fmt.Sprintf("the key of %s is not the pinned one, so printq sends it nothing. "+
+			"If the printer was replaced or reset, set pin=%s in its device URI", e.Name, pin.Of(s.ConnectionState().PeerCertificates[0]))}
+	case ctx.Err() != nil:
+		return nil, e.Unreachable(ctx.Err())
+	case limited.Err() != nil:
+		return nil, fmt.Errorf("%w: %s does not answer the TLS handshake within %v: it may be serving another host, or not speak TLS on this port",
+			device.ErrUsed, e.Name, e.Timeout)
+	case errors.Is(err, io.EOF), errors.Is(err, io.ErrUnexpectedEOF), errors.Is(err, io.ErrClosedPipe), sockerr.Reset(err):
+		return nil, e.ClosesAtOnce(fmt.Errorf("in the TLS handshake, which needs TLS 1.2 with ECDHE or TLS 1.3: %w", Readable(err)))
+	}
+	return nil, e.Unreachable(fmt.Errorf("TLS: %w%s", err, pin.Remedy(err, "use its plain port without tls and pin")))
+}
+
+// A secureConn is a TLS connection whose writes can be continued after a timeout, which would break a tls.Conn for good.
+// The tls.Conn therefore writes to a queue. A record in that queue counts as written, and is finished in the background.
+type secureConn struct {
+	*tls.Conn
+	wire     *wire
+	deadline time.Time   // of Write
+	drops    atomic.Bool // closing resets the connection
+
+	finishing sync.WaitGroup // runs finishRecords
+	stalled   chan struct{}  // wakes it
+	closed    chan struct{}  // ends it
+	closeOnce sync.Once
+}
+
+// socketOf returns what is below TLS, or else conn.
+func socketOf(conn Raw) Raw {
+	if s, ok := conn.(*secureConn); ok {
+		return s.wire.Conn
+	}
+	return conn
+}
+
+func (s *secureConn) finishRecords() {
+	for {
+		select {
+		case <-s.stalled:
+			_ = s.wire.flush(time.Time{}) // the wire keeps the error
+		case <-s.closed:
+			return
+		}
+	}
+}
+
+// flush sends the queue. It leaves to finishRecords what is left at the deadline.
+func (s *secureConn) flush(deadline time.Time) error {
+	err := s.wire.flush(deadline)
+	if errors.Is(err, os.ErrDeadlineExceeded) {
+		wait.Signal(s.stalled)
+	}
+	return err
+}
+
+// Write queues one record at a time, or as many as the system takes in one piece (see tcp_window.go).
+func (s *secureConn) Write(p []byte) (n int, err error) {
+	for err = s.flush(s.deadline); err == nil && n < len(p); {
+		b, _ := s.wire.buffers()
+		records := max(1, min(b.send-b.unacknowledged, 2*MaxWrite)/(maxRecord+recordOverhead))
+		for data := range slices.Chunk(p[n:min(len(p), n+records*maxRecord)], maxRecord) {
+			if _, err := s.Conn.Write(data); err != nil {
+				return max(0, n-s.wire.unsent()), err
+			}
+			s.wire.endRecord(len(data))
+			n += len(data)
+		}
+		err = s.flush(s.deadline)
+	}
+	switch {
+	case !errors.Is(err, os.ErrDeadlineExceeded):
+		return max(0, n-s.wire.unsent()), err
+	case n == len(p):
+		return n, nil
+	}
+	return n, err
+}
+
+// Read returns io.EOF only if no reset follows the printer's close_notify, which does not say that it has read everything.
+func (s *secureConn) Read(p []byte) (int, error) {
+	n, err := s.Conn.Read(p)
+	if !errors.Is(err, io.EOF) {
+		return n, err
+	} else if n > 0 {
+		return n, nil // the next call gets the EOF again
+	}
+	_ = s.SetReadDeadline(time.Now().Add(SettleTime)) // the printer may wait for our close_notify before it closes
+	if _, end := io.Copy(io.Discard, s.wire); sockerr.Reset(end) {
+		return 0, end
+	}
+	return 0, err
+}
+
+func (s *secureConn) SetWriteDeadline(t time.Time) error {
+	s.deadline = t
+	return nil
+}
+
+func (s *secureConn) SetDeadline(t time.Time) error {
+	s.deadline = t
+	return s.SetReadDeadline(t)
+}
+
+// SetLinger is that of the socket.
+func (s *secureConn) SetLinger(seconds int) error {
+	s.drops.Store(seconds == 0)
+	if tcp, ok := s.wire.Conn.(interface{ SetLinger(int) error }); ok {
+		return tcp.SetLinger(seconds)
+	}
+	return nil
+}
+
+// CloseWrite sends the queue, close_notify and FIN, in the background if the printer is stalled.
+func (s *secureConn) CloseWrite() error {
+	if err := s.Conn.CloseWrite(); err != nil {
+		return err
+	}
+	s.wire.endQueue()
+	if err := s.flush(time.Now().Add(flushSlice)); !errors.Is(err, os.ErrDeadlineExceeded) {
+		return err
+	}
+	return nil
+}
+
+// Close drops what is still in the queue. That data has never counted as acknowledged.
+func (s *secureConn) Close() error {
+	if !s.drops.Load() {
+		_ = s.CloseWrite() // the socket is closed in any case
+	}
+	err := s.wire.Close()
+	s.closeOnce.Do(func() { close(s.closed) })
+	s.finishing.Wait()
+	return err
 }

@@ -35,7 +35,7 @@ port.
 The cluster can use only the addresses and files that --device-net and --device-path allow. The
 defaults are:
 
-  - the printing ports in private networks: 515, 631, 9100 to 9102, and 161 for SNMP
+  - the printing ports in private networks: 515, 631, 9100 to 9102, 9143, and 161 for SNMP
   - USB, parallel and serial ports` + settingsHelp,
 		Example: "  printq site run --data /var/lib/printq-site",
 		Args:    cobra.NoArgs,
