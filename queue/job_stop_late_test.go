@@ -35,6 +35,19 @@ func TestJobLimitNeedsItsVersion(t *testing.T) {
 	}
 }
 
+func TestTLSPortIsThePlainPrinter(t *testing.T) {
+	const secure = "socket://a:9143?tls=on&pin=any&status=zpl&count=on"
+	at, _ := addressOf(secure)
+	for uri, want := range map[string]bool{"socket://a": true, "socket://A:9100/": true, "socket://a:9101": false, "socket://b": false, "socket://a?site=s": false} {
+		if other, _ := addressOf(uri); at.overlaps(other, DailyVersion) != want {
+			t.Errorf("%s is the same printer: want %v", uri, want)
+		}
+	}
+	if got := devicesVersion([]string{secure}); got != DailyVersion {
+		t.Errorf("version %d", got)
+	}
+}
+
 func TestRenderAlwaysNeedsItsVersion(t *testing.T) {
 	for uri, want := range map[string]uint32{"ipp://a?jobs=1&render=always": DailyVersion, "ipp://a?render=first": 0} {
 		if got := devicesVersion([]string{uri}); got != want {

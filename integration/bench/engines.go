@@ -39,6 +39,8 @@ var engineRows = []engineRow{
 	{"labels-counted", "100 labels, counted", zebraEngine, nil, numberedZPL, 1, 100, 1},
 	{"label-jobs", "30 jobs of one label", zebraEngine, uncounted(), numberedZPL, 30, 1, 1},
 	{"label-jobs-counted", "30 jobs of one label, counted", zebraEngine, nil, numberedZPL, 30, 1, 1},
+	{"tls-labels", "100 labels over TLS, counted", zebraEngine, overTLS, numberedZPL, 1, 100, 1},
+	{"tls-label-jobs", "30 jobs of one label over TLS, counted", zebraEngine, overTLS, numberedZPL, 30, 1, 1},
 	{"pages", "40 pages on a PJL laser", pjlEngine, nil, numberedText, 1, 40, 1},
 	{"page-jobs-pjl", "30 jobs of one page, PJL", pjlEngine, nil, numberedText, 30, 1, 1},
 	{"page-jobs-uncounted", "30 jobs of one page, PJL without a counter", noCounterEngine, nil, numberedText, 30, 1, 1},
@@ -57,7 +59,7 @@ var engineRows = []engineRow{
 // ttlSetting, among the options of a row, is a setting of the printer and not part of its URI.
 const ttlSetting = "ttl"
 
-var atSite = []string{"site", siteName}
+var atSite, overTLS = []string{"site", siteName}, []string{"tls", "on"}
 
 // uncounted adds the options of a Zebra whose label count is not used.
 func uncounted(options ...string) []string {

@@ -9,10 +9,12 @@ import (
 	"io"
 	"net/netip"
 	"net/url"
+	"strings"
 	"time"
 
 	"printq/integration/emulator"
 	"printq/internal/device/detect"
+	"printq/internal/device/uri"
 	"printq/printer/reach"
 )
 
@@ -86,6 +88,13 @@ func (e engine) startIPP() (*enginePrinter, error) {
 	// This is CUPS at its fastest. By default, it sends a job only when the one before is out.
 	p.ports, p.cupsURI = detect.Ports{IPP: portOf(u.Host)}, device+"?waitjob=false&waitprinter=false"
 	return p, nil
+}
+
+// overTLS opens the TLS port of a raw printer, and returns the device's URI for that port.
+func (p *enginePrinter) overTLS(device string) (string, error) {
+	key := emulator.NewKey()
+	addr, err := p.Closer.(*emulator.JetDirect).StartTLS(key)
+	return uri.With("socket://"+addr+strings.TrimPrefix(device, uri.Base(device)), "pin", key.Pin()), err
 }
 
 func portOf(addr string) uint16 { return netip.MustParseAddrPort(addr).Port() }

@@ -97,6 +97,11 @@ func (t *trial) addPrinter(ctx context.Context) (err error) {
 			}
 		}
 	}
+	if uri.Has(t.device, "tls") {
+		if t.device, err = t.printer.overTLS(t.device); err != nil {
+			return err
+		}
+	}
 	if err = t.ward.add(t.queue, t.device, &model{driver: t.document.driver}); err == nil && len(settings) > 0 {
 		_, err = t.ward.cluster.call(ctx, http.MethodPatch, "/v1/printers/"+t.queue, settings)
 	}

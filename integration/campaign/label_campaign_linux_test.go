@@ -41,6 +41,17 @@ func TestLabelCampaign(t *testing.T) {
 	if testsize.Long() {
 		clusters, kills = 5, 100
 	}
+	runLabelCampaign(t, clusters, kills, "")
+}
+
+// TestTLSCampaign is TestLabelCampaign over TLS, with 200 kills.
+func TestTLSCampaign(t *testing.T) {
+	testsize.NeedLong(t, "it takes minutes")
+	t.Parallel()
+	runLabelCampaign(t, 5, 40, "&tls=on")
+}
+
+func runLabelCampaign(t *testing.T, clusters, kills int, options string) {
 	score := &labelScore{of: map[string]*labelTally{countedZebra: {}, plainZebra: {}}}
 	t.Cleanup(func() { // after the clusters
 		t.Log(score)
@@ -59,7 +70,7 @@ func TestLabelCampaign(t *testing.T) {
 				for prefix, query := range map[string]string{"counted-": countedZebra, "plain-": plainZebra} {
 					o := emulator.ZebraZT410
 					o.Thermal.Count = rand.N(100_000)
-					g.lines = append(g.lines, labelLine{newRoll(ctx, g.Cluster, prefix+name, query, o), query, load})
+					g.lines = append(g.lines, labelLine{newRoll(ctx, g.Cluster, prefix+name, query+options, o), query, load})
 				}
 			}
 			for n := 0; n < kills; {

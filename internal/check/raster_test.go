@@ -166,7 +166,10 @@ func TestFrameFitsTheRoll(t *testing.T) {
 
 // The advice for a printer that ignores queries must keep its language, and be a valid URI.
 func TestWithoutStatus(t *testing.T) {
-	for query, want := range map[string]string{"speaks=starprnt&status=star": "speaks=starprnt", "status=star": "speaks=star", "status=ql": "status=ql"} {
+	for query, want := range map[string]string{
+		"speaks=starprnt&status=star": "speaks=starprnt", "status=star": "speaks=star", "status=ql": "status=ql",
+		"tls=on&pin=any&status=zpl": "tls=on&pin=any&status=zpl",
+	} {
 		if got := strings.TrimPrefix(WithoutStatus(address+"?"+query), address+"?"); got != want {
 			t.Errorf("%s: got %s, want %s", query, got, want)
 		}

@@ -87,7 +87,8 @@ func WithoutStatus(uri string) string {
 
 // URI returns a printer's URI with the options of the verdict. All else stays as it was written.
 func (v Verdict) URI(current string) string {
-	if len(v.Options) == 0 {
+	status, changesStatus := v.Options["status"]
+	if len(v.Options) == 0 || changesStatus && status == "" && uri.Has(current, "tls") { // tls=on needs status
 		return current
 	}
 	wanted := v.changes(current)

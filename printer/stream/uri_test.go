@@ -8,6 +8,7 @@ import (
 	"testing"
 
 	"printq/printer/document"
+	"printq/printer/reach"
 )
 
 func TestWindowsOfLabelPrinters(t *testing.T) {
@@ -30,6 +31,29 @@ func TestWindowsOfLabelPrinters(t *testing.T) {
 		}
 		if !strings.Contains(got, want) {
 			t.Errorf("%s: %s", query, got)
+		}
+	}
+}
+
+func TestTLSOptions(t *testing.T) {
+	key := strings.Repeat("aB", 32)
+	for text, want := range map[string]string{
+		":9143?tls=on&status=zpl&pin=" + key: "",
+		":9143?tls=ON&status=escpos&pin=any": "",
+		"?tls=on&status=zpl&pin=any":         "TLS port",
+		":9100?tls=on&status=zpl&pin=any":    "TLS port",
+		":9143?tls=on&status=zpl":            "needs pin",
+		":9143?tls=on&status=zpl&pin=ab":     "64 hex digits",
+		":9143?tls=on&pin=any":               "add status",
+		":9143?tls=on&status=ql&pin=any":     "add status",
+		":9143?tls=off&status=zpl":           "tls must be on",
+		":9143?status=zpl&pin=" + key:        "pin needs tls=on",
+	} {
+		port, query, _ := strings.Cut(text, "?")
+		options, _ := url.ParseQuery(query)
+		d, err := Socket("//printer.invalid"+port, options, reach.Unlimited())
+		if want == "" && (err != nil || d.p.TLS == nil) || want != "" && !strings.Contains(fmt.Sprint(err), want) {
+			t.Errorf("%s: got %v, want %q", text, err, want)
 		}
 	}
 }

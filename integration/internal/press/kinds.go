@@ -51,7 +51,12 @@ func JetDirect(t *testing.T, name, options string, o emulator.Options, counted b
 	t.Helper()
 	jet := emulator.NewJetDirect(o)
 	t.Cleanup(func() { jet.Close() })
-	addr, err := jet.Start()
+	var key *emulator.Key
+	if strings.Contains(options, "tls=on") {
+		key = emulator.NewKey()
+		options += "&pin=" + key.Pin()
+	}
+	addr, err := jet.StartTLS(key)
 	if err != nil {
 		t.Fatal(err)
 	}
