@@ -75,14 +75,17 @@ func (x *checkup) question() (text string) {
 	return ""
 }
 
-var sheetNumber = regexp.MustCompile(`number (\d+)`)
+var (
+	sheetNumber = regexp.MustCompile(`number (\d+)`)
+	twoSheets   = regexp.MustCompile(`two pages|two labels|label is printed twice`)
+)
 
 // obey answers a question truthfully, and skips the steps that may be skipped.
 func (x *checkup) obey(question string) {
 	answer := ""
 	switch {
 	case strings.Contains(question, "Which numbers"):
-		due := x.read + 1 + strings.Count(question, "two pages")
+		due := x.read + 1 + len(twoSheets.FindAllString(question, 1))
 		paper, _ := x.jet.Wait(x.ctx, func(paper []emulator.Page) bool { return len(paper) >= due })
 		for _, page := range paper[x.read:] {
 			for _, m := range sheetNumber.FindAllSubmatch(page.Data, -1) {

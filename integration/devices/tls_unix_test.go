@@ -26,10 +26,10 @@ const (
 	tlsReceipt = "\x1b@tea\n\x1dVB\x00"
 )
 
-func submitRaw(ctx context.Context, t *testing.T, c *harness.Cluster, printer, data string) uint64 {
+func submitRaw(ctx context.Context, t *testing.T, c *harness.Cluster, printer, page string, pages int) uint64 {
 	t.Helper()
-	d := harness.TextOf(printer, "raw", 1, 1)
-	d.Data = harness.InMemory([]byte(data))
+	d := harness.TextOf(printer, "raw", pages, 1)
+	d.Data = harness.InMemory([]byte(strings.Repeat(page, pages)))
 	if _, err := d.Send(ctx, c.Client); err != nil {
 		t.Fatal(err)
 	}
@@ -87,20 +87,22 @@ func TestRawTLS(t *testing.T) {
 	for _, version := range []string{"TLS1.2", "TLS1.3"} {
 		for _, k := range []struct {
 			language, options, data string
+			pages                   int
 			model                   emulator.Options
 		}{
-			{"zpl", "&count=on", strings.Replace(tlsLabel, "^FO", strings.Repeat("^FX filler^FS", 5000)+"^FO", 1), emulator.ZebraZT410},
-			{"escpos", "", tlsReceipt, emulator.EpsonTMT88V},
+			{"zpl", "&count=on", strings.Replace(tlsLabel, "^FO", strings.Repeat("^FX filler^FS", 5000)+"^FO", 1), 3, emulator.ZebraZT410},
+			{"escpos", "", tlsReceipt, 1, emulator.EpsonTMT88V},
 		} {
 			t.Run("OpenSSL "+version+" "+k.language, func(t *testing.T) {
 				t.Parallel()
 				name, jet := k.language+version[5:], emulator.NewJetDirect(k.model)
-				jet.PaperOut()
 				setDevice(ctx, c, name, behindOpenSSL(ctx, t, start(t, jet), version)+"&status="+k.language+k.options)
+				awaitPolled(ctx, c, name, "idle "+k.language)
+				jet.PaperOut()
 				awaitPolled(ctx, c, name, "stopped "+k.language+" media-empty")
-				job := submitRaw(ctx, t, c, name, strings.Repeat(k.data, 3))
+				job := submitRaw(ctx, t, c, name, k.data, k.pages)
 				jet.PaperIn()
-				wantConfirmed(ctx, t, c, job, jet, 3)
+				wantConfirmed(ctx, t, c, job, jet, k.pages)
 			})
 		}
 	}
@@ -112,22 +114,18 @@ func TestRawTLS(t *testing.T) {
 			jet, key, uri := plug(emulator.ZebraZT410)
 			options := "&status=zpl&count=on" + place
 			setDevice(ctx, c, name, uri+key.Pin()+options)
-			wantConfirmed(ctx, t, c, submitRaw(ctx, t, c, name, tlsLabel), jet, 1)
+			wantConfirmed(ctx, t, c, submitRaw(ctx, t, c, name, tlsLabel, 1), jet, 1)
 			key.Replace()
 			jet.Reset()
 			showsPin := func(when string) {
 				harness.Until(ctx, t, "status gives the new pin "+when, func() bool {
 					out := harness.Command(ctx, t, "--server", c.Members[0].Addr, "status")
-					shown := strings.Contains(out.Stdout, "pin="+key.Pin())
-					if shown {
-						t.Log(out.Stdout)
-					}
-					return shown
+					return strings.Contains(out.Stdout, "pin="+key.Pin())
 				})
 			}
 			showsPin("of an idle printer")
 			key.Replace()
-			job := submitRaw(ctx, t, c, name, tlsLabel)
+			job := submitRaw(ctx, t, c, name, tlsLabel, 1)
 			showsPin("while a job waits")
 			var p api.Printer
 			if err := c.Call(ctx, http.MethodGet, "/v1/printers/"+name, nil, &p); err != nil || p.State != "stopped" || len(jet.Pages()) != 1 {
@@ -141,8 +139,10 @@ func TestRawTLS(t *testing.T) {
 			jet, _, uri := plug(emulator.ZebraZT410)
 			setDevice(ctx, c, name+"-check", uri+"any&status=zpl"+place)
 			x := checkupOf(ctx, t, c, name+"-check", &jet.Engine)
-			x.ends(0, uri+"any&status=zpl")
-			t.Log(&x.stdout)
+			x.ends(0, uri+"any&status=zpl", "The counter is exact", "answers printq's questions")
+			if strings.Contains(x.stdout.String(), "bad:") {
+				t.Error(&x.stdout)
+			}
 		})
 	}
 }
