@@ -104,6 +104,9 @@ func (s *secureConn) flush(deadline time.Time) error {
 // Write queues one record at a time, or as many as the system takes in one piece (see tcp_window.go).
 func (s *secureConn) Write(p []byte) (n int, err error) {
 	for err = s.flush(s.deadline); err == nil && n < len(p); {
+		if !s.deadline.IsZero() && !time.Now().Before(s.deadline) { // the computer may have slept
+			return n, os.ErrDeadlineExceeded
+		}
 		b, _ := s.wire.buffers()
 		records := max(1, min(b.send-b.unacknowledged, 2*MaxWrite)/(maxRecord+recordOverhead))
 		for data := range slices.Chunk(p[n:min(len(p), n+records*maxRecord)], maxRecord) {

@@ -8,11 +8,10 @@ import (
 	"errors"
 	"io"
 	"net"
+	"runtime"
 	"strings"
 	"testing"
 	"time"
-
-	"golang.org/x/sys/unix"
 
 	"printq/integration/emulator"
 	"printq/internal/device/pin"
@@ -20,14 +19,13 @@ import (
 	"printq/printer/reach"
 )
 
-// tlsEndpoint returns an endpoint on loopback. serve gets each connection, which has a small receive buffer.
+// tlsEndpoint returns an endpoint on loopback. serve gets each connection.
 func tlsEndpoint(t *testing.T, key pin.Pin, serve func(*net.TCPConn)) *Endpoint {
 	ln, err := net.ListenTCP("tcp", &net.TCPAddr{IP: net.IPv4(127, 0, 0, 1)})
 	if err != nil {
 		t.Fatal(err)
 	}
 	t.Cleanup(func() { ln.Close() })
-	control(ln, func(fd int) error { return unix.SetsockoptInt(fd, unix.SOL_SOCKET, unix.SO_RCVBUF, 16<<10) })
 	go func() {
 		for conn, err := ln.AcceptTCP(); err == nil; conn, err = ln.AcceptTCP() {
 			t.Cleanup(func() { conn.Close() })
@@ -62,7 +60,7 @@ func withStalledTLS(t *testing.T, test func(t *testing.T, e *Endpoint, c *Conn, 
 			c.Listen(func() error { _, err := c.Read(make([]byte, 1)); return err })
 			c.LimitBuffer()
 			var written []byte
-			for n := 1; n > 0; {
+			for n := 1; n > 0 || !c.Unsent(); {
 				data := make([]byte, 10_007)
 				rand.Read(data)
 				if n, err = c.Write(data); err != nil {
@@ -78,8 +76,8 @@ func withStalledTLS(t *testing.T, test func(t *testing.T, e *Endpoint, c *Conn, 
 func TestTLSContinuesAfterAStall(t *testing.T) {
 	withStalledTLS(t, func(t *testing.T, _ *Endpoint, c *Conn, printer *tls.Conn, written []byte) {
 		defer c.Abort()
-		if c.Fits(1) {
-			t.Error("a byte fits into a closed window")
+		if !c.Unsent() || runtime.GOOS == "linux" && c.Fits(1) {
+			t.Error("the connection does not look stalled")
 		}
 		more, got := bytes.Repeat([]byte("^XA^XZ"), 100_000), make(chan []byte)
 		go func() {
@@ -96,6 +94,9 @@ func TestTLSContinuesAfterAStall(t *testing.T) {
 }
 
 func TestTLSCountsWhatThePrinterCanRead(t *testing.T) {
+	if runtime.GOOS != "linux" {
+		t.Skip("only Linux reports the window")
+	}
 	withStalledTLS(t, func(t *testing.T, _ *Endpoint, c *Conn, printer *tls.Conn, written []byte) {
 		for b, _ := c.buffers(); b.window > 0; b, _ = c.buffers() { // until all that has arrived is acknowledged
 			time.Sleep(time.Millisecond)
