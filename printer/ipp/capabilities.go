@@ -155,8 +155,28 @@ func (p *Printer) describe(c *capabilities) string {
 	return model + ": keeps a list of jobs, in which each job is found again (Create-Job, Get-Jobs)"
 }
 
+// zebraFormat is what a Zebra calls ZPL. It is no alias in package document, because stored jobs of that format were not counted as ZPL.
+const zebraFormat = "application/vnd.zebra"
+
 // formats returns the MIME types that the printer supports; none if it does not say.
-func (c *capabilities) formats() (formats []string) {
+func (c *capabilities) formats() []string {
+	formats := c.listedFormats()
+	if c.spell(document.ZPL) == zebraFormat {
+		return append(formats, document.ZPL)
+	}
+	return formats
+}
+
+// spell returns the printer's name for a format.
+func (c *capabilities) spell(format string) string {
+	spelled := document.Listed(c.listedFormats(), format)
+	if spelled == "" && document.Canonical(format) == document.ZPL && c.has("document-format-supported", zebraFormat) {
+		return zebraFormat
+	}
+	return cmp.Or(spelled, format)
+}
+
+func (c *capabilities) listedFormats() (formats []string) {
 	for _, f := range c.texts("document-format-supported") {
 		if len(formats) < 100 {
 			formats = append(formats, clip.UTF8(f, 255))

@@ -1,6 +1,7 @@
 package ipp
 
 import (
+	"slices"
 	"strings"
 
 	"github.com/OpenPrinting/goipp"
@@ -21,7 +22,12 @@ func (c *capabilities) isRaw() bool {
 }
 
 // isPAPPL reports whether this is a printer application such as LPrint. It counts a page when it has written its bytes.
-func (c *capabilities) isPAPPL() bool { return c.has("printer-firmware-name", "PAPPL") }
+// A ZT411's IPP service has PAPPL's private attributes under a firmware name of its own. That name also counts, because a printer need
+// not include private attributes in printer-description.
+func (c *capabilities) isPAPPL() bool {
+	return c.has("printer-firmware-name", "PAPPL") || c.has("printer-firmware-name", "Zebra Printer") ||
+		slices.ContainsFunc(c.group, func(a goipp.Attribute) bool { return strings.HasPrefix(a.Name, "smi55357-") })
+}
 
 // forwardsBlindly reports whether this is a print server that may complete a job when it has sent it.
 func (c *capabilities) forwardsBlindly() bool { return c.isPAPPL() || c.isBlindCUPS() }

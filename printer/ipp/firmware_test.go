@@ -18,8 +18,17 @@ import (
 )
 
 func TestPAPPLConfirmsNothing(t *testing.T) {
+	for _, sign := range []goipp.Attribute{
+		keywords("printer-firmware-name", "LPrint", "PAPPL", "libcups"), keywords("printer-firmware-name", "Zebra Printer"),
+		keywords("smi55357-driver", "ZTC ZT411-203dpi ZPL"),
+	} {
+		confirmsNothing(t, sign)
+	}
+}
+
+func confirmsNothing(t *testing.T, sign goipp.Attribute) {
 	f := newFake(t)
-	f.extra = goipp.Attributes{keywords("printer-firmware-name", "LPrint", "PAPPL", "libcups")}
+	f.extra = goipp.Attributes{sign}
 	p, j := f.start().printer(""), aJob()
 	remote := remoteJob(j, created(t, p, j))
 	remote.Progress = func(s device.Sent) {

@@ -1,7 +1,6 @@
 package ipp
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -12,7 +11,6 @@ import (
 	"printq/internal/text/clip"
 	"printq/internal/wait"
 	"printq/printer/device"
-	"printq/printer/document"
 )
 
 // A transfer is a Send-Document request under way. The monitor that started it waits until done is closed.
@@ -54,7 +52,7 @@ func (m *monitor) sendDocument(ctx context.Context) error {
 
 // documentAttributes names the format as the printer spells it, such as application/PCLm.
 func (c *capabilities) documentAttributes(j device.Job) (attributes goipp.Attributes) {
-	j.Format = cmp.Or(document.Listed(c.formats(), j.Format), j.Format)
+	j.Format = c.spell(j.Format)
 	if j.Name != "" {
 		attributes.Add(name("document-name", j.Name))
 	}
