@@ -55,8 +55,8 @@ func (l *labelPrinter) probe(ctx context.Context) (zpl.Status, error) {
 	case status.ErrorsOnly && status.Stopped():
 		return status, send.Trouble(d.Name, status)
 	case status.ErrorsOnly, errors.Is(err, transport.ErrNoAnswer):
-		return status, send.Silent(fmt.Errorf("%s does not answer ~HS within %v: %s; otherwise %w by another host, or does not know ~HS (then remove status=zpl)",
-			d.Name, d.Probe, silenceCauses, device.ErrUsed))
+		return status, send.Silent(fmt.Errorf("%s does not answer ~HS within %v: %s; otherwise %w by another host, or does not know ~HS (%s)",
+			d.Name, d.Probe, silenceCauses, device.ErrUsed, d.WithoutQueries()))
 	}
 	return status, d.Broken(err)
 }

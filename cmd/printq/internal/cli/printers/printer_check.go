@@ -8,6 +8,7 @@ import (
 	"net/http"
 	"os"
 	"slices"
+	"strings"
 
 	"github.com/spf13/cobra"
 
@@ -90,8 +91,13 @@ func silentAdvice(p *api.Printer, device string) (advice string) {
 	for _, d := range p.Status {
 		address := uri.Base(d.URI)
 		silent := !d.Resumed && (d.Class == "" || d.Reason == "connecting-to-device" || d.Reason == "timed-out")
-		if quiet := check.WithoutStatus(d.URI); silent && quiet != d.URI && slices.Contains([]string{"", address, d.URI}, device) {
-			advice += cli.Printable(address) + " has not answered the status queries of its URI yet, and the check cannot begin until it does.\n" +
+		epson := ""
+		if uri.Scheme(d.URI) == "socket" && strings.EqualFold(uri.Get(d.URI, "status"), "escpos") {
+			epson = "If it is an Epson, first turn off Secure Printing on its web page. With that setting, receipts are lost without the queries.\n"
+		}
+		quiet := check.WithoutStatus(d.URI)
+		if removable := quiet != d.URI && !uri.Has(d.URI, "tls"); silent && removable && slices.Contains([]string{"", address, d.URI}, device) {
+			advice += cli.Printable(address) + " has not answered the status queries of its URI yet, and the check cannot begin until it does.\n" + epson +
 				"Is it on and ready? Then it may not know them. Take them out, wait a minute, and run the check, which proposes them if they work:\n" +
 				"  " + cli.Printable(editCommand(p, d.URI, quiet)) + "\n"
 		}
