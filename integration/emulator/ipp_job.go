@@ -117,7 +117,7 @@ func (p *IPP) add(j *ippJob) {
 
 // languages are the splitters' languages by format. For other formats, the first bytes tell the language.
 var languages = map[string]string{
-	"text/plain": "PCL", "image/pwg-raster": "PWG", "application/vnd.zebra-zpl": "ZPL",
+	"text/plain": "PCL", "image/pwg-raster": "PWG", "application/vnd.zebra-zpl": "ZPL", "application/vnd.zebra": "ZPL",
 	"application/pdf": "PDF", "application/postscript": "POSTSCRIPT",
 }
 

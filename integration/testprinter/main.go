@@ -1,6 +1,6 @@
 // Command testprinter runs a printer of package emulator, for trying printq and for testing programs that print.
 //
-//	go run ./integration/testprinter [-kind label|ql|receipt|star|starprnt|laser] [-host 127.0.0.1] [-port 9100] [-control 8640] [-out paper]
+//	go run ./integration/testprinter [-kind KIND] [-host 127.0.0.1] [-port 9100] [-control 8640] [-out paper]
 //
 // It prints the command that adds it to a cluster, and then a line for each sheet, which it also writes to a file. A POST to the
 // control port causes a fault, or ends all faults. docs/reference/test-printer.md lists the requests.
@@ -42,6 +42,11 @@ var kinds = map[string]kind{
 	"starprnt": {"receipts", "?status=star&speaks=starprnt", emulator.StarMCPrint3, readStar},
 	"ql":       {"shelves", "?status=ql", emulator.BrotherQL820NWB, readQL},
 	"laser":    {"office", "", emulator.Options{ID: "Test laser", Languages: []string{"PCL", "PCLXL"}}, readPage},
+
+	// These have no query, since they are added by their address.
+	"eu-zebra":     {"labels", "", emulator.ZebraZT410, readLabel},
+	"eu-epson":     {"receipts", "", emulator.EuropeanEpson, readReceipt},
+	"eu-epson-tls": {"receipts", "", emulator.EuropeanEpson, readReceipt},
 }
 
 const loopback = "127.0.0.1"
@@ -56,7 +61,8 @@ type config struct {
 
 func main() {
 	var c config
-	flag.StringVar(&c.kind, "kind", "label", "the `KIND` of printer: label (ZPL), ql (Brother QL), receipt (ESC/POS), star (TSP100), starprnt (mC-Print3) or laser (PCL)")
+	flag.StringVar(&c.kind, "kind", "label", "the `KIND` of printer: label (ZPL), ql (Brother QL), receipt (ESC/POS), star (TSP100), starprnt (mC-Print3), laser (PCL), "+
+		"or eu-zebra, eu-epson and eu-epson-tls (as sold in Europe, on their standard ports)")
 	flag.StringVar(&c.host, "host", loopback, "listen on this `ADDRESS` or host name; anybody who reaches it can print and cause faults")
 	flag.IntVar(&c.port, "port", 9100, "take jobs on this `PORT`; 0 picks a free one")
 	flag.IntVar(&c.control, "control", 8640, "take requests for faults on this `PORT`; 0 picks a free one")
@@ -80,7 +86,7 @@ func main() {
 func run(ctx context.Context, c config, stdout io.Writer) error {
 	k, ok := kinds[c.kind]
 	if !ok {
-		return fmt.Errorf("-kind must be label, ql, receipt, star, starprnt or laser, got %q", c.kind)
+		return fmt.Errorf("-kind must be label, ql, receipt, star, starprnt, laser, eu-zebra, eu-epson or eu-epson-tls, got %q", c.kind)
 	}
 	if c.sheetTime < 0 {
 		return fmt.Errorf("-sheet-time must not be negative, got %v", c.sheetTime)
@@ -88,10 +94,23 @@ func run(ctx context.Context, c config, stdout io.Writer) error {
 	c.host = cmp.Or(c.host, loopback)
 	k.model.PageTime = c.sheetTime
 	p := emulator.NewJetDirect(k.model)
+	ports := &emulator.European{Listen: func(port int) (net.Listener, error) { return net.Listen("tcp", c.address(port)) }}
+	defer ports.Close()
 	defer p.Close()
-	addr, err := c.start(p)
+	var addr string
+	var err error
+	switch c.kind {
+	case "eu-zebra":
+		err = ports.StartZebra(p)
+	case "eu-epson", "eu-epson-tls":
+		err = ports.StartEpson(p, c.kind == "eu-epson-tls")
+	default:
+		if addr, err = c.start(p); err != nil {
+			return fmt.Errorf("-port: %w", err)
+		}
+	}
 	if err != nil {
-		return fmt.Errorf("-port: %w", err)
+		return fmt.Errorf("-kind %s needs the standard ports, and the right to listen below 1024: %w", c.kind, err)
 	}
 	if c.kind == "ql" {
 		agent, err := p.StartSNMP(c.address(0))
@@ -109,7 +128,11 @@ func run(ctx context.Context, c config, stdout io.Writer) error {
 	if err != nil {
 		return fmt.Errorf("-out: %w", err)
 	}
-	fmt.Fprintf(stdout, "Add this %s printer:  printq printer set %s --device 'socket://%s%s'\n", c.kind, k.printer, addr, k.query)
+	add := fmt.Sprintf("set %s --device 'socket://%s%s'", k.printer, addr, k.query)
+	if addr == "" {
+		add = fmt.Sprintf("add %s %s", k.printer, c.host)
+	}
+	fmt.Fprintf(stdout, "Add this %s printer:  printq printer %s\n", c.kind, add)
 	fmt.Fprintf(stdout, "Cause a fault:  curl -X POST %s/jam  (or %s)\n", control.Addr(), otherRequests)
 
 	server := &http.Server{Handler: panel{p, k.model.Thermal.Language != "", c.kind == "ql"}, ReadHeaderTimeout: 10 * time.Second}
