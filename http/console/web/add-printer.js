@@ -164,6 +164,7 @@ async function detect({ address, name, site }) {
     },
   );
   if (found.in_use) throw new Problem({ detail: `${found.used_by ? titleOf(found.used_by) : "another printer"} prints there already` });
+  if (found.found && !found.candidates?.length) throw new Problem({ detail: found.summary }); // it names a setting of the printer
   return found;
 }
 

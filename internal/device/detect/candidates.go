@@ -72,9 +72,20 @@ func (f *facts) speaks() deviceID {
 
 func isOffice(keyword string) bool { return language.Named(keyword).Paper == language.Sheets }
 
-// rawCandidates returns the ways to use the raw port, the best first.
-func (s *survey) rawCandidates() []candidate {
-	c := candidate{uri: s.uri("socket", s.ports.Raw), class: queue.Blind, promise: promise.Sent}
+// rawCandidates returns the ways to use the raw port with a URI, the best first.
+func (s *survey) rawCandidates(device string) []candidate {
+	all := s.directCandidates(device)
+	if s.atSite {
+		for i, c := range all {
+			all[i].class, all[i].promise = queue.Fenced, c.promise.BehindHead()
+		}
+	}
+	return all
+}
+
+// directCandidates is rawCandidates for a member's own network.
+func (s *survey) directCandidates(device string) []candidate {
+	c := candidate{uri: device, class: queue.Blind, promise: promise.Sent}
 	languages := s.speaks().languages()
 	switch asked := dialect.Named(language.Named(cmp.Or(languages...)).Dialect); {
 	case len(languages) == 0:

@@ -3,6 +3,7 @@
 // It never sends a byte that an unknown printer might print. It asks by IPP, SNMP and Star's discovery protocol, which do not print, and then opens empty
 // connections to the raw and LPD ports. Only a printer whose IEEE 1284 device ID lists PJL is asked in PJL, and only a Zebra whose ID lists
 // ZPL is asked in ZPL. Only a printer that sends Star's status unasked gets a query of Star's.
+// An Epson TM or an unknown printer gets an empty ePOS-Print request on its web ports. The TLS port gets nothing without TLS.
 // A device that the cluster drives is not contacted at all.
 //
 // The URIs that it proposes keep to the same rule: each names the printer's language, and none leads to a PJL query at a printer that is not
@@ -29,17 +30,18 @@ import (
 )
 
 // Ports are those that printers listen on.
-type Ports struct{ IPP, Raw, LPD, SNMP, Star uint16 }
+type Ports struct{ IPP, Raw, TLS, LPD, SNMP, Star, HTTP, HTTPS uint16 }
 
 // Standard are the ports of real printers.
-var Standard = Ports{IPP: 631, Raw: 9100, LPD: 515, SNMP: 161, Star: 22222}
+var Standard = Ports{IPP: 631, Raw: 9100, TLS: 9143, LPD: 515, SNMP: 161, Star: 22222, HTTP: 80, HTTPS: 443}
 
-// A host that is off takes twice connectTimeout. All four together stay below the time that a question to the leader may take.
+// A host that is off takes twice connectTimeout. Those that apply to one host stay below the time that a question to the leader may take.
 const (
 	lookupTimeout   = 4 * time.Second
 	connectTimeout  = 2500 * time.Millisecond
 	describeTimeout = 8 * time.Second // of IPP and SNMP
-	queryTimeout    = 4 * time.Second // of all questions on the raw port
+	queryTimeout    = 4 * time.Second // of all questions on a raw port
+	webTimeout      = 3 * time.Second // of ePOS-Print
 )
 
 // A Detector examines addresses. Its methods may be called from any goroutine.
@@ -90,14 +92,17 @@ func (d *Detector) Detect(ctx context.Context, address string, devices map[strin
 
 // only returns the ports to try for an address with a port; 0 means that one is not tried. A port that is not known to speak HTTP may
 // print whatever it gets. SNMP describes only the printer at the standard ports: a print server may have others at 9101 and 9102.
+// The web ports tell whether an Epson prints what its standard ports get.
 func (p Ports) only(port uint16) Ports {
 	switch port {
 	case 0:
 		return p
 	case p.Raw:
-		return Ports{Raw: port, SNMP: p.SNMP, Star: p.Star}
+		return Ports{Raw: port, SNMP: p.SNMP, Star: p.Star, HTTP: p.HTTP, HTTPS: p.HTTPS}
+	case p.TLS:
+		return Ports{TLS: port, SNMP: p.SNMP}
 	case p.LPD:
-		return Ports{LPD: port, SNMP: p.SNMP, Star: p.Star}
+		return Ports{LPD: port, SNMP: p.SNMP, Star: p.Star, HTTP: p.HTTP, HTTPS: p.HTTPS}
 	case p.IPP, 80, 443:
 		return Ports{IPP: port}
 	}
@@ -115,7 +120,7 @@ func (s *survey) checkAddresses(ips []netip.Addr) error {
 		if ip.Is4() {
 			v4++
 		}
-		for _, port := range []uint16{s.ports.Raw, s.ports.IPP, s.ports.LPD} {
+		for _, port := range []uint16{s.ports.Raw, s.ports.IPP, s.ports.LPD, s.ports.TLS} {
 			if port != 0 {
 				err := s.policy.CheckHost(netip.AddrPortFrom(ip, port).String())
 				allowed, forbidden = allowed || err == nil, cmp.Or(forbidden, err)

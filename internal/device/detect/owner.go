@@ -50,7 +50,7 @@ func portOf(device string) uint16 {
 }
 
 func (d *Detector) samePrinter(a, b uint16) bool {
-	usual := []uint16{d.Ports.IPP, d.Ports.Raw, d.Ports.LPD, 80, 443, 6101, 9300} // the last two are Zebra's
+	usual := []uint16{d.Ports.IPP, d.Ports.Raw, d.Ports.TLS, d.Ports.LPD, 80, 443, 6101, 9300} // the last two are Zebra's
 	return a == b || slices.Contains(usual, a) && slices.Contains(usual, b)
 }
 

@@ -21,15 +21,15 @@ func (s *survey) query(ctx context.Context, conn net.Conn) {
 	ctx, cancel := context.WithTimeout(ctx, queryTimeout)
 	defer cancel()
 	defer context.AfterFunc(ctx, func() { _ = conn.Close() })()
-	var d *dialect.Dialect
 	switch {
 	case s.id.isZebraWithZPL():
-		d = dialect.ZPL
+		s.ask(dialect.ZPL, conn)
 	case s.id.lists("PJL") && (len(s.queues) == 0 || s.id.languages() != nil): // an inkjet is driven by IPP in any case
-		d = dialect.PJL
-	default:
-		return
+		s.ask(dialect.PJL, conn)
 	}
+}
+
+func (s *survey) ask(d *dialect.Dialect, conn net.Conn) {
 	s.learn(d.Survey(conn, io.LimitReader(conn, maxAnswers)))
 	if what := strings.ToUpper(d.Name) + " query"; s.said.Answers {
 		s.note(what, "answered")

@@ -8,13 +8,14 @@ import (
 
 	"printq/http/api"
 	"printq/internal/device/promise"
-	"printq/queue"
 )
 
 // askLanguage is the one value of api.Detection.Ask.
 const askLanguage = "language"
 
 const noPDFs = "With this URI, PDFs are not printed."
+
+const enableZebraPort = "To have labels counted, turn on port 9100 with the printer's setting ip.tcp.enable, and add the printer again."
 
 func (s *survey) result(found bool, summary string) api.Detection {
 	return api.Detection{
@@ -26,20 +27,22 @@ func (s *survey) result(found bool, summary string) api.Detection {
 // candidates returns the ways to reach the printer: first those that print PDFs, and among them the strongest promise.
 func (s *survey) candidates() (all []candidate) {
 	for _, q := range s.queues {
-		all = append(all, ippCandidate(q))
+		c := ippCandidate(q)
+		if s.id.isZebraWithZPL() && !s.raw && !s.overTLS && s.ports.Raw != 0 {
+			c.note(enableZebraPort)
+		}
+		all = append(all, c)
 	}
 	if s.raw && s.ql.Model != "" { // it goes before IPP, which does not check the roll
 		return append([]candidate{s.qlCandidate()}, all...)
 	}
+	if s.overTLS { // it goes before IPP, which at a Zebra does not wait for the labels
+		return append([]candidate{s.tlsCandidate()}, all...)
+	}
 	// A server's raw port leads to one of its queues, or to none. A printer's other ports are of no use beside IPP without a language.
 	onlyIPP := s.isServer() || len(s.queues) > 0 && s.speaks().languages() == nil
 	if s.raw && !onlyIPP {
-		for _, c := range s.rawCandidates() {
-			if s.atSite {
-				c.class, c.promise = queue.Fenced, c.promise.BehindHead()
-			}
-			all = append(all, c)
-		}
+		all = append(all, s.rawCandidates(s.uri("socket", s.ports.Raw))...)
 	}
 	if s.lpd && !onlyIPP {
 		all = append(all, s.lpdCandidate())
@@ -53,8 +56,14 @@ func (s *survey) candidates() (all []candidate) {
 func (s *survey) isServer() bool { return len(s.queues) > 0 && s.queues[0].Queue }
 
 func (s *survey) conclude() api.Detection {
+	if s.secure >= secureLikely && !s.overTLS {
+		return s.result(true, s.securePrintingAdvice())
+	}
 	all := s.candidates()
-	if len(all) == 0 {
+	guessed := len(all) == 0 && s.key != nil && s.isUnknown()
+	if guessed {
+		all = append(all, s.zebraGuess())
+	} else if len(all) == 0 {
 		return s.result(false, s.whyNothing())
 	}
 	d := s.result(true, "")
@@ -71,6 +80,8 @@ func (s *survey) conclude() api.Detection {
 		})
 	}
 	switch best, listed := all[0], s.speaks(); {
+	case guessed:
+		d.Summary = fmt.Sprintf("%s accepts TLS on port %d, as a Zebra does, but does not say what it is. Use this connection only for a Zebra.", s.host, s.ports.TLS)
 	case s.isServer() && len(all) > 1:
 		d.Summary = fmt.Sprintf("%s is %s with several queues: choose the URI of one.", s.address, s.serverKind())
 	case len(best.languages) > 0:
@@ -111,6 +122,8 @@ func (s *survey) whyNothing() string {
 	switch {
 	case s.ippError != "":
 		return fmt.Sprintf("%s has a server on port %d, but no printer was found there: %s.", s.host, s.ports.IPP, strings.TrimSuffix(s.ippError, "."))
+	case s.id.isZebraWithZPL():
+		return fmt.Sprintf("%s is %s, but does not answer on a port for printing: it may be busy, or have port 9100 turned off by its setting ip.tcp.enable.", s.address, s.model)
 	case s.model != "":
 		return fmt.Sprintf("%s is %s, but accepts no connection for printing: it may be busy, or have IPP and port 9100 turned off.", s.address, s.model)
 	case s.alive:

@@ -13,6 +13,7 @@ import (
 	"printq/http/api"
 	"printq/internal/connect/sockerr"
 	"printq/internal/device/dialect"
+	"printq/internal/device/pin"
 	"printq/internal/device/ql"
 	"printq/internal/device/snmp"
 	"printq/internal/ticket"
@@ -37,8 +38,12 @@ type survey struct {
 	queues   []ipp.Found
 	ippError string // why a host that accepts connections on the IPP port has no queues
 	system   string // what the host calls itself by SNMP
-	raw, lpd bool   // the port is open
+	raw, lpd bool   // the port is open, and is not to be avoided
 	facts
+
+	key     pin.Pin // of the TLS port; nil without a handshake
+	overTLS bool    // the printer has answered a query there
+	secure  securePrinting
 }
 
 // facts describe the printer at the raw and LPD ports.
@@ -67,13 +72,14 @@ func (s *survey) run(ctx context.Context) {
 		_ = lpd.Close() // nothing was sent
 	}
 	if s.raw = s.noteConnection("raw TCP", s.ports.Raw, rawErr); s.raw {
-		defer raw.Close()
 		if len(s.id.commands) == 0 && len(s.queues) == 0 && s.ports.Star != 0 && !s.askStar(ctx) {
 			s.listenForStar(raw)
 		}
 		s.recognizeStar()
 		s.query(ctx, raw)
+		_ = raw.Close() // all answers were read
 	}
+	s.findSecurePort(ctx)
 }
 
 // describe asks by IPP and SNMP at once.

@@ -1,6 +1,7 @@
 package detect
 
 import (
+	"slices"
 	"strings"
 
 	"printq/http/api"
@@ -17,6 +18,9 @@ const (
 
 // forVersion avoids the newest options while the cluster would refuse them, so that printers can be added during an upgrade.
 func (a answer) forVersion(version uint32) answer {
+	if version < queue.DailyVersion {
+		dropTLS(&a.Detection)
+	}
 	if version >= queue.OwnerVersion {
 		return a
 	}
@@ -33,6 +37,22 @@ func (a answer) forVersion(version uint32) answer {
 		}
 	}
 	return a
+}
+
+// dropTLS removes the raw TLS port. A Zebra's IPP queue takes its place.
+func dropTLS(d *api.Detection) {
+	i := slices.IndexFunc(d.Candidates, func(c api.Candidate) bool { return uri.Has(c.Device, "tls") })
+	if i < 0 {
+		return
+	}
+	proposed := d.Device == d.Candidates[i].Device
+	switch d.Candidates = slices.Delete(d.Candidates, i, i+1); {
+	case len(d.Candidates) == 0:
+		d.Device, d.Promise = "", ""
+		d.Summary = d.Address + " needs TLS, which printq can use once all members are upgraded. Until then, turn off Secure Printing at an Epson, or turn on ip.tcp.enable at a Zebra."
+	case proposed:
+		d.Device, d.Promise, d.Languages = d.Candidates[0].Device, d.Candidates[0].Promise, []string{}
+	}
 }
 
 // preferIPP replaces the proposal for a Brother QL with its IPP queue, if that prints PDFs. Otherwise the proposal stays, and the

@@ -1,6 +1,7 @@
 package dialect
 
 import (
+	"bufio"
 	"cmp"
 	"fmt"
 	"io"
@@ -19,7 +20,7 @@ var escposText = regexp.MustCompile("_([ -~]*)\x00")
 var ESCPOS = &Dialect{
 	Name: "escpos", Printers: "a receipt printer", Paper: receipts, Maker: "EPSON", Series: "TM-",
 	AskState: escpos.AskStatus, Query: "DLE EOT", Read: readESCPOS, Job: escposJob, Drawer: true,
-	Greeting: escpos.Select + escposIdentify + escposReceipt(0) + escpos.AskInOrder, Identity: escposIdentity,
+	Greeting: escpos.Select + escposIdentify + escposReceipt(0) + escpos.AskInOrder, Identity: escposIdentity, Survey: surveyESCPOS,
 	RealTime:   regexp.MustCompile(`^(\x10\x14\x01[\x00\x01][\x01-\x08])+$`), // DLE DC4 opens a cash drawer
 	Confirming: map[string]string{"confirm": ""}, Watching: map[string]string{"confirm": "off"},
 }
@@ -70,6 +71,25 @@ func escposIdentity(said string) (model, firmware string) {
 		return "", ""
 	}
 	return texts[0][1], texts[1][1]
+}
+
+// surveyESCPOS asks for the model only if the printer has reported its state. A printer that is out of paper does not name it.
+func surveyESCPOS(to io.Writer, from io.Reader) (f Facts) {
+	_, _ = io.WriteString(to, escpos.AskStatus) // after an error, no answer comes
+	_ = readESCPOS(from, func(r Report) bool {
+		f.Answers = r.State != nil
+		return !f.Answers
+	})
+	if f.Answers {
+		_, _ = io.WriteString(to, escpos.Select+escpos.AskModel)
+		answers := bufio.NewReader(from)
+		_, _ = answers.ReadString(0) // the maker
+		text, _ := answers.ReadString(0)
+		if model := escposText.FindStringSubmatch(text); model != nil {
+			f.Model = model[1]
+		}
+	}
+	return f
 }
 
 // escposJob begins with a line feed, which prints what a printer has taken for text. ESC @ would hide that.

@@ -3,6 +3,7 @@ package fleet
 import (
 	"regexp"
 	"slices"
+	"strings"
 
 	"printq/http/api"
 	"printq/internal/device/field"
@@ -52,6 +53,9 @@ func (l *List) withFinding(r *Row, device string, d *api.Detection) string {
 				return withQueriesOf(c.Device, device)
 			}
 		}
+	}
+	if d != nil && d.Found && !d.InUse && len(d.Candidates) == 0 { // a setting keeps it from printing
+		l.warn(r.Place, "%s", strings.TrimSuffix(d.Summary, "."))
 	}
 	return l.withKind(r, device, r.rollDriver)
 }

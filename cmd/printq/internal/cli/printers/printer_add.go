@@ -128,7 +128,7 @@ func addPrinter(ctx context.Context, a *cli.App, name, address string, patch api
 			f.kind, f.paper = k.Name, paper
 		}
 	} else if fleet.IsAddress(address, f.site) || isHostNamedLikePort(ctx, c, address, f.site) {
-		if added.Detection, err = detectPrinter(ctx, a, c, api.Detect{Address: address, Printer: name, Site: f.site}); err != nil {
+		if added.Detection, err = detectPrinter(ctx, a, c, api.Detect{Address: address, Printer: name, Site: f.site}, f.kind); err != nil {
 			return err
 		}
 		uri = added.Detection.Device
@@ -185,7 +185,7 @@ func checkUnused(ctx context.Context, c *client.Client, name string) error {
 }
 
 // detectPrinter returns what is at an address, if that is one printer that can be added.
-func detectPrinter(ctx context.Context, a *cli.App, c *client.Client, what api.Detect) (*api.Detection, error) {
+func detectPrinter(ctx context.Context, a *cli.App, c *client.Client, what api.Detect, kind string) (*api.Detection, error) {
 	name, address := what.Printer, what.Address
 	command := "printq printer add " + name + " URI"
 	if what.Site != "" {
@@ -210,6 +210,9 @@ func detectPrinter(ctx context.Context, a *cli.App, c *client.Client, what api.D
 		return nil, err
 	case d.Device != "" || asksPerson(d):
 		return d, nil
+	case mayBeZebra(d) && strings.EqualFold(kind, "zebra"):
+		d.Device, d.Promise, d.Languages = d.Candidates[0].Device, d.Candidates[0].Promise, []string{"zpl"}
+		return d, nil
 	case d.InUse && d.UsedBy != "":
 		return nil, conflict("the printer %s prints there already: for a second name, use printq printer set %s --alias-of %[1]s", d.UsedBy, name)
 	case d.InUse:
@@ -222,9 +225,14 @@ func detectPrinter(ctx context.Context, a *cli.App, c *client.Client, what api.D
 	for _, candidate := range d.Candidates {
 		fmt.Fprintln(a.Stderr, cli.Printable("  found "+candidate.Device))
 	}
-	if d.Found {
+	switch {
+	case mayBeZebra(d):
+		return nil, cli.Usage("nothing was added: if it is a Zebra, add --kind zebra")
+	case d.Found && len(d.Candidates) == 0: // the summary has named the setting
+		return nil, errors.New("nothing was added: change that setting of the printer first")
+	case d.Found:
 		return nil, cli.Usage("nothing was added: say where to print, with %s", command)
-	} else if advice != "" {
+	case advice != "":
 		return nil, errors.New("nothing was added. " + advice)
 	}
 	return nil, fmt.Errorf("nothing was added. To add a printer that is off, use %s", byURI)
@@ -279,7 +287,11 @@ func (added addition) write(w io.Writer) {
 	}
 	for _, c := range d.Candidates {
 		if c.Device != d.Device {
-			cli.Fact(w, "also possible", c.Device+": "+promise.Promise(c.Promise).SummaryAt(c.Device))
+			p := promise.Promise(c.Promise)
+			if strings.HasPrefix(c.Note, promise.Forwarded.Sentence()) { // it has no keyword of its own
+				p = promise.Forwarded
+			}
+			cli.Fact(w, "also possible", c.Device+": "+p.SummaryAt(c.Device))
 		}
 	}
 }

@@ -39,6 +39,11 @@ func kindHelp() string {
 // asksPerson reports whether a port is open, and only a person knows what is behind it.
 func asksPerson(d *api.Detection) bool { return d != nil && d.Ask != "" && len(d.Candidates) > 0 }
 
+// mayBeZebra reports whether only the TLS port is open, and only a person knows whether a Zebra is behind it.
+func mayBeZebra(d *api.Detection) bool {
+	return d.Device == "" && len(d.Candidates) == 1 && uri.Has(d.Candidates[0].Device, "tls")
+}
+
 // completeDevice returns the URI with what the flags or the person say, and notes that in d, which is nil if a URI was given.
 func completeDevice(ctx context.Context, a *cli.App, c *client.Client, device string, d *api.Detection, f addFlags) (_ string, err error) {
 	k, paper := language.KindNamed(f.kind), f.paper
@@ -61,6 +66,8 @@ func completeDevice(ctx context.Context, a *cli.App, c *client.Client, device st
 			}
 		}
 		d.Languages = []string{k.Language}
+	case k != nil && k.Name == "zebra" && d != nil && uri.Has(device, "tls") && uri.Get(device, "status") == "zpl": // it has the kind's options
+		k = nil
 	case k != nil && d != nil:
 		fmt.Fprintln(a.Stderr, "printq: warning: --kind is not used, because the printer has told what it is")
 		k = nil
