@@ -9,9 +9,26 @@ import (
 	"printq/internal/device/star"
 	"printq/internal/text/charset"
 	"printq/internal/ticket"
+	"printq/printer/device"
 	"printq/printer/document"
 	"printq/queue"
 )
+
+// pulse returns the pulse of the option cash-drawer for an operation that begins after that many units. Only a rendered job gets a pulse.
+func (op *Operation) pulse(after int) (p device.Pulse) {
+	if after == 0 && op.Drawing != nil {
+		p.Drawer, p.By = op.Work.Pulse()
+	}
+	return p
+}
+
+// cutOption returns the job's option cut, if all drivers know it.
+func cutOption(w *queue.Work) string {
+	if w.Edition < ticket.Find(ticket.Cut).Edition {
+		return ""
+	}
+	return w.Options[ticket.Cut]
+}
 
 // maxTillText is the size of the longest text that is searched for drawer commands, in bytes.
 const maxTillText = 1 << 20

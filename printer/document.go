@@ -132,6 +132,7 @@ func (r *documentReader) fill(ctx context.Context, d *Driver, op *Operation, u *
 			return err
 		}
 	}
+	u.Pulse = op.pulse(op.unitNumber() - 1)
 	u.Ext, u.Format = document.Ext(op.format()), document.Canonical(op.format())
 	if !op.makesUnits() {
 		piece, err := r.part(op, (u.Copy-1)*w.Units+op.Number, op.inRun())

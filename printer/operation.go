@@ -184,6 +184,7 @@ func (op *Operation) job() (device.Job, error) {
 	if op.From <= w.Start {
 		j.Expires = w.Expires
 	}
+	j.Pulse = op.pulse(op.From)
 	var err error
 	if op.Drawing != nil {
 		j.Frame, err = frame(op.Drawing, w, op.To-op.From)

@@ -110,7 +110,7 @@ func frame(d *device.Drawing, w *queue.Work, units int) (*device.Frame, error) {
 // encoder returns an Encoder for the header and the footer of that many units.
 func encoder(d *device.Drawing, w *queue.Work, units int) (*encode.Encoder, error) {
 	s := setup(d, w)
-	s.FrameOnly = true
+	s.FrameOnly, s.Cut = true, s.Cut && cutOption(w) != "none"
 	if s.Format == document.URF { // it begins with the number of its pages
 		s.Pages = s.Pages / w.Units * units
 	}
@@ -159,7 +159,8 @@ func (r *documentReader) writeUnit(ctx context.Context, op *Operation, unit int,
 	if op.Drawing == nil {
 		return r.drawn.Extract(ctx, w.Sheets.On(unit), to)
 	}
-	if err := r.drawUnit(ctx, op, unit, to); err != nil || unit < w.Units && !w.Order().Uncollated() {
+	endsSlip := unit >= w.Units || w.Order().Uncollated() || cutOption(w) == "page"
+	if err := r.drawUnit(ctx, op, unit, to); err != nil || !endsSlip {
 		return err
 	}
 	var end []byte

@@ -265,6 +265,7 @@ func (s *State) Drive(id uint64) Drive {
 		w.KeepsTorn, w.LabelBytes = s.version >= OwnerVersion, int64(j.attempt().LabelBytes)
 		w.Reprints = s.reprintsUnattended(j)
 		w.Expires = s.beginBy(d)
+		s.allowPulse(d, w)
 		w.CutsGroups, w.ClearsBackground = j.mayCutGroups(), d.Background && len(d.Ahead) == 0
 		drive.Work, drive.MayLack = w, int64(d.tornBytes(s.version))
 	}

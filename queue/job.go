@@ -158,6 +158,7 @@ func (t *transition) transfer(j *job, to *printer, state JobState, reason string
 	t.unreserve(j)
 	j.Printer, j.printer, j.PrintsAt = to.Name, to, ""
 	j.conform()
+	j.dropPulse("the job was moved")
 	j.markForRelease()
 	t.awaitRelease(j)
 	t.to(j, state, reason)

@@ -85,14 +85,14 @@ func (t *transition) checkChange(j *job, m *queuepb.SetJob) error {
 			return err
 		}
 	}
-	if err := cmp.Or(t.checkTimed(j, holdUntil(m.GetHold(), m.HoldUntil)), checkOptions(m.Options)); err != nil || len(m.Options) == 0 {
+	if err := cmp.Or(t.checkTimed(j, holdUntil(m.GetHold(), m.HoldUntil)), checkOptions(m.Options, j.Edition)); err != nil || len(m.Options) == 0 {
 		return err
 	}
 	merged := mergeOptions(j.Options, m.Options)
 	if !equalOptions(merged, j.Options) && (len(j.Attempts) > 0 || j.Start > 0) {
 		return refuse("options-fixed", j.Id)
 	}
-	return checkOptions(merged)
+	return checkOptions(merged, j.Edition)
 }
 
 func (t *transition) applyChange(j *job, m *queuepb.SetJob) {

@@ -39,7 +39,7 @@ func (t *transition) checkPrinter(m *queuepb.CheckPrinter) (id uint64, repeated 
 		Printer: m.Printer, ChecksDevice: m.Device, Key: m.Key, Name: "printq printer check", User: m.Cause.GetFor(), Owner: t.origin.By,
 		Units: 1, Copies: 1, Priority: DefaultPriority, Ttl: int64(checkTTL),
 	}}
-	if err := j.checkTicket(); err != nil {
+	if err := j.checkTicket(Edition(t.version)); err != nil {
 		return 0, false, err
 	}
 	if id, err := t.madeBefore(j); id != 0 || err != nil {

@@ -23,7 +23,7 @@ func (t *transition) create(m *queuepb.CreateJob) (id uint64, repeated bool, err
 	if len(m.PageRanges) > MaxRanges {
 		return 0, false, refuse("too-long", "page_ranges", MaxRanges, len(m.PageRanges))
 	}
-	if err := j.checkTicket(); err != nil {
+	if err := j.checkTicket(Edition(t.version)); err != nil {
 		return 0, false, err
 	}
 	if id, err := t.madeBefore(j); id != 0 || err != nil {
@@ -91,7 +91,7 @@ func (t *transition) attach(m *queuepb.AttachDocument) (repeated bool, err error
 		Sha256: m.Sha256, Bytes: m.Bytes, Format: m.Format, Pages: m.Pages, Units: max(m.Units, 1), Copies: j.Copies,
 		Options: mergeOptions(j.Options, m.Options), Warnings: j.Warnings,
 	}}
-	if err := cmp.Or(doc.checkDocument(), checkOptions(doc.Options), t.takeIn(doc, m.Intake)); err != nil {
+	if err := cmp.Or(doc.checkDocument(), checkOptions(doc.Options, Edition(t.version)), t.takeIn(doc, m.Intake)); err != nil {
 		return false, err
 	}
 	if j.Document, err = t.document(m.Upload, m.Chunks, m.Bytes); err != nil {

@@ -46,5 +46,5 @@ func (t *transition) takeIn(j *job, m *queuepb.Intake) error {
 	j.Format, j.Copies = cmp.Or(m.Format, j.Format), cmp.Or(m.Copies, j.Copies)
 	j.Options, j.Moot, j.Quantities = mergeOptions(j.Options, m.Options), m.Moot, m.Quantities
 	j.Layered, j.CutsGroups, j.LongestCommand = m.Layered, m.CutsGroups, m.LongestCommand
-	return cmp.Or(j.checkDocument(), j.checkTicket(), checkOptions(m.Moot), checkQuantities(m.Quantities))
+	return cmp.Or(j.checkDocument(), j.checkTicket(j.Edition), checkOptions(m.Moot, j.Edition), checkQuantities(m.Quantities))
 }

@@ -7,10 +7,18 @@ import (
 	"printq/queue/queuepb"
 )
 
+// OptionLimit returns how many options a job of an [Edition] may have.
+func OptionLimit(edition uint32) int {
+	if edition >= Edition(DailyVersion) {
+		return 2 * MaxOptions
+	}
+	return MaxOptions
+}
+
 // checkOptions checks the options of a job, or what a printer offers, which has the same form.
-func checkOptions(options []*queuepb.Option) error {
-	if len(options) > MaxOptions {
-		return refuse("too-many", "options", MaxOptions, len(options))
+func checkOptions(options []*queuepb.Option, edition uint32) error {
+	if limit := OptionLimit(edition); len(options) > limit {
+		return refuse("too-many", "options", limit, len(options))
 	}
 	for i, o := range options {
 		if o.GetName() == "" || len(o.GetName()) > MaxText || len(o.GetValue()) > MaxText {

@@ -78,7 +78,7 @@ func (t *transition) addPart(j *job, m *queuepb.AttachDocument) error {
 		// Whether its pages could be cut is said of each document.
 		Options: mergeOptions(j.Options, append([]*queuepb.Option{{Name: optionPageRanges}}, m.Options...)),
 	}}
-	err := cmp.Or(part.checkDocument(), checkOptions(part.Options), t.takeIn(part, m.Intake))
+	err := cmp.Or(part.checkDocument(), checkOptions(part.Options, Edition(t.version)), t.takeIn(part, m.Intake))
 	if err != nil {
 		return err
 	}

@@ -15,7 +15,7 @@ func (t *transition) submit(m *queuepb.Submit) (id uint64, repeated bool, err er
 		Units: max(m.Units, 1), Copies: max(m.Copies, 1), Priority: cmp.Or(m.Priority, DefaultPriority), Hold: m.Hold, Ttl: m.Ttl, Options: m.Options,
 		Owner: t.origin.By, HoldUntil: holdUntil(m.Hold, m.HoldUntil),
 	}}
-	if err := cmp.Or(j.checkDocument(), j.checkTicket(), checkUnseenFor(m.UnseenFor)); err != nil {
+	if err := cmp.Or(j.checkDocument(), j.checkTicket(Edition(t.version)), checkUnseenFor(m.UnseenFor)); err != nil {
 		return 0, false, err
 	}
 	if id, err := t.madeBefore(j); id != 0 || err != nil {
@@ -66,7 +66,7 @@ func (j *job) checkDocument() error {
 }
 
 // checkTicket checks what was asked for beside the document.
-func (j *job) checkTicket() error {
+func (j *job) checkTicket(edition uint32) error {
 	switch {
 	case j.Copies > MaxCopies:
 		return refuse("copies", MaxCopies, j.Copies)
@@ -81,7 +81,7 @@ func (j *job) checkTicket() error {
 	case len(j.Key) > MaxKey:
 		return refuse("too-long", "key", MaxKey, len(j.Key))
 	}
-	return cmp.Or(checkOptions(j.Options), checkWarnings(j.Warnings))
+	return cmp.Or(checkOptions(j.Options, edition), checkWarnings(j.Warnings))
 }
 
 // acceptingPrinter returns the printer for a new job.

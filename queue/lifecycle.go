@@ -144,6 +144,7 @@ func (t *transition) to(j *job, state JobState, reason string, values ...string)
 	if testHookTransition != nil {
 		testHookTransition(t.State, j, state, reason)
 	}
+	j.notePulse(state, reason)
 	p, wasInDoubt := j.printer, j.inDoubt()
 	if j.state() != state {
 		t.withdraw(j)

@@ -8,7 +8,7 @@ const (
 	MaxText         = 1023 // bytes of a name, user, reason, format or option (IPP's longest text, RFC 8011 section 5.1)
 	MaxKey          = 255  // bytes of an idempotency key
 	MaxCopies       = 9999
-	MaxOptions      = 32
+	MaxOptions      = 32 // of a printer's defaults and offers; see OptionLimit for jobs
 	MaxWarnings     = 32
 	MaxRanges       = 255 // bytes of page ranges
 	MaxNumberUp     = 16  // pages on one side of a sheet

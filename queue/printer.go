@@ -102,7 +102,7 @@ func (t *transition) settingsOf(m *queuepb.SetPrinter) (*queuepb.PrinterSettings
 		Pool: in.GetPool(), Offers: in.GetOffers(), Durability: in.GetDurability(), Defaults: in.GetDefaults(), AliasOf: in.GetAliasOf(),
 		HoldForRelease: in.GetHoldForRelease(), Enforce: in.GetEnforce(), MaxCopies: in.GetMaxCopies(),
 	}
-	if err := cmp.Or(checkOptions(s.Offers), checkOptions(s.Defaults)); err != nil {
+	if err := cmp.Or(checkOptions(s.Offers, 0), checkOptions(s.Defaults, 0)); err != nil {
 		return nil, err
 	}
 	if s.Pool == "balanced" {

@@ -123,12 +123,16 @@ func (t *transition) bind(d *device, j *job) {
 	if t.version >= PaperVersion {
 		j.Stock = d.stock(t.version)
 	}
+	if j.wantsPulse() {
+		j.dropPulse(t.pulseObstacle(d))
+	}
 	t.updateJobState(d)
 }
 
 // unbind ends the current attempt of a device.
 func (t *transition) unbind(d *device, outcome string) {
 	d.noteReached()
+	t.settlePulse(d, outcome)
 	j := d.job
 	a := j.attempt()
 	a.Printed, a.PrintedPiece, a.Outcome = j.Printed, j.PrintedPiece, outcome

@@ -91,7 +91,7 @@ func (j *job) optionsAt(p *printer) []*queuepb.Option {
 func (p *printer) checkArrivals(jobs ...*job) error {
 	for _, j := range jobs {
 		options := j.optionsAt(p)
-		if err := cmp.Or(p.checkLimits(j.Copies, options), checkOptions(options)); err != nil {
+		if err := cmp.Or(p.checkLimits(j.Copies, options), checkOptions(options, j.Edition)); err != nil {
 			return err
 		}
 	}
@@ -100,7 +100,7 @@ func (p *printer) checkArrivals(jobs ...*job) error {
 
 // conform gives a job that has come to its printer the options that this enforces.
 func (j *job) conform() {
-	if options := j.optionsAt(j.printer); len(options) <= MaxOptions {
+	if options := j.optionsAt(j.printer); len(options) <= OptionLimit(j.Edition) {
 		j.Options = options
 	}
 }

@@ -38,6 +38,7 @@ func (t *transition) printed(m *queuepb.Printed) error {
 	moved := m.Units > j.Printed
 	if moved {
 		j.Printed, d.Pages = m.Units, 0
+		t.settlePulse(d, "")
 	}
 	if reported := min(m.Reported, j.Printed); reported > d.Reported {
 		d.Reported = reported

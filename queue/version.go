@@ -61,7 +61,8 @@ const (
 	// after a hold or move at a printer that confirms nothing (R29). It also lets a device have the options jobs=N, rewrite and waiteof.
 	// A job's last usage line has its idempotency key, and a device keeps the result of its last check and its late resets.
 	OwnerVersion = 14
-	// DailyVersion added edition 6 of the rules for documents. It also lets a device have render=always or tls=on.
+	// DailyVersion added edition 6 of the rules for documents. It also lets a device have render=always or tls=on, and lets a job open a
+	// cash drawer (R38) and have more than MaxOptions options.
 	// A job that is closed because its document was refused keeps the cause as a warning.
 	DailyVersion = 15
 )

@@ -259,8 +259,8 @@ type Attempt struct {
 //
 // The list repeats the table of options, so that clients need none of the server's packages. A test compares them.
 var JobOptions = []string{
-	"carriage-control", "charset", "columns", "cpi", "crop", "finishings", "imposition-template", "job-account-id", "job-sheets", "lpi",
-	"media", "media-source", "media-type", "multiple-document-handling", "number-up", "orientation-requested", "output-bin",
+	"carriage-control", "cash-drawer", "charset", "columns", "cpi", "crop", "cut", "finishings", "imposition-template", "job-account-id",
+	"job-sheets", "lpi", "media", "media-source", "media-type", "multiple-document-handling", "number-up", "orientation-requested", "output-bin",
 	"page-delivery", "page-ranges", "page-set", "position", "presentation-direction-number-up", "print-color-mode",
 	"print-content-optimize", "print-darkness", "print-quality", "print-rendering-intent", "print-scaling", "print-speed",
 	"printer-resolution", "raw", "sides",

@@ -37,7 +37,7 @@ func (q *request) submission(printer string, c *capabilities) (*submission, erro
 	if t.printer, t.fidelity = printer, bool(fidelity); t.fidelity && len(t.unsupported) > 0 {
 		return nil, unsupported(t.unsupported...)
 	}
-	t.Resubmitted = q.resubmits
+	t.Resubmitted, t.Fidelity = q.resubmits, t.fidelity
 	t.name = q.jobName()
 	t.user, err = q.user()
 	return t, err

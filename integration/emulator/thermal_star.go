@@ -191,9 +191,19 @@ func (p *JetDirect) MuteCounter(mute bool) {
 	p.change(func() { p.thermal.reader.(*starReader).mute = mute })
 }
 
-// Drawers returns the number of the cash drawer, 1 or 2, for each pulse that a Star printer has sent.
+// Drawers returns the number of the cash drawer, 1 or 2, for each pulse that a receipt printer has sent.
 func (p *JetDirect) Drawers() (opened []int) {
-	p.change(func() { opened = slices.Clone(p.thermal.reader.(*starReader).pulses) })
+	if p.thermal == nil {
+		return nil
+	}
+	p.change(func() {
+		switch r := p.thermal.reader.(type) {
+		case *starReader:
+			opened = slices.Clone(r.pulses)
+		case *escposReader:
+			opened = slices.Clone(r.pulses)
+		}
+	})
 	return opened
 }
 

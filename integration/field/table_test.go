@@ -34,7 +34,7 @@ var samples = map[string]string{
 	ticket.Resolution: "1200dpi", ticket.Finishings: "staple", ticket.OutputBin: "rear", ticket.JobSheets: "standard",
 	ticket.ContentOptimize: "photo", ticket.RenderingIntent: "saturation", ticket.Raw: "true",
 	ticket.PageSet: "odd", ticket.PageDelivery: "reverse", ticket.Collate: "uncollated", ticket.NumberUpLayout: "tblr", ticket.Booklet: "on",
-	ticket.Account: "finance",
+	ticket.Account: "finance", ticket.Cut: "none", ticket.CashDrawer: "1",
 }
 
 // alreadySo matches the cells, as device/format/option, that ask for what comes out anyway.

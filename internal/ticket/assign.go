@@ -240,6 +240,8 @@ func (j job) obstacle(o *Option) string {
 		return "the printer's language is not known"
 	case o.Stage != Printing, j.Renders && j.Carries(Rendered, o.Name, j.options[o.Name]):
 		return "the document goes to the printer as it is"
+	case o.Name == CashDrawer:
+		return "it needs a receipt printer with status=escpos or status=star, and any agent must have release 0.15 or later"
 	case j.Spools:
 		return "the printer does not support it"
 	}

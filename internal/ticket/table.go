@@ -12,6 +12,7 @@ const (
 	Account         = "job-account-id"
 	Booklet         = "imposition-template"
 	CarriageControl = "carriage-control"
+	CashDrawer      = "cash-drawer"
 	Charset         = "charset"
 	Collate         = "multiple-document-handling"
 	ColorMode       = "print-color-mode"
@@ -19,6 +20,7 @@ const (
 	ContentOptimize = "print-content-optimize"
 	CPI             = "cpi"
 	Crop            = "crop"
+	Cut             = "cut"
 	Darkness        = "print-darkness"
 	Finishings      = "finishings"
 	JobSheets       = "job-sheets"
@@ -191,8 +193,18 @@ var Table = []Option{
 	},
 	{
 		Name: Finishings, Syntax: goipp.TagEnum, Several: true, Stage: Printing, Essential: true, Neutral: words("3"), Aliases: words("FINISH"),
-		Help: "staples, holes and folds", Takes: "none, staple, punch, fold or IPP's numbers", parse: integer(3, 1<<31-1),
-		spellings: spellings{"3": "none", "4": "staple", "5": "punch", "10": "fold", "11": "trim", "20": "staple-top-left"},
+		Help: "staples, holes, folds and cuts", Takes: "none, staple, punch, fold, trim or IPP's numbers", parse: integer(3, 1<<31-1),
+		spellings: spellings{"3": "none", "4": "staple", "5": "punch", "10": "fold", "11": "trim", "20": "staple-top-left", "60": "trim-after-pages", "62": "trim-after-copies"},
+	},
+	{ // the aliases of this option and the next are those of Epson's CUPS driver
+		Name: Cut, Syntax: goipp.TagKeyword, Stage: Printing, Edition: 6, Neutral: words("copy"), Aliases: words("TmxPaperCut"),
+		Help: "cut a receipt after each copy, after each page, or not at all", Takes: "copy, page or none", Values: words("copy page none"),
+		spellings: spellings{"copy": "CutPerJob on yes true", "page": "CutPerPage", "none": "NoCut off no false"},
+	},
+	{
+		Name: CashDrawer, Syntax: goipp.TagKeyword, Stage: Printing, Edition: 6, Neutral: words("none"), Aliases: words("TmxBuzzerAndDrawer"),
+		Help: "the cash drawer that opens before a receipt", Takes: "none, 1 or 2", Values: words("none 1 2"),
+		spellings: spellings{"none": "NotUsed off no false 0", "1": "OpenDrawer1", "2": "OpenDrawer2"},
 	},
 	{
 		Name: OutputBin, Syntax: goipp.TagKeyword, Stage: Printing, Essential: true, Neutral: words("face-down auto"), Aliases: words("OUTBIN"),

@@ -101,7 +101,7 @@ func TestSpellingsAreUnambiguous(t *testing.T) {
 			}
 		}
 	}
-	if len(Table) > queue.MaxOptions {
+	if len(Table) > queue.OptionLimit(queue.Edition(queue.Version)) {
 		t.Errorf("a job cannot have all %d options", len(Table))
 	}
 }

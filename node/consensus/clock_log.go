@@ -67,13 +67,19 @@ func (c *Core) ClockOffset() time.Duration {
 func (c *Core) byOwnClock(drives []queue.Drive) []queue.Drive {
 	for _, d := range drives {
 		if !timeless(d) {
-			d.Work.Expires = d.Work.Expires.Add(-c.ClockOffset())
+			d.Work.ShiftDeadlines(-c.ClockOffset())
 		}
 	}
 	return drives
 }
 
-func timeless(d queue.Drive) bool { return d.Work == nil || d.Work.Expires.IsZero() }
+func timeless(d queue.Drive) bool {
+	if d.Work == nil {
+		return true
+	}
+	drawer, _ := d.Work.Pulse()
+	return drawer == 0 && d.Work.Expires.IsZero()
+}
 
 // renewDeadlines tells the driver its deadlines again after a clock was set.
 func (c *Core) renewDeadlines() {

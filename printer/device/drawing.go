@@ -44,6 +44,8 @@ type Choices struct {
 	PagesPerSet bool
 	// PJL says that the device understands PJL.
 	PJL bool
+	// Pulses says that the device follows Job.Pulse.
+	Pulses bool
 	// RawText says that the device wants text that is passed through without a byte added or left out.
 	RawText bool
 	// NeedsCRLF says that the device reads text with its own settings: only CR returns the carriage, and long lines may be cut off.

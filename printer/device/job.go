@@ -53,6 +53,21 @@ type Job struct {
 	Follows bool
 	// Expires is when it is too late to begin with the document; zero: never.
 	Expires time.Time
+	// Pulse opens a cash drawer before the job's first unit.
+	Pulse Pulse
+}
+
+// A Pulse asks a receipt printer to open a cash drawer. The device sends it at most once, directly after the printer has said that it is ready.
+type Pulse struct {
+	// Drawer is 1 or 2, or 0 for no pulse.
+	Drawer int
+	// By is the deadline by this host's clock. After the deadline, the job prints without the pulse.
+	By time.Time
+}
+
+// Due reports whether the pulse may still be sent. It also checks the wall clock, because the monotonic clock stops while the host sleeps.
+func (p Pulse) Due() bool {
+	return p.Drawer != 0 && time.Now().Before(p.By) && time.Now().Before(p.By.Round(0))
 }
 
 // Expired reports whether that time has come.

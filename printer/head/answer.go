@@ -22,10 +22,11 @@ type answer struct {
 	Drawing  device.Drawing `json:"drawing"`
 	PJL      bool           `json:"pjl"`
 	Address  string         `json:"address"`
+	Pulses   bool           `json:"pulses,omitempty"`
 }
 
 func encodeAnswer(uri string, s device.State) string {
-	text, _ := json.Marshal(answer{uri, s.About, s.Learned, s.Class, s.Confirms, s.Reports, s.Formats, s.Drawing, s.Options.PJL, s.Address}) // as in State
+	text, _ := json.Marshal(answer{uri, s.About, s.Learned, s.Class, s.Confirms, s.Reports, s.Formats, s.Drawing, s.Options.PJL, s.Address, s.Options.Pulses}) // as in State
 	return string(text)
 }
 
@@ -72,7 +73,7 @@ func (s *Server) recordSuffices(o Open, uri string) bool {
 	}
 	s.opened, s.ready = false, readiness{}
 	s.about = device.State{
-		About: a.About, Learned: a.Learned, Class: a.Class, Confirms: a.Confirms, Formats: a.Formats, Drawing: a.Drawing, Options: device.Choices{PJL: a.PJL},
+		About: a.About, Learned: a.Learned, Class: a.Class, Confirms: a.Confirms, Formats: a.Formats, Drawing: a.Drawing, Options: device.Choices{PJL: a.PJL, Pulses: a.Pulses},
 		Address: a.Address,
 	}
 	return true

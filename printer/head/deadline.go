@@ -64,7 +64,7 @@ func (d *Device) readStopwatch(h http.Header) {
 }
 
 // putDeadline adds a unit's deadline to its request, unless it has none or the head is too old for that.
-func (d *Device) putDeadline(ctx context.Context, h http.Header, expires time.Time) error {
+func (d *Device) putDeadline(ctx context.Context, h http.Header, name string, expires time.Time) error {
 	d.mu.Lock()
 	readAt := d.readAt
 	d.mu.Unlock()
@@ -79,6 +79,6 @@ func (d *Device) putDeadline(ctx context.Context, h http.Header, expires time.Ti
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	left := expires.Sub(d.readAt)
-	reading{d.reading.Run, d.reading.Monotonic + left, d.reading.Wall + left}.put(h, deadlineHeader)
+	reading{d.reading.Run, d.reading.Monotonic + left, d.reading.Wall + left}.put(h, name)
 	return nil
 }

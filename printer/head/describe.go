@@ -14,6 +14,7 @@ type description struct {
 	Drawing device.Drawing `json:"drawing,omitzero"`
 	Options bool           `json:"options,omitempty"`
 	PJL     bool           `json:"pjl,omitempty"`
+	Pulses  bool           `json:"pulses,omitempty"`
 }
 
 // Describe returns the Formats, Drawing and Options of a head, given the State.Learned of its last Open. It returns the zero
@@ -29,7 +30,7 @@ func Describe(learned string) device.State {
 func (d description) state() device.State {
 	d.Drawing, _ = d.Drawing.Loaded(d.Drawing.Media) // older heads report the size as it was typed
 	p := setting.Printer{Drawing: d.Drawing, PJL: d.PJL}
-	s := device.State{Formats: d.Formats, Drawing: d.Drawing, Options: device.Choices{PJL: d.PJL, Resolutions: p.Resolutions()}}
+	s := device.State{Formats: d.Formats, Drawing: d.Drawing, Options: device.Choices{PJL: d.PJL, Pulses: d.Pulses, Resolutions: p.Resolutions()}}
 	s.Options.Carries = func(format, name, value string) bool {
 		if format != device.Rendered && !d.Options {
 			format = "" // one for which there are no commands

@@ -145,8 +145,9 @@ func (d *Device) Open(ctx context.Context, o device.Opening) (device.State, erro
 	var state device.State
 	if d.site != nil {
 		state = d.site.state(&s)
+		state.Options.Pulses = s.Pulses // an older agent ignores a pulse
 	} else {
-		state = description{s.Formats, cmp.Or(s.ColumnDrawing, s.Drawing), s.Options, s.PJL}.state()
+		state = description{s.Formats, cmp.Or(s.ColumnDrawing, s.Drawing), s.Options, s.PJL, s.Pulses}.state()
 		state.Identity, state.About = identityPrefix+d.reached(), "a print head: "+s.About
 	}
 	state.Class, state.Mark, state.Epoch, state.Cluster, state.High = queue.Fenced, s.Mark.device(), s.Epoch, s.Cluster, s.Token.queue()

@@ -173,6 +173,8 @@ type State struct {
 	TakesAhead bool `json:"takes_ahead,omitempty"`
 	// SlidesLabels is as in device.State. Older heads leave it out.
 	SlidesLabels bool `json:"slides_labels,omitempty"`
+	// Pulses is as in device.Choices. Older heads leave it out.
+	Pulses bool `json:"pulses,omitempty"`
 	// Recent is as in device.State.
 	Recent []device.JobMark `json:"recent,omitempty"`
 }

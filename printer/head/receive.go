@@ -65,6 +65,7 @@ func (s *Server) receive(r *http.Request) error {
 	if s.stopwatch.until(deadline) <= 0 {
 		return device.ErrExpired
 	}
+	s.notePulse(u, r.Header)
 	r = r.WithContext(r.Context()) // a copy: net/http looks at the body of its own
 	r.Body = heardBody{r.Body, func() { s.hear(u) }}
 	f, err := s.spool(r, u)

@@ -54,6 +54,7 @@ type Server struct {
 	running   sync.WaitGroup
 
 	shelf shelf
+	pulse atomic.Pointer[pulse]
 
 	newModel atomic.Bool // the printer has named another model since the last claim
 
@@ -196,6 +197,7 @@ func (s *Server) state() *State {
 		Formats: s.about.Formats, Drawing: s.about.Drawing, Options: true, TakesAhead: true, PJL: s.about.Options.PJL, SlidesLabels: s.about.SlidesLabels,
 		Confirms: new(confirms(s.about)), Learned: s.about.Learned, Drain: s.about.Drain, NoPaper: s.store.record.NoPaper,
 		Unwatched: s.store.record.Unwatched, Risk: s.store.record.Risk, Recent: s.store.record.Recent.list(), Address: s.about.Address,
+		Pulses: s.about.Options.Pulses,
 	}
 	if state.Drawing.Columns {
 		state.Drawing, state.ColumnDrawing = device.Drawing{}, state.Drawing

@@ -1,6 +1,7 @@
 package head
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
@@ -113,7 +114,7 @@ func (d *Device) post(ctx context.Context, u device.Unit, header string, from in
 	r.ContentLength = u.Size - from
 	r.Header.Set("Printq-Unit", header)
 	r.Header.Set(resumeHeader, strings.TrimSpace(fmt.Sprint(from, " ", sum)))
-	if err := d.putDeadline(ctx, r.Header, u.Expires); err != nil {
+	if err := cmp.Or(d.putDeadline(ctx, r.Header, deadlineHeader, u.Expires), d.putPulse(r, u.Pulse)); err != nil {
 		return err
 	}
 	if again && from == 0 || body.expired() {

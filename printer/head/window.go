@@ -69,6 +69,7 @@ func (s *Server) send(ctx context.Context, t *task, first heldUnit) (out int, er
 	if err != nil {
 		return 0, err
 	}
+	job.Pulse = s.pulseFor(u)
 	begun, err := s.prepare(ctx, u, job, u.number())
 	if err == nil {
 		err = s.checkLateLabel(begun)

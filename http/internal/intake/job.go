@@ -114,7 +114,7 @@ func (j *Job) merge() error {
 	if j.Format != document.Text || p.speaks == nil && j.Options[ticket.Charset] != r.Options[ticket.Charset] && isPlain(j.document.Inline) {
 		delete(j.Options, ticket.Charset)
 	}
-	return nil
+	return j.mergeTill()
 }
 
 // isPlain reports whether a text reads the same in all code pages.

@@ -27,6 +27,7 @@ type Printer struct {
 	Devices  []Device
 
 	offers map[string]string
+	pool   bool     // its own devices are several
 	speaks []string // what the devices read; nil if that is not known of one
 }
 
@@ -49,6 +50,7 @@ func For(status *node.PrinterStatus) *Printer {
 	}
 	maps.Copy(p.Defaults, status.Settings.Defaults)
 	p.enforceDefaults()
+	p.pool = len(status.Devices) > 1 && !status.Route.Redirected
 	for _, record := range status.Devices {
 		state := profile.State(record)
 		d := Device{Device: profile.Device(record.Uri, state), Drawing: state.Drawing, pjl: state.Options.PJL}
@@ -107,7 +109,7 @@ func (p *Printer) MayPrint(format string) bool {
 // MayCarry reports whether an option may be carried out, depending on the document.
 func (p *Printer) MayCarry(name, value string) bool {
 	options := ticket.Options{name: value}
-	return p.knows(name, value) && (!options.Asks(name) || slices.ContainsFunc(p.Devices, func(d Device) bool {
+	return p.knows(name, value) && (!options.Asks(name) || p.cutFor(name, value) != "" || slices.ContainsFunc(p.Devices, func(d Device) bool {
 		return slices.ContainsFunc([]string{document.PDF, document.Text}, func(format string) bool {
 			return (d.unheard || !d.awaitsLanguage(format)) && d.warnings(options, ticket.Document{Format: format, Edition: p.Edition, Separable: true}) == nil
 		})

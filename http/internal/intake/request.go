@@ -31,6 +31,8 @@ type Request struct {
 	PIN bool
 	// Strict says that the sender sees a refusal. Otherwise the job prints without the option, and has a warning.
 	Strict bool
+	// Fidelity says that an IPP client has set ipp-attribute-fidelity, so it means every value that it sends.
+	Fidelity bool
 	// Excuse is asked about a refusal. It returns nil if the request may be a retry, and otherwise the error to answer with.
 	// Nil: no refusal is excused.
 	Excuse func(refusal error) error

@@ -27,6 +27,8 @@ type ReceiptCommands struct {
 	CutOff string
 	// WithoutCut removes the cut from the bytes that complete a torn receipt.
 	WithoutCut func(rest []byte) []byte
+	// Pulses has the command that opens each cash drawer, by its number.
+	Pulses map[int]string
 	// AskModel and Flush may be empty.
 	AskModel, Flush string
 }
@@ -51,6 +53,8 @@ var Receipts = map[string]*ReceiptCommands{
 		AskInOrder: escpos.AskInOrder, AutomaticOn: escpos.AutomaticOn, AutomaticOff: escpos.AutomaticOff,
 		Preamble:        regexp.MustCompile("^(" + escpos.Select + ")?(" + escpos.Reset + ")*"),
 		AfterConnection: escpos.Select, AfterDocument: escpos.Select, CutOff: escpos.Reset + escpos.Cut, AskModel: escpos.AskModel, Flush: escpos.Flush,
+		// ESC p has the connector pin, and the on and off times in units of 2 ms (Epson, ESC/POS Command Reference).
+		Pulses:     map[int]string{1: "\x1bp\x00\x32\xc8", 2: "\x1bp\x01\x32\xc8"},
 		WithoutCut: func(rest []byte) []byte { return bytes.TrimSuffix(rest, []byte("\n"+escpos.Cut)) },
 	},
 	// The zeros complete a row. The rows that are left must not print later, when an operator has checked the paper.
@@ -67,5 +71,6 @@ func starCommands(afterConnection, afterDocument, cutOff string) *ReceiptCommand
 		AskInOrder: star.AskInOrder, AutomaticOn: star.AutomaticOn, AutomaticOff: star.AutomaticOff,
 		Preamble:        regexp.MustCompile("^(" + star.Reset + "|" + star.AutomaticOff + ")*"),
 		AfterConnection: afterConnection + star.AutomaticOff, AfterDocument: afterDocument, CutOff: cutOff, WithoutCut: star.WithoutCut,
+		Pulses: map[int]string{1: "\a", 2: "\x1a"}, // BEL and SUB, as in star.CutPulses
 	}
 }

@@ -54,6 +54,9 @@ func Device(deviceURI string, s device.State) ticket.Device {
 		d.Reads = append(d.Reads, document.Canonical(format))
 	}
 	d.Carries = func(format, name, value string) bool {
+		if name == ticket.CashDrawer {
+			return format == ticket.Rendered && s.Options.Pulses
+		}
 		arranges := s.Drawing.Arranges && ticket.Find(name).Stage != ticket.Printing ||
 			slices.Contains(s.Options.Arrangements, name) || slices.Contains(s.Options.Arrangements, name+"="+value)
 		return arranges || s.Options.Carries != nil && s.Options.Carries(format, name, value)

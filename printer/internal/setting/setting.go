@@ -96,6 +96,8 @@ func (p Printer) renders(name, value string) bool {
 	case ticket.Darkness, ticket.Speed:
 		before, _ := d.Around()
 		return d.Roll() && len(before) > 0
+	case ticket.Cut:
+		return d.Cut
 	case ticket.ColorMode:
 		return isGray(value) || value == "color" && d.Color
 	case ticket.Resolution:

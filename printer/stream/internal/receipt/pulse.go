@@ -1,0 +1,30 @@
+package receipt
+
+import (
+	"printq/printer/stream/internal/send"
+)
+
+// A job's pulse for the cash drawer goes before its receipt, in the same write. Behind the receipt, the pulse could wait in the printer
+// until somebody changes the roll.
+
+// pulseDue reports whether the next unit begins with a pulse.
+func (p *receiptPrinter) pulseDue(s *send.Window) bool {
+	return s.Begun == 0 && p.d.pulsed != s.Job.Attempt && s.Job.Pulse.Due()
+}
+
+// Inspect asks for the state again before a pulse, because the unit may have taken long to render.
+func (p *receiptPrinter) Inspect(s *send.Window, part send.Part) error {
+	if part.First && p.pulseDue(s) {
+		return p.AwaitReady(s)
+	}
+	return nil
+}
+
+// takePulse returns the command for a pulse that is due, once for each attempt.
+func (p *receiptPrinter) takePulse(s *send.Window) []byte {
+	if !p.pulseDue(s) {
+		return nil
+	}
+	p.d.pulsed = s.Job.Attempt
+	return []byte(p.commands.Pulses[s.Job.Pulse.Drawer])
+}

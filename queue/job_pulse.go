@@ -1,0 +1,121 @@
+package queue
+
+import (
+	"cmp"
+	"slices"
+	"strconv"
+	"time"
+
+	"printq/queue/queuepb"
+)
+
+// This file is rule R38: when a job may open a cash drawer. A missed pulse costs the turn of a key, but a late or repeated pulse
+// exposes cash. A job has the option cash-drawer only while the pulse is allowed. Afterwards the option is moot, and so it is in reprints.
+
+const (
+	optionDrawer = "cash-drawer"
+	// optionPulseBy exists only in Work.Options. It has the pulse's deadline in Unix nanoseconds.
+	optionPulseBy = "cash-drawer-by"
+	// pulseTime is how long after its submission a job may open the drawer.
+	pulseTime = 30 * time.Second
+)
+
+// Pulse returns the cash drawer that opens before the job's first unit, 1 or 2, and the deadline for that. It returns 0 if no drawer may open.
+func (w *Work) Pulse() (drawer int, by time.Time) {
+	if w.Options[optionPulseBy] == "" {
+		return 0, time.Time{}
+	}
+	drawer, _ = strconv.Atoi(w.Options[optionDrawer]) // wantsPulse has checked it
+	nanoseconds, _ := strconv.ParseInt(w.Options[optionPulseBy], 10, 64)
+	return drawer, time.Unix(0, nanoseconds)
+}
+
+// ShiftDeadlines adds d to Expires and to the deadline of the pulse, which converts them to another clock.
+func (w *Work) ShiftDeadlines(d time.Duration) {
+	if !w.Expires.IsZero() {
+		w.Expires = w.Expires.Add(d)
+	}
+	if drawer, by := w.Pulse(); drawer != 0 {
+		w.Options[optionPulseBy] = strconv.FormatInt(by.Add(d).UnixNano(), 10)
+	}
+}
+
+func (j *job) wantsPulse() bool {
+	drawer := OptionValue(j.Options, optionDrawer)
+	return j.Edition >= Edition(DailyVersion) && (drawer == "1" || drawer == "2")
+}
+
+// pulseObstacle returns why the device's job must not open the drawer, or "".
+func (s *State) pulseObstacle(d *device) string {
+	switch j := d.job; {
+	case j.Of != 0, j.PartOf != 0:
+		return "the job is a reprint or a further document"
+	case j.printer.home() != d.printer:
+		return "the job was redirected"
+	case len(d.printer.devices) > 1:
+		return "the printer is a pool"
+	case len(j.Attempts) > 1, tokenOf(j.attempt().Token) != d.token():
+		return "the job was interrupted"
+	case s.elapsed(j.Submitted.GetTime(), int64(pulseTime)-s.clockDoubt.of(j)):
+		return "the receipt did not print within " + pulseTime.String()
+	}
+	return ""
+}
+
+// allowPulse gives the work of a device the deadline of its pulse, if it may have one.
+func (s *State) allowPulse(d *device, w *Work) {
+	if j := d.job; j.wantsPulse() && s.pulseObstacle(d) == "" {
+		w.Options[optionPulseBy] = strconv.FormatInt(j.Submitted.GetTime()+int64(pulseTime), 10)
+	}
+}
+
+// dropPulse ends the pulse of a job that has sent nothing, if there is a cause.
+func (j *job) dropPulse(cause string) {
+	if cause != "" {
+		j.endPulse("the cash drawer was not opened: " + cause)
+	}
+}
+
+// settlePulse ends the pulse of the device's job once its first unit is out or its attempt ends. Drivers do not report a pulse. If the
+// unit is out while the pulse is still allowed, the pulse was sent before it.
+func (s *State) settlePulse(d *device, outcome string) {
+	j := d.job
+	if !j.wantsPulse() {
+		return
+	}
+	cause := s.pulseObstacle(d)
+	if j.Printed == 0 {
+		cause = cmp.Or(cause, "the job was interrupted")
+	}
+	if cause == "" || outcome == stoppedAs[stopCancel] {
+		j.endPulse("")
+	} else {
+		j.endPulse("the cash drawer may not have opened: " + cause)
+	}
+}
+
+// endPulse makes the option cash-drawer moot, and gives the job a warning unless that is empty.
+func (j *job) endPulse(warning string) {
+	if !j.wantsPulse() {
+		return
+	}
+	j.Moot = mergeOptions(j.Moot, []*queuepb.Option{{Name: optionDrawer, Value: OptionValue(j.Options, optionDrawer)}})
+	j.Options = mergeOptions(j.Options, []*queuepb.Option{{Name: optionDrawer}})
+	// A driver's warning that its device has no drawer must outlast the option. Drivers keep warnings with this code.
+	if i := slices.IndexFunc(j.Warnings, func(w *queuepb.Warning) bool { return w.Option == optionDrawer }); i >= 0 {
+		warning, j.Warnings = j.Warnings[i].Message, slices.Delete(slices.Clone(j.Warnings), i, i+1)
+	}
+	if warning != "" && j.PartOf == 0 && len(j.Warnings) < MaxWarnings {
+		j.Warnings = append(slices.Clip(j.Warnings), &queuepb.Warning{Option: optionDrawer, Code: "option-ignored", Message: warning})
+	}
+}
+
+// notePulse is called before a job changes its state. The release of a job counts as a hold, because the option may have been set meanwhile.
+func (j *job) notePulse(state JobState, reason string) {
+	switch {
+	case state.Ended():
+		j.endPulse("")
+	case state == Held && reason != reasonIncoming, j.state() == Held && j.Reason != reasonIncoming:
+		j.dropPulse("the job was held")
+	}
+}

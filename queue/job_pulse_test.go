@@ -1,0 +1,104 @@
+package queue
+
+import (
+	"strings"
+	"testing"
+	"time"
+
+	"printq/queue/queuepb"
+)
+
+func (w *world) submitSale(printer string) uint64 {
+	c := submit(printer, 2, 1)
+	c.GetSubmit().Intake = &queuepb.Intake{Edition: Edition(w.Version()), Options: []*queuepb.Option{{Name: optionDrawer, Value: "2"}}}
+	return w.send(c)
+}
+
+// whilePaused submits a sale that waits until something has happened.
+func whilePaused(event func(w *world, id uint64)) func(*world) uint64 {
+	return func(w *world) uint64 {
+		w.must(pauseP())
+		id := w.submitSale("p")
+		event(w, id)
+		w.must(resumeP())
+		return id
+	}
+}
+
+func TestPulse(t *testing.T) {
+	other := setPrinter("q", &queuepb.PrinterSettings{Devices: []string{"tray:/q"}})
+	for name, c := range map[string]struct {
+		begin   func(*world) uint64 // leaves a job at device 1
+		pulses  bool
+		warning string
+	}{
+		"ordinary": {func(w *world) uint64 { return w.submitSale("p") }, true, ""},
+		"alias":    {func(w *world) uint64 { w.must(aliasOf("a", "p")); return w.submitSale("a") }, true, ""},
+		"waits":    {whilePaused(func(w *world, _ uint64) { w.now = w.now.Add(29 * time.Second) }), true, ""},
+		"late":     {whilePaused(func(w *world, _ uint64) { w.now = w.now.Add(31 * time.Second) }), false, "was not opened: the receipt did not print within 30s"},
+		"held":     {whilePaused(func(w *world, id uint64) { w.must(holdJob(id)); w.must(releaseJob(id)) }), false, "was not opened: the job was held"},
+		"moved": {func(w *world) uint64 {
+			w.must(other)
+			id := w.submitSale("q")
+			w.must(moveJob(id, "p", false))
+			return id
+		}, false, "was not opened: the job was moved"},
+		"redirected": {func(w *world) uint64 {
+			w.must(other)
+			w.must(redirectTo("q", "p"))
+			return w.submitSale("q")
+		}, false, "was not opened: the job was redirected"},
+		"pool": {func(w *world) uint64 {
+			w.must(setPrinter("p", &queuepb.PrinterSettings{Devices: []string{"tray:/a", "tray:/b"}}))
+			return w.submitSale("p")
+		}, false, "was not opened: the printer is a pool"},
+		"failover": {func(w *world) uint64 {
+			id := w.submitSale("p")
+			w.takeOver(1, &queuepb.Mark{Closed: true}, "e1")
+			return id
+		}, false, "may not have opened: the job was interrupted"},
+		"late at the device": {func(w *world) uint64 {
+			id := w.submitSale("p")
+			w.now = w.now.Add(time.Minute)
+			w.must(setPrinter("q", &queuepb.PrinterSettings{Devices: []string{"tray:/q"}}))
+			return id
+		}, false, "may not have opened: the receipt did not print within 30s"},
+		"reprint": {func(w *world) uint64 {
+			id := w.submitSale("p")
+			w.done(1, 2, false, "")
+			return w.must(reprintJob(id, 0))
+		}, false, ""},
+	} {
+		t.Run(name, func(t *testing.T) {
+			w := setUp(t, nil)
+			id := c.begin(w)
+			w.prints(id)
+			drawer, by := w.Drive(1).Work.Pulse()
+			if (drawer == 2) != c.pulses || c.pulses && by.UnixNano() != w.job(id).Submitted.Time+int64(30*time.Second) {
+				t.Errorf("drawer %d may open until %v", drawer, by)
+			}
+			w.printed(1, 1)
+			if drawer, _ := w.Drive(1).Work.Pulse(); drawer != 0 {
+				t.Error("the drawer may open after the first page")
+			}
+			w.now = w.now.Add(time.Hour) // the rest may take long
+			w.done(1, 2, false, "")
+			j := w.job(id)
+			var got string
+			for _, warning := range j.Warnings {
+				got += strings.TrimPrefix(warning.Message, "the cash drawer ")
+			}
+			if got != c.warning || OptionValue(ReportedOptions(j), optionDrawer) != "2" {
+				t.Errorf("the job has the options %v and the warning %q, want %q", ReportedOptions(j), got, c.warning)
+			}
+		})
+	}
+}
+
+func TestNoPulseBeforeItsVersion(t *testing.T) {
+	w := setUpAt(t, DailyVersion-1, nil)
+	w.submitSale("p")
+	if drawer, _ := w.Drive(1).Work.Pulse(); drawer != 0 {
+		t.Error("the drawer may open")
+	}
+}
