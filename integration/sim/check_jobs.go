@@ -47,6 +47,7 @@ type jobHistory struct {
 	// The time that the job was submitted for, unless a person has held or released it since.
 	heldUntil time.Time
 	usage     jobUsage
+	sale      sale
 	labels    *labelJob   // nil: it has no quantities
 	check     *checkFacts // nil: the job prints a document
 	// A part of it has entered a tunnel; how it was called off before that, and in which term.
@@ -220,6 +221,7 @@ func (h *committedLog) observeLine(l line) {
 	h.observeLabels(l, j)
 	h.observeUnwanted(l, j)
 	h.observeNeighbors(l, j)
+	h.observeSale(l, j)
 	switch l.Type {
 	case "start":
 		h.checkStart(l, j)

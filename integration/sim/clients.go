@@ -112,6 +112,9 @@ func (c *clients) newSubmission(n string, s Step) *submission {
 	if c.w.plan.mixed || c.w.plan.Lasers { // a job without an edition gets no warnings
 		sub.intake = &queuepb.Intake{Edition: queue.Edition(queue.Version)}
 	}
+	if c.w.plan.tills {
+		sub.intake = withDrawer()
+	}
 	if c.w.plan.Staplers && s.C%7 != 0 {
 		sub.intake = stapled(s)
 	}

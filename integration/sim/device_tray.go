@@ -271,6 +271,7 @@ func (t *tray) print(r request) error {
 		return nil
 	}
 	t.lastJob = u.Job
+	t.w.pulse(r, r.number())
 	t.list(u)
 	t.triggerOutage()
 	t.w.paper.checkPage(t, r)

@@ -170,6 +170,7 @@ func (s *simDriver) sendUnit(h *deviceHandler, x *execution, r request) {
 			return // whoever closed it has reported that
 		}
 		l.inFlight++
+		s.w.pulse(r, i.unit)
 		x.inFlight++
 		l.send(func() { l.takeUnit(r, i) })
 		if l.p.tray.triggerFault(s.m); l.p.uncountedLaser() {

@@ -85,6 +85,7 @@ type Plan struct {
 	careless bool // some answers count more than was sent
 	drivers  bool // labels have settings that act on arrival, and a long time to live
 	mixed    bool // the first tray reads only text
+	tills    bool // every job asks for the cash drawer
 	asks     bool // every move sets Move.ask
 }
 
