@@ -7,6 +7,7 @@ import (
 	"os"
 	"path/filepath"
 	"strings"
+	"time"
 
 	"printq/integration/emulator"
 )
@@ -34,12 +35,18 @@ func openFolder(dir string, read func([]byte) view) (*folder, error) {
 	return f, err
 }
 
-// collect writes the sheets that come out until ctx ends, with a line on stdout for each.
+// collect writes the sheets that come out until ctx ends, with a line on stdout for each sheet and each drawer pulse.
 func (f *folder) collect(ctx context.Context, p *emulator.JetDirect, stdout io.Writer) error {
-	for written := 0; ; {
-		paper, err := p.Wait(ctx, func(paper []emulator.Page) bool { return len(paper) > written })
-		if err != nil {
-			return err
+	for written, opened := 0, 0; ; {
+		poll, cancel := context.WithTimeout(ctx, 200*time.Millisecond) // a pulse may come without paper
+		paper, err := p.Wait(poll, func(paper []emulator.Page) bool { return len(paper) > written })
+		cancel()
+		if err != nil && ctx.Err() != nil {
+			return ctx.Err()
+		}
+		for _, drawer := range p.Drawers()[opened:] {
+			fmt.Fprintf(stdout, "cash drawer %d opens\n", drawer)
+			opened++
 		}
 		for _, page := range paper[written:] {
 			if err := f.add(page, stdout); err != nil {
@@ -64,6 +71,10 @@ func (f *folder) add(page emulator.Page, stdout io.Writer) error {
 	if err := os.Rename(partial, path); err != nil {
 		return err
 	}
-	_, err := fmt.Fprintf(stdout, "%s  %.60q\n", path, strings.Join(strings.Fields(v.text), " "))
+	var note string
+	if v.uncut {
+		note = "  not cut"
+	}
+	_, err := fmt.Fprintf(stdout, "%s  %.60q%s\n", path, strings.Join(strings.Fields(v.text), " "), note)
 	return err
 }
