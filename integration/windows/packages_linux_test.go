@@ -19,9 +19,9 @@ import (
 func TestPackages(t *testing.T) {
 	t.Parallel()
 	for _, c := range []struct{ dir, run, skip string }{
-		{dir: "printer", run: "^TestContract///^site$"},    // test/scenario/printer/way
-		{dir: "printer/head", skip: "^TestCheckIsCutOff$"}, // Wine 8.0 can report a reset as the end of the data
-		{dir: "printer/stream/internal/transport", run: "^TestWindows[A-Z]"},
+		{dir: "printer", run: "^TestContract///^site$"},                                                            // test/scenario/printer/way
+		{dir: "printer/head", skip: "^TestCheckIsCutOff$"},                                                         // Wine 8.0 can report a reset as the end of the data
+		{dir: "printer/stream/internal/transport", run: "^Test(Windows|TLS)[A-Z]", skip: "^TestTLSNoticesAReset$"}, // likewise
 		{dir: "internal/connect/sockerr"},
 		{dir: "internal/device/winport"},
 		{dir: "internal/disk/durable", run: "^TestWindows[A-Z]"},
