@@ -99,7 +99,8 @@ func (w *wire) flushSome() (done bool, err error) {
 	if len(w.queue) > 0 && w.err == nil {
 		_ = w.Conn.SetWriteDeadline(time.Now().Add(flushSlice)) // if it is closed, the write fails
 		n, err := w.Conn.Write(w.queue)
-		if w.queue, w.sent = w.queue[n:], w.sent+int64(n); errors.Is(err, os.ErrDeadlineExceeded) {
+		w.queue, w.sent = w.queue[n:], w.sent+int64(n)
+		if errors.Is(err, os.ErrDeadlineExceeded) {
 			return false, nil
 		}
 		w.err = err
@@ -137,7 +138,8 @@ func (w *wire) count() (n int, known bool, err error) {
 	for err == nil && len(w.records) > 0 && w.records[0].end <= arrived {
 		w.records = w.records[1:]
 	}
-	if n = w.dataAfter(arrived); !known { // an estimate may rise again
+	n = w.dataAfter(arrived)
+	if !known { // an estimate may rise again
 		n = max(n, min(missing, 1))
 	}
 	return n, known, cmp.Or(err, w.err)
