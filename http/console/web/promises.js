@@ -4,7 +4,8 @@
 const promises = {
   exact: "Every page is confirmed, even if a server fails.",
   counted: "Pages are confirmed by its counter, and are in doubt only if that cannot tell.",
-  "whole-job": "Whole jobs are confirmed, and one is in doubt only if the printer forgets it. Behind LPrint or CUPS, and at a Zebra, jobs are usually only sent.",
+  "whole-job":
+    "Whole jobs are confirmed, and one is in doubt only if the printer forgets it. Behind LPrint or CUPS, and at a Zebra, jobs are usually only sent.",
   confirmed: "Each page is confirmed, but after a failure the last ones are in doubt.",
   relayed: "Pages are only sent, each of them once, by the agent beside it.",
   watched: "It says when it cannot print, but pages are only sent, and after a failure the last ones are in doubt.",

@@ -13,6 +13,7 @@ import (
 
 	"printq/internal/device/dialect"
 	"printq/internal/device/pin"
+	"printq/internal/device/uri"
 )
 
 // Network printers that were sold in Europe since August 2025 do not print what arrives on port 9100.
@@ -137,7 +138,8 @@ func (s *survey) askByTLS(ctx context.Context) {
 	defer context.AfterFunc(ctx, func() { _ = socket.Close() })()
 	certificate := conn.ConnectionState().PeerCertificates[0]
 	// An agent may not use the web ports by default. Owners of Epson's office printers report the subject O=SEIKO EPSON CORP.
-	if s.key = pin.Of(certificate); s.isUnknown() && strings.Contains(keyword(strings.Join(certificate.Subject.Organization, "")), someEpson.maker) {
+	s.key = pin.Of(certificate)
+	if s.isUnknown() && strings.Contains(keyword(strings.Join(certificate.Subject.Organization, "")), someEpson.maker) {
 		s.assumeEpson()
 	}
 	if !s.isEpsonTM() {
@@ -153,7 +155,7 @@ func (s *survey) askByTLS(ctx context.Context) {
 
 // tlsCandidate is the best way to use a raw port, on the TLS port.
 func (s *survey) tlsCandidate() candidate {
-	c := s.rawCandidates(s.uri("socket", s.ports.TLS) + "?tls=on&pin=" + s.key.String())[0]
+	c := s.rawCandidates(uri.WithAll(s.uri("socket", s.ports.TLS), "tls=on", "pin="+s.key.String()))[0]
 	c.note("The URI pins the key that the printer presented just now.")
 	return c
 }
