@@ -30,7 +30,7 @@ func testResults(t *testing.T, r release, old, current build) {
 	if !complete {
 		t.Skipf("not all scenarios have run; the others differ in:\n%s", strings.Join(found, "\n"))
 	}
-	list, notes := readFile(t, "testdata", "corrected-"+r.name+".txt"), os.DirFS(filepath.Join(root, "docs", "releases"))
+	list, notes := readFile(t, "testdata", "corrected-"+r.name+".txt"), os.DirFS(filepath.Join("testdata", "changed"))
 	for _, fault := range r.judge(found, string(list), notes) {
 		t.Error(fault)
 	}
@@ -79,7 +79,7 @@ func (r release) changedLater(notes fs.FS, row string) bool {
 	return false
 }
 
-// judge checks differences against the list of corrected results, and that list against the release notes.
+// judge checks differences against the list of corrected results, and that list against the changed results in testdata/changed.
 func (r release) judge(found []string, list string, notes fs.FS) (faults []string) {
 	unlisted, row := slices.Clone(found), ""
 	for line := range strings.Lines(list) {
@@ -87,7 +87,7 @@ func (r release) judge(found []string, list string, notes fs.FS) (faults []strin
 		case text == "" || text[0] == '#':
 		case line[0] != '\t' || row == "":
 			if row = text; !r.changedLater(notes, row) {
-				faults = append(faults, fmt.Sprintf("no row after 0.%d in docs/releases begins with %q", r.version, row))
+				faults = append(faults, fmt.Sprintf("no row after 0.%d in testdata/changed begins with %q", r.version, row))
 			}
 		case !slices.ContainsFunc(found, matches(text)):
 			faults = append(faults, "listed as corrected, but not found: "+text)
@@ -115,7 +115,7 @@ func TestJudge(t *testing.T) {
 		"# comment\na hold\n\tjob *: 1 => 2\n": "",
 		"a hold\n":                             "changed, and not listed as corrected: job id: 1 => 2",
 		"a hold\n\tjob *\n\tjob id: 1 => 3\n":  "listed as corrected, but not found: job id: 1 => 3",
-		"a move\n\tjob *\n":                    `no row after 0.12 in docs/releases begins with "a move"`,
+		"a move\n\tjob *\n":                    `no row after 0.12 in testdata/changed begins with "a move"`,
 	} {
 		if got := strings.Join(release{version: 12}.judge([]string{"job id: 1 => 2"}, list, notes), "\n"); got != want {
 			t.Errorf("%q: got %q, want %q", list, got, want)

@@ -84,7 +84,7 @@ func TestThisVersion(t *testing.T) {
 	}
 	wantUpgrade(t, oldPackage, r.version)
 	number := semanticVersion.FindStringSubmatch(r.version)[1]
-	for page, want := range map[string]string{"CHANGELOG.md": "\n## " + number + "\n", "docs/releases/README.md": "\n| " + number + " | "} {
+	for page, want := range map[string]string{"CHANGELOG.md": "\n## " + number + "\n", "docs/operating/upgrade.md": "\n| " + number + " | "} {
 		if text, err := os.ReadFile(filepath.Join(r.root, page)); err != nil || !strings.Contains(string(text), want) {
 			t.Errorf("%s lacks %q: %v", page, want, err)
 		}
