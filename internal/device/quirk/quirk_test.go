@@ -97,7 +97,7 @@ func TestRollLanguage(t *testing.T) {
 var rewrite = flag.Bool("rewrite", false, "rewrite the table in the manual")
 
 func TestManual(t *testing.T) {
-	const file, header = "../../../docs/reference/quirks.md", "| language | models | what is recorded | in printq | source |\n|---|---|---|---|---|\n"
+	const file, header = "../../../docs/internals/quirks.md", "| language | models | what is recorded | in printq | source |\n|---|---|---|---|---|\n"
 	manual, err := os.ReadFile(file)
 	if err != nil {
 		t.Fatal(err)

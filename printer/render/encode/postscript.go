@@ -11,7 +11,7 @@ import (
 )
 
 // postScript writes PostScript level 2, because some printers that claim level 3 fail on it. It avoids CCITTFaxDecode and bind for the
-// same reason: docs/reference/quirks.md has the sources. Nothing is compressed twice, which CUPS avoids, too.
+// same reason: docs/internals/quirks.md has the sources. Nothing is compressed twice, which CUPS avoids, too.
 //
 // Comments of the Document Structuring Conventions let spoolers find the pages.
 type postScript struct {
