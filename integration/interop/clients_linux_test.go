@@ -24,10 +24,10 @@ func (d desk) in(t *testing.T) (context.Context, desk) {
 	return harness.Within(t, 20*time.Second), desk{d.host.in(t), d.site, d.server}
 }
 
-// manual returns a code block of the manual's page for clients, with the site's address.
-func (d desk) manual(language, name string) string {
+// manual returns a code block of a page in docs/printing, with the site's address.
+func (d desk) manual(page, language, name string) string {
 	d.t.Helper()
-	code := harness.ManualCode(d.t, "printing/clients.md", language, name)
+	code := harness.ManualCode(d.t, "printing/"+page, language, name)
 	return strings.NewReplacer("HOST:631", d.server, "HOST:8631", d.server).Replace(code)
 }
 

@@ -109,7 +109,7 @@ func newBrowsed(ctx context.Context, d desk) client {
 	d.startSystemBus(ctx)
 	d.startCUPS(ctx)
 	private := "BrowseRemoteProtocols none\nBrowseLocalProtocols none\nCacheDir " + d.dir + "\nLogDir " + d.dir + "\n"
-	d.start("cups-browsed", "--debug", "-c", d.write("cups-browsed.conf", private+d.manual("text", "browsed")))
+	d.start("cups-browsed", "--debug", "-c", d.write("cups-browsed.conf", private+d.manual("clients.md", "text", "browsed")))
 	for _, p := range d.printers {
 		harness.Until(ctx, d.t, "cups-browsed has created "+p.name, func() bool {
 			out, _ := d.output(ctx, "lpstat", "-a", p.name)

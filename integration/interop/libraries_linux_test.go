@@ -49,7 +49,7 @@ func (pycups) entry(p *sitePrinter) string { return p.name }
 func (p pycups) cancel(ctx context.Context, d desk, _ string) { p.call(ctx, d, "cancel") }
 
 func (pycups) example(ctx context.Context, d desk) {
-	d.run(ctx, "env", debianPython, "-c", d.manual("python", "pycups"))
+	d.run(ctx, "env", debianPython, "-c", d.manual("applications.md", "python", "pycups"))
 }
 
 type java struct{ program }
@@ -57,7 +57,7 @@ type java struct{ program }
 func newJava(ctx context.Context, d desk) client {
 	d.find("lpr")                                                                                                // Java prints with it
 	d.env = append(d.env, "CUPS_SERVER="+d.server, "JAVA_TOOL_OPTIONS=-XX:TieredStopAtLevel=1 -XX:+UseSerialGC") // these start faster
-	d.run(ctx, "javac", "-Xlint:all", "-Werror", d.install("Client.java"), d.write("Print.java", d.manual("java", "javax.print")))
+	d.run(ctx, "javac", "-Xlint:all", "-Werror", d.install("Client.java"), d.write("Print.java", d.manual("applications.md", "java", "javax.print")))
 	return java{program{"java", "Client"}}
 }
 
@@ -86,4 +86,4 @@ func newNodeIPP(_ context.Context, d desk) client {
 	return nodeIPP{program{"node", d.install("client.cjs"), d.server}}
 }
 
-func (nodeIPP) example(ctx context.Context, d desk) { d.run(ctx, "node", "-e", d.manual("js", "ipp")) }
+func (nodeIPP) example(ctx context.Context, d desk) { d.run(ctx, "node", "-e", d.manual("applications.md", "js", "ipp")) }

@@ -17,7 +17,7 @@ type queues struct{}
 func newQueues(ctx context.Context, d desk) client {
 	d.startCUPS(ctx)
 	for _, p := range d.printers {
-		d.run(ctx, "sh", "-ec", strings.ReplaceAll(d.manual("sh", "queue"), "office", p.name))
+		d.run(ctx, "sh", "-ec", strings.ReplaceAll(d.manual("clients.md", "sh", "queue"), "office", p.name))
 	}
 	return queues{}
 }

@@ -33,7 +33,7 @@ type samba struct{ config string }
 
 // newSamba starts smbd with the manual's lines. SMB has no job options, so each order gets a share.
 func newSamba(ctx context.Context, d desk) client {
-	config := privateSamba + strings.ReplaceAll(d.manual("ini", "samba"), "/var/tmp", "/run/samba/spool")
+	config := privateSamba + strings.ReplaceAll(d.manual("clients.md", "ini", "samba"), "/var/tmp", "/run/samba/spool")
 	for _, p := range d.printers {
 		for _, o := range p.orders() {
 			config += fmt.Sprintf("[%s]\nprintable = yes\npath = /run/samba/spool\nprinter name = %s\ncups options = %s\n",

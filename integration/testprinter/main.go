@@ -36,7 +36,7 @@ type kind struct {
 }
 
 var kinds = map[string]kind{
-	"label":    {"labels", "?status=zpl&count=on&media=100x50mm", emulator.ZebraZT410, readLabel},
+	"label":    {"labels", "?status=zpl&count=on&rewrite=on&media=100x50mm", emulator.ZebraZT410, readLabel},
 	"receipt":  {"receipts", "?status=escpos", emulator.EpsonTMT88V, readReceipt},
 	"star":     {"receipts", "?status=star", emulator.StarTSP143, readStar},
 	"starprnt": {"receipts", "?status=star&speaks=starprnt", emulator.StarMCPrint3, readStar},

@@ -10,7 +10,7 @@ import (
 // opening fence. The test must be in a folder directly below integration.
 func GuideCode(t *testing.T, language string, names ...string) string {
 	t.Helper()
-	return codeOf(t, []string{"programming.md", "reference/client-examples.md", "reference/http-api.md"}, language, names)
+	return codeOf(t, []string{"programming.md", "printing/applications.md", "reference/http-api.md"}, language, names)
 }
 
 // ManualCode is GuideCode for any page below docs.
