@@ -15,7 +15,7 @@ import (
 	"printq/integration/internal/harness"
 )
 
-// TestFirstSteps takes the steps of "Start" in docs/operating/bootstrap.md, on five machines: three members, a printer, and the
+// TestFirstSteps takes the steps of "Start without the packages" in docs/operating/planning.md, on five machines: three members, a printer, and the
 // computer of somebody who prints.
 func TestFirstSteps(t *testing.T) {
 	t.Parallel()
@@ -33,7 +33,7 @@ func TestFirstSteps(t *testing.T) {
 		t.Fatal(err)
 	}
 
-	for _, s := range stepsOf(t, "../docs/operating/bootstrap.md", "## Start\n", 10) {
+	for _, s := range stepsOf(t, "../docs/operating/planning.md", "## Start without the packages\n", 10) {
 		at := w.byAddr[s.on]
 		if s.on == "your computer" {
 			at = w.byAddr[computer]
@@ -72,14 +72,14 @@ func TestFirstSteps(t *testing.T) {
 // computer is the address of "your computer" in the docs.
 const computer = "10.0.0.100"
 
-// startByTheBook takes the steps of "Start" that start three members and sign in. It returns the members by address. There
+// startByTheBook takes the steps of "Start without the packages" that start three members and sign in. It returns the members by address. There
 // are further hosts with the given addresses.
 func startByTheBook(ctx context.Context, t *testing.T, more ...string) (*walk, map[string]*harness.Process) {
 	t.Helper()
 	members := []string{"10.0.0.1", "10.0.0.2", "10.0.0.3"}
 	w := &walk{ctx: ctx, t: t, hosts: newHosts(t, slices.Concat(members, more, []string{computer})...), exports: map[*host]string{}}
 	processes := map[string]*harness.Process{}
-	for _, s := range stepsOf(t, "../docs/operating/bootstrap.md", "## Start\n", 10) {
+	for _, s := range stepsOf(t, "../docs/operating/planning.md", "## Start without the packages\n", 10) {
 		serve := regexp.MustCompile(`--http ([0-9.]+):`).FindStringSubmatch(s.command)
 		switch {
 		case serve != nil:

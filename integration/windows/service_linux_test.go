@@ -75,8 +75,8 @@ func (p commandPrompt) awaitStop() {
 // manual returns the commands in a section of the manual.
 func (p commandPrompt) manual(title string) (commands []string) {
 	p.t.Helper()
-	_, section, _ := strings.Cut(string(p.read("../../docs/operating/sites-windows.md")), "\n## "+title+"\n")
-	section, _, _ = strings.Cut(section, "\n## ")
+	_, section, _ := strings.Cut(string(p.read("../../docs/operating/sites.md")), "## "+title+"\n")
+	section, _, _ = strings.Cut(section, "\n##")
 	for line := range strings.Lines(section) {
 		if strings.HasPrefix(line, "    ") {
 			commands = append(commands, strings.TrimSpace(line))
@@ -94,10 +94,10 @@ func TestServiceLifeCycle(t *testing.T) {
 	ctx := till.ctx
 	c := harness.StartSingle(ctx, t)
 	newJoin := func() string {
-		return strings.Replace(till.manual("Install")[0], "CODE", siteagent.AddSite(ctx, c, "shop", api.SiteCodeRequest{}).Code, 1)
+		return strings.Replace(till.manual("Install on Windows")[0], "CODE", siteagent.AddSite(ctx, c, "shop", api.SiteCodeRequest{}).Code, 1)
 	}
 	revoked, join := newJoin(), newJoin()
-	upgrade, restart, look := till.manual("Upgrade")[0], till.manual("Change the settings"), till.manual("Check the agent")
+	upgrade, restart, look := till.manual("Upgrade on Windows")[0], till.manual("Change the settings"), till.manual("Check the agent")
 	settings, installed := till.DriveC("ProgramData/printq/site.toml"), till.DriveC("Program Files/printq/printq.exe")
 	first := till.download("1")
 
@@ -155,7 +155,7 @@ func TestServiceLifeCycle(t *testing.T) {
 	till.Reboot()
 	prints(second)
 
-	remove := till.manual("Remove")
+	remove := till.manual("Remove from Windows")
 	till.want(remove[0], 0, "")
 	till.awaitStop()
 	for _, command := range remove[1:] {

@@ -29,7 +29,7 @@ func (domain) FindBy(_ context.Context, attribute, value string) (directory.Acco
 
 // With the manual's settings for a provider, a nurse signs in and is in the group of the manual's grant.
 func TestManualOnProviders(t *testing.T) {
-	page, err := os.ReadFile(filepath.FromSlash("../../../../../docs/operating/oidc.md"))
+	page, err := os.ReadFile(filepath.FromSlash("../../../../../docs/operating/sign-in.md"))
 	if err != nil {
 		t.Fatal(err)
 	}
