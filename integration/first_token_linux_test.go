@@ -36,7 +36,7 @@ func TestFirstToken(t *testing.T) {
 	// The last command of members.md invalidates all tokens.
 	for _, page := range []string{
 		"access", "certificates", "printers", "change-printer", "in-doubt", "troubleshooting", "audit-log", "upgrade", "monitoring",
-		"troubleshooting-admin", "disk-space", "members",
+		"troubleshooting-admin", "members",
 	} {
 		for _, command := range clientCommands(t, "../docs/operating/"+page+".md") {
 			command = values.Replace(device.ReplaceAllString(command, "${1}ipp://10.0.0.9/ipp/print/$2"))
@@ -54,12 +54,13 @@ func TestFirstToken(t *testing.T) {
 	}
 }
 
-// clientCommands returns the printq commands in the code blocks of a page, except for printq serve.
+// clientCommands returns the printq commands in the code blocks of a page, except for printq serve, and for printq notify, whose
+// examples name hosts that must not be dialed.
 func clientCommands(t *testing.T, page string) (commands []string) {
 	t.Helper()
 	text, err := os.ReadFile(page)
 	for _, m := range regexp.MustCompile(`(?m)^ {4,}(printq (\w+).*)`).FindAllStringSubmatch(string(text), -1) {
-		if m[2] != "serve" {
+		if m[2] != "serve" && m[2] != "notify" {
 			commands = append(commands, m[1])
 		}
 	}

@@ -145,12 +145,12 @@ func TestGonePrinterRecipes(t *testing.T) {
 	}
 }
 
-// TestGonePrinterAfterRestore loses the cluster as well, and takes the commands of after-restore.md.
+// TestGonePrinterAfterRestore loses the cluster as well, and takes the commands of restore.md.
 func TestGonePrinterAfterRestore(t *testing.T) {
 	t.Parallel()
 	w := newWard(t, 17, false)
 	w.restore()
-	w.follow("after-restore.md", "## Steps\n", 6)
-	w.enter(w.recipe("after-restore.md", "### If a printer is gone for good")...)
+	w.follow("restore.md", "## Resume printing\n", 6)
+	w.enter(w.recipe("restore.md", "### If a printer is gone for good")...)
 	w.ends("completed", w.replacement, "A3 A4")
 }

@@ -57,7 +57,7 @@ func (s *site) follow(page, title string, least int) {
 
 // goOn takes the last steps of both runbooks, and checks that the cluster is whole again and prints the job once.
 func (s *site) goOn() {
-	s.follow("after-restore.md", "## Steps\n", 6)
+	s.follow("restore.md", "## Resume printing\n", 6)
 	s.take(s.byAddr[computer], "printq printer resume office")
 	harness.Until(s.ctx, s.t, "there are three voters, and the job is completed", func() bool {
 		return strings.Contains(s.ask("printq status"), "1 more may fail") && strings.Contains(s.ask("printq job show 1"), "completed")
@@ -75,7 +75,7 @@ func (s *site) restore() {
 	s.follow("backup.md", "## Back up\n", 4)
 	s.lose("10.0.0.1", "10.0.0.2", "10.0.0.3")
 	s.take(s.byAddr[computer], fmt.Sprintf("cp printq.backup key.txt %s", s.byAddr["10.0.0.1"].home))
-	s.follow("backup.md", "## Restore\n", 2)
+	s.follow("restore.md", "## Restore a backup\n", 2)
 }
 
 // TestRestoreRunbook restores a backup. The computer's sign-in has to survive that.
@@ -92,12 +92,12 @@ func TestRecoverRunbook(t *testing.T) {
 	s := newSite(harness.Within(t, time.Minute), t)
 	harness.Until(s.ctx, t, "the survivor has the job", func() bool { return strings.Contains(s.ask("printq --server 10.0.0.1 jobs"), "office") })
 	s.lose("10.0.0.2", "10.0.0.3")
-	s.follow("recover.md", "## Meanwhile\n", 2)
+	s.follow("restore.md", "## Print an urgent document without a quorum\n", 2)
 	if saved := s.take(s.byAddr[computer], "cat job-1"); saved != "wristband\n" {
 		t.Errorf("the saved document is %q", saved)
 	}
 	s.members["10.0.0.1"].Terminate()
 	harness.Until(s.ctx, t, "the survivor has stopped", func() bool { return !s.members["10.0.0.1"].Running() })
-	s.follow("recover.md", "## Recover\n", 2)
+	s.follow("restore.md", "## Recover from one survivor\n", 2)
 	s.goOn()
 }

@@ -50,7 +50,7 @@ func TestFrozenData(t *testing.T) {
 	}
 }
 
-// TestFrozenBackups restores the backup that each release made, beside its trays, and follows docs/operating/after-restore.md.
+// TestFrozenBackups restores the backup that each release made, beside its trays, and follows docs/operating/restore.md.
 func TestFrozenBackups(t *testing.T) {
 	testsize.NeedFull(t, "it runs printq")
 	for _, release := range releases {

@@ -15,7 +15,7 @@ import (
 	"printq/integration/internal/harness"
 )
 
-// A rollbackBook runs the commands of a section of docs/operating/rollback.md, one after the other and word by word.
+// A rollbackBook runs the commands of a section of docs/operating/restore.md, one after the other and word by word.
 type rollbackBook struct {
 	c        *harness.Cluster
 	machine  *harness.Member // whose data directory is /var/lib/printq
@@ -24,12 +24,12 @@ type rollbackBook struct {
 
 func openRollbackBook(c *harness.Cluster, title string, machine *harness.Member) *rollbackBook {
 	c.T.Helper()
-	text, err := os.ReadFile("../../docs/operating/rollback.md")
-	_, section, found := strings.Cut(string(text), "\n## "+title+"\n")
+	text, err := os.ReadFile("../../docs/operating/restore.md")
+	_, section, found := strings.Cut(string(text), "\n### "+title+"\n")
 	if err != nil || !found {
 		c.T.Fatalf("the runbook has no section %q: %v", title, err)
 	}
-	section, _, _ = strings.Cut(section, "\n## ")
+	section, _, _ = strings.Cut(section, "\n##")
 	b := &rollbackBook{c: c, machine: machine}
 	for line := range strings.Lines(section) {
 		if command, ok := strings.CutPrefix(line, "       printq "); ok {

@@ -150,7 +150,7 @@ func (s *shop) wantGap(ctx context.Context, seq uint64, status int) {
 
 // checkExports runs the manual's check on a whole log, and on one whose beginning is deleted.
 func checkExports(ctx context.Context, t *testing.T, whole, rest string) {
-	check := harness.ManualCode(t, "reference/log-reading.md", "python", "check")
+	check := harness.ManualCode(t, "operating/audit-log.md", "python", "check")
 	first, others, _ := strings.Cut(whole, "\n")
 	firstHash := first[len(first)-66 : len(first)-2]
 	for _, c := range []struct {
