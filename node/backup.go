@@ -8,6 +8,7 @@ import (
 	"io"
 	"os"
 	"path/filepath"
+	"syscall"
 	"time"
 
 	"go.etcd.io/raft/v3/raftpb"
@@ -114,7 +115,7 @@ func receiveBackup(path string, backup io.Reader, keepsDocuments bool) (*snapsho
 			size += documentBytes
 		}
 		if free, _ := space.Free(dir); free > 0 && size > int64(free) {
-			return fmt.Errorf("the data of the backup takes %s, and %s has only %s free", space.Format(size), dir, space.Format(int64(free)))
+			return fmt.Errorf("%w: the data of the backup takes %s, and %s has only %s free", syscall.ENOSPC, space.Format(size), dir, space.Format(int64(free)))
 		}
 		return nil
 	})

@@ -52,6 +52,9 @@ func jobFacts(w io.Writer, j *api.Job, at places) {
 	cli.Fact(w, "state", j.State)
 	waitFacts(w, j)
 	for _, warning := range j.Warnings {
+		if warning.Code != "" { // by which the manual lists it
+			warning.Message += " [" + warning.Code + "]"
+		}
 		cli.Fact(w, "warning", warning.Message)
 	}
 	if len(j.Inside) > 0 {
