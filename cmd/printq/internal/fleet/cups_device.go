@@ -23,7 +23,7 @@ var otherBackends = map[string]string{
 }
 
 const (
-	attached   = "it is attached to the CUPS server: run printq head there, and use head://HOST"
+	attached   = "it is attached to the CUPS server: make that computer a site with printq site add, and add the printer with printq printer add --site"
 	discovered = "it has no fixed address: look it up with ippfind, and use ipp://HOST/ipp/print"
 )
 

@@ -105,7 +105,7 @@ func TestCUPSDevices(t *testing.T) {
 		"ipp://h:631/printers/a@b":                  "ipp://h:631/printers/a%40b",
 		"ipp://[::1]:631/p?encryption=required":     "ipps://[::1]:631/p",
 		"http://h/p?encryption=always":              "https://h:80/p",
-		"usb://Zebra/ZD420?serial=1":                "printq head",
+		"usb://Zebra/ZD420?serial=1":                "printq site add",
 		"dnssd://A%20B._ipp._tcp.local/?uuid=1":     "ippfind",
 		"ipps://A%20B._ipps._tcp.local/":            "ippfind",
 		"smb://ann:s3cret@server/q":                 "Windows shares",

@@ -89,7 +89,7 @@ func placesOfPorts(cell string) (places []string, err error) {
 		case notIP == nil && ip.Is4():
 			places = append(places, ip.String())
 		case localPort.MatchString(port):
-			return nil, fmt.Errorf("its port %.64q is attached to a computer: run printq head there, and add the printer with printq printer add", port)
+			return nil, fmt.Errorf("its port %.64q is attached to a computer: make that computer a site with printq site add, and add the printer with printq printer add --site", port)
 		case strings.HasPrefix(port, "WSD"):
 			return nil, fmt.Errorf("its port %.64q is a WSD port, which has no fixed address: write the printer's address into PortName", port)
 		default:
