@@ -106,7 +106,7 @@ func (j *judge) queries() (result, text string) {
 	case !j.answers() && j.Device == "file":
 		return bad, "The printer does not answer printq's questions, or its cable carries no answers."
 	case !j.answers():
-		return bad, "The printer does not answer printq's questions."
+		return bad, "The printer does not answer printq's questions." + j.securePrinting()
 	case j.stray(stepStray):
 		return bad, "The printer answers printq's questions, but also prints some of them."
 	case !j.has(func(e Event) bool { return e.State == ready }):
@@ -115,6 +115,14 @@ func (j *judge) queries() (result, text string) {
 		return note, "The printer answers some questions and prints others. Only those that it answers will be asked."
 	}
 	return good, "The printer answers printq's questions, and prints none of them."
+}
+
+// securePrinting returns a further sentence for a receipt printer on the network that has not answered.
+func (j *judge) securePrinting() string {
+	if j.dialect != dialect.ESCPOS || j.Device != "socket" || j.answers() {
+		return ""
+	}
+	return " If it is an Epson, first turn off Secure Printing on its web page, and run the check again. With that setting, receipts are lost without the queries."
 }
 
 // held returns the part of a step in which a sheet waited in a stopped printer, or why there is none.

@@ -53,7 +53,7 @@ func Judge(r Record) Verdict {
 	case len(r.step(stepFirst).seen()) == 0:
 		j.find(topicRoll, j.roll)
 		return j.noAdvice("The first {sheet} did not come out, so the check promises nothing. The printer may speak another language, " +
-			"be out of {paper}, or be serving another computer.")
+			"be out of {paper}, or be serving another computer." + j.securePrinting())
 	}
 	j.find(topicRoll, j.roll)
 	j.find(topicPrinting, j.printing)

@@ -163,3 +163,15 @@ func TestResult(t *testing.T) {
 		}
 	}
 }
+
+func TestSilentReceiptPrinterIsAdvisedOfSecurePrinting(t *testing.T) {
+	for _, seen := range [][]int{{1}, nil} {
+		for device, want := range map[string]bool{"socket": true, "file": false} {
+			first := Step{Name: stepFirst, Events: []Event{{Sent: []int{1}}, {Question: askSeen, Seen: seen}}}
+			v := Judge(Record{Device: device, Language: "escpos", Finished: true, Steps: []Step{first}})
+			if strings.Contains(shown(v), "Secure Printing") != want {
+				t.Errorf("%s, seen %v: got\n%s", device, seen, shown(v))
+			}
+		}
+	}
+}
