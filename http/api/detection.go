@@ -2,7 +2,7 @@ package api
 
 // Detect is the body of POST /v1/printers:detect, which finds out what is at an address. It changes nothing and prints nothing.
 type Detect struct {
-	// Address is HOST, HOST:PORT or [IPv6]. With a port, no other port for printing is tried.
+	// Address is HOST, HOST:PORT or [IPv6]. With a port, no other port for printing is tried, except 9143 (TLS) with 9100.
 	Address string `json:"address"`
 	// Printer is the name that the device is meant for. It is needed by callers whose role admin covers only some printers.
 	Printer string `json:"printer,omitempty"`
@@ -13,7 +13,7 @@ type Detect struct {
 // A Detection answers [Detect]. Its texts come in part from the device.
 type Detection struct {
 	Address string `json:"address"`
-	// Found says that there is something to print on, or that may be. Without Candidates and InUse, Summary names a setting that
+	// Found says that there is something to print on, or that may be. Without Candidates and InUse, Summary names a setting or a fault that
 	// keeps the printer from printing.
 	Found bool `json:"found"`
 	// Summary says in a sentence or two what is there, and what to do if Device is empty.

@@ -92,13 +92,13 @@ func (d *Detector) Detect(ctx context.Context, address string, devices map[strin
 
 // only returns the ports to try for an address with a port; 0 means that one is not tried. A port that is not known to speak HTTP may
 // print whatever it gets. SNMP describes only the printer at the standard ports: a print server may have others at 9101 and 9102.
-// The web ports tell whether an Epson prints what its standard ports get.
+// The web ports tell whether an Epson prints what its standard ports get. So does the TLS port, which may also replace the raw port.
 func (p Ports) only(port uint16) Ports {
 	switch port {
 	case 0:
 		return p
 	case p.Raw:
-		return Ports{Raw: port, SNMP: p.SNMP, Star: p.Star, HTTP: p.HTTP, HTTPS: p.HTTPS}
+		return Ports{Raw: port, TLS: p.TLS, SNMP: p.SNMP, Star: p.Star, HTTP: p.HTTP, HTTPS: p.HTTPS}
 	case p.TLS:
 		return Ports{TLS: port, SNMP: p.SNMP}
 	case p.LPD:

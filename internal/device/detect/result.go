@@ -59,6 +59,10 @@ func (s *survey) conclude() api.Detection {
 	if s.secure >= secureLikely && !s.overTLS {
 		return s.result(true, s.securePrintingAdvice())
 	}
+	if s.said.Fault != "" && s.id.model == someEpson.model { // its resolution and its confirmations depend on the model
+		return s.result(true, fmt.Sprintf("%s is an Epson that does not name its model while it cannot print (%s). "+
+			"Load paper, close the cover, and try again.", s.address, s.said.Fault))
+	}
 	all := s.candidates()
 	guessed := len(all) == 0 && s.key != nil && s.isUnknown()
 	if guessed {
@@ -82,6 +86,9 @@ func (s *survey) conclude() api.Detection {
 	switch best, listed := all[0], s.speaks(); {
 	case guessed:
 		d.Summary = fmt.Sprintf("%s accepts TLS on port %d, as a Zebra does, but does not say what it is. Use this connection only for a Zebra.", s.host, s.ports.TLS)
+		if s.named {
+			d.Summary += " If you leave out the port, printq may be able to identify it."
+		}
 	case s.isServer() && len(all) > 1:
 		d.Summary = fmt.Sprintf("%s is %s with several queues: choose the URI of one.", s.address, s.serverKind())
 	case len(best.languages) > 0:

@@ -60,7 +60,7 @@ func (s *survey) findSecurePort(ctx context.Context) {
 		s.askEPOS(ctx)
 	}
 	switch {
-	case !s.alive && !s.named, s.secure == secureOff:
+	case !s.alive && (!s.named || s.ports.Raw != 0), s.secure == secureOff:
 	case s.isEpsonTM(), s.isUnknown(), s.id.isZebraWithZPL() && !s.raw:
 		s.askByTLS(ctx)
 	}
@@ -173,5 +173,5 @@ func (s *survey) securePrintingAdvice() string {
 		state = "does not answer status queries, probably because Secure Printing is turned on"
 	}
 	return fmt.Sprintf("%s is an Epson that %s. With that setting, it accepts receipts but does not print them. "+
-		"Turn off Secure Printing on the printer's web page, and add the printer again. You can also connect it by USB.", s.address, state)
+		"Turn off Secure Printing on the printer's web page, and try again. You can also connect it by USB.", s.address, state)
 }

@@ -67,7 +67,7 @@ func TestUnknownPrinterGetsOnlyAHandshake(t *testing.T) {
 	r := newRig(t)
 	_, device := r.startEuropean(emulator.ZebraZT410, true)
 	r.Ports.IPP = 0
-	for _, address := range []string{"127.0.0.1", at(r.Ports.TLS)} {
+	for _, address := range []string{"127.0.0.1", at(r.Ports.TLS), at(r.Ports.Raw)} {
 		d := r.detect(address)
 		want(t, "proposal", d.Device+d.Ask, "") // with Ask, a client would drop the options for TLS
 		want(t, "candidates", candidatesOf(d), device+"&status=zpl&count=on&rewrite=on counted")
@@ -84,6 +84,8 @@ func TestSecurePrinting(t *testing.T) {
 		"silent":                    {summary: "has Secure Printing turned on"},
 		"port 9100 is named":        {named: true, snmp: true, summary: "has Secure Printing turned on"},
 		"silent without web ports":  {noWeb: true, summary: "probably because Secure Printing"},
+		"port 9100 without web":     {named: true, noWeb: true, summary: "probably because Secure Printing"},
+		"answers beside port 9100":  {named: true, answers: true},
 		"answers":                   {answers: true},
 		"answers with SNMP":         {answers: true, snmp: true},
 		"answers without web ports": {answers: true, noWeb: true},
@@ -140,5 +142,21 @@ func TestEuropeanPrintersAtASite(t *testing.T) {
 		d, err := r.leader().DetectAtSite(t.Context(), "shop", "127.0.0.1")
 		want(t, "error", err, nil)
 		want(t, "proposal", d.Device+" "+d.Promise, device+options+"&site=shop exact")
+	}
+}
+
+func TestStoppedEpsonIsNotGuessedAt(t *testing.T) {
+	for name, stop := range map[string]func(*emulator.JetDirect){
+		"out of paper": (*emulator.JetDirect).PaperOut, "cover is open": (*emulator.JetDirect).OpenCover,
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			r := newRig(t)
+			r.startEuropean(emulator.EuropeanEpson, true)
+			stop(r.raw)
+			d := r.detect("127.0.0.1")
+			wantIn(t, d.Summary, "("+name+"). Load paper, close the cover")
+			want(t, "offered", d.Device+d.Ask+candidatesOf(d), "")
+		})
 	}
 }

@@ -77,7 +77,9 @@ func escposIdentity(said string) (model, firmware string) {
 func surveyESCPOS(to io.Writer, from io.Reader) (f Facts) {
 	_, _ = io.WriteString(to, escpos.AskStatus) // after an error, no answer comes
 	_ = readESCPOS(from, func(r Report) bool {
-		f.Answers = r.State != nil
+		if r.State != nil {
+			f.Answers, f.Fault = true, r.State.Fault.Words
+		}
 		return !f.Answers
 	})
 	if f.Answers {

@@ -22,6 +22,7 @@ type Report struct {
 type Facts struct {
 	Answers, Counts bool
 	Model, Paper    string
+	Fault           string // why a receipt printer cannot print
 	Languages       []string
 	DPI             int
 	Width, Length   float64 // of labels, in millimeters

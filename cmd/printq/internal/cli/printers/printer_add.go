@@ -191,7 +191,8 @@ func detectPrinter(ctx context.Context, a *cli.App, c *client.Client, what api.D
 	if what.Site != "" {
 		command += " --site " + what.Site
 	}
-	byURI := fmt.Sprintf("%s, with a URI such as socket://%s or ipp://%[2]s/ipp/print", command, fleet.Authority(address))
+	authority := fleet.Authority(address)
+	byURI := fmt.Sprintf("%s, with a URI such as socket://%s or ipp://%s/ipp/print", command, authority, strings.TrimSuffix(authority, ":9100"))
 	if err := canDetect(ctx, c, what.Site); err != nil && what.Site != "" {
 		return nil, err
 	} else if err != nil {
@@ -228,8 +229,8 @@ func detectPrinter(ctx context.Context, a *cli.App, c *client.Client, what api.D
 	switch {
 	case mayBeZebra(d):
 		return nil, cli.Usage("nothing was added: if it is a Zebra, add --kind zebra")
-	case d.Found && len(d.Candidates) == 0: // the summary has named the setting
-		return nil, errors.New("nothing was added: change that setting of the printer first")
+	case d.Found && len(d.Candidates) == 0: // the summary says what to do at the printer
+		return nil, errors.New("nothing was added")
 	case d.Found:
 		return nil, cli.Usage("nothing was added: say where to print, with %s", command)
 	case advice != "":

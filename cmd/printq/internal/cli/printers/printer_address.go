@@ -1,14 +1,21 @@
 package printers
 
 import (
+	"cmp"
+	"context"
 	"fmt"
+	"net"
 	"slices"
 	"strings"
 
 	"printq/cmd/printq/internal/cli"
 	"printq/http/api"
+	"printq/http/client"
 	"printq/internal/device/field"
+	"printq/internal/device/hostaddr"
+	"printq/internal/device/language"
 	"printq/internal/device/uri"
+	"printq/queue"
 )
 
 // withAddresses returns a printer's devices after the changes of --address, each of which is NEW or OLD=NEW.
@@ -38,6 +45,32 @@ func withAddresses(p *api.Printer, changes []string) ([]string, error) {
 		}
 	}
 	return devices, nil
+}
+
+// checkSecurePrinting refuses to move a receipt printer to an Epson that does not print what port 9100 gets.
+// moved has the new URI of each device. An address that cannot be examined is accepted.
+func checkSecurePrinting(ctx context.Context, c *client.Client, p *api.Printer, moved []string) error {
+	for i, device := range moved {
+		host, port := hostaddr.HostOf(device)
+		speaks := language.Named(cmp.Or(uri.Get(device, "status"), uri.Get(device, "speaks"))).Keyword
+		if device == p.Devices[i] || uri.Scheme(device) != "socket" || cmp.Or(port, "9100") != "9100" || speaks != "escpos" {
+			continue
+		}
+		switch d, err := detect(ctx, c, api.Detect{Address: net.JoinHostPort(host, "9100"), Printer: p.Name, Site: queue.SiteOf(device)}); {
+		case err != nil, d.InUse:
+		case d.Found && len(d.Candidates) == 0:
+			return fmt.Errorf("nothing was changed: %s", cli.Printable(d.Summary))
+		case uri.Has(d.Device, "tls") && uri.Get(d.Device, "status") == "escpos":
+			if media := uri.Get(device, "media"); media != "" {
+				d.Device = uri.With(d.Device, "media", media)
+			}
+			after := *p
+			after.Devices = moved
+			return fmt.Errorf("nothing was changed: %s is an Epson that answers with TLS. With Secure Printing, it does not print what port 9100 gets. Use %s",
+				host, cli.Printable(editCommand(&after, device, d.Device)))
+		}
+	}
+	return nil
 }
 
 // deviceAt returns the index of the only device with an address, which may lack its port and path. An empty address matches all.

@@ -100,9 +100,14 @@ func editPrinter(ctx context.Context, a *cli.App, cl *client.Client, c *cobra.Co
 		if err := cl.Get(ctx, client.PrinterPath(name), nil, &old); err != nil {
 			return err
 		}
-		if patch["devices"], err = withAddresses(&old, f.addresses); err != nil {
+		moved, err := withAddresses(&old, f.addresses)
+		if err != nil {
 			return err
 		}
+		if err := checkSecurePrinting(ctx, cl, &old, moved); err != nil {
+			return err
+		}
+		patch["devices"] = moved
 		if !conditional { // the patch repeats the options that were read, and must not undo a concurrent change
 			conditional, f.etag = true, old.ETag
 		}
