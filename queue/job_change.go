@@ -30,6 +30,7 @@ func (t *transition) setJob(m *queuepb.SetJob) error {
 	if !held && !asked && priority == j.Priority && name == j.Name && copies == j.Copies {
 		return nil
 	}
+	j.notePulse(j.state(), j.Reason) // the hold or the option may be new
 	t.jobChanged(j)
 	t.begin("job-set", j.Printer, j.Id)
 	t.str("state", j.state().String())

@@ -88,7 +88,7 @@ func (t *transition) awaitSeen(j *job, lasts int64) (duplicateOf uint64) {
 
 func (u *unseen) setWaiter(j *job) {
 	u.Waiter, u.Hold, u.HoldUntil = j.Id, j.Hold, j.HoldUntil
-	u.Gathers = j.HoldUntil != 0 && j.HoldUntil == j.Joined.GetComing().GetGathersUntil()
+	u.Gathers = j.gathers()
 }
 
 // mayHavePrinted reports whether a job has printed or will. A canceled or aborted job is submitted again for a reason, unless it

@@ -15,6 +15,11 @@ func (t *transition) gather(j *job) {
 	c.Hold, c.HoldUntil, c.GathersUntil = true, until, until
 }
 
+// gathers reports whether the first document of a job is held only to be gathered.
+func (j *job) gathers() bool {
+	return j.HoldUntil != 0 && j.HoldUntil == j.Joined.GetComing().GetGathersUntil()
+}
+
 // closing runs a change that may close a job. If it does, the documents that are held only to be gathered are released.
 func (t *transition) closing(first *job, change func()) {
 	until := first.Joined.GetComing().GetGathersUntil()

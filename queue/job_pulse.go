@@ -111,10 +111,12 @@ func (j *job) endPulse(warning string) {
 }
 
 // notePulse is called before a job changes its state. The release of a job counts as a hold, because the option may have been set meanwhile.
+// Gathering does not count. It is the only timed hold that can end with a pulse, because setJob drops the pulse during the others.
 func (j *job) notePulse(state JobState, reason string) {
 	switch {
 	case state.Ended():
 		j.endPulse("")
+	case reason == reasonHold && j.gathers(), state == Pending && j.Reason == reasonHold && j.HoldUntil != 0:
 	case state == Held && reason != reasonIncoming, j.state() == Held && j.Reason != reasonIncoming:
 		j.dropPulse("the job was held")
 	}

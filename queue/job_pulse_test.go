@@ -102,3 +102,49 @@ func TestNoPulseBeforeItsVersion(t *testing.T) {
 		t.Error("the drawer may open")
 	}
 }
+
+func TestPulseOfSeveralDocuments(t *testing.T) {
+	drawer := []*queuepb.Option{{Name: optionDrawer, Value: "2"}}
+	holdBriefly := func(w *world, id uint64, options []*queuepb.Option) {
+		w.must(&queuepb.Command{Body: &queuepb.Command_SetJob{SetJob: &queuepb.SetJob{
+			Job: id, Hold: new(true), HoldUntil: w.now.Add(time.Second).UnixNano(), Options: options,
+		}}})
+		w.until(w.now.Add(2 * time.Second))
+	}
+	for name, c := range map[string]struct {
+		event  func(w *world, id uint64)
+		pulses bool
+	}{
+		"closed":        {func(w *world, id uint64) { w.addDocument(id, true) }, true},
+		"never closed":  {func(w *world, _ uint64) { w.until(w.now.Add(PartWait)) }, true},
+		"held":          {func(w *world, id uint64) { w.must(holdJob(id)); w.must(releaseJob(id)) }, false},
+		"timed hold":    {func(w *world, id uint64) { holdBriefly(w, id, nil) }, false},
+		"set in a hold": {func(w *world, id uint64) { w.must(holdJob(id)); holdBriefly(w, id, drawer) }, false},
+	} {
+		t.Run(name, func(t *testing.T) {
+			w := trays(t)
+			id := w.must(createJob("p"))
+			for i, body := range []string{"first", "second"} {
+				attach := more(attachTo(id, body), uint32(i+1), false)
+				m := attach.GetAttachDocument()
+				m.Gather, m.Intake = true, &queuepb.Intake{Edition: Edition(w.Version()), Options: drawer}
+				if _, out := w.attachCommand(attach, body); out.Err != nil {
+					t.Fatal(out.Err)
+				}
+				w.drain()
+			}
+			c.event(w, id)
+			w.prints(id)
+			for w.Drive(1).Work != nil {
+				k := w.Drive(1).Work
+				if got, _ := k.Pulse(); (got == 2) != (c.pulses && k.Job == id) {
+					t.Errorf("job %d may open drawer %d", k.Job, got)
+				}
+				w.printsOne(1)
+			}
+			if got := w.job(id).Warnings; (len(got) == 0) != c.pulses {
+				t.Errorf("the warnings are %v", got)
+			}
+		})
+	}
+}
