@@ -152,6 +152,9 @@ func (o *Option) Normalize(typed string) (string, error) {
 		values[i] = o.normalize(strings.TrimSpace(v))
 	}
 	value := strings.Join(slices.Compact(slices.Clone(values)), ",")
+	if o.Name == Finishings && slices.Contains(strings.Split(typed, ","), "0") {
+		return "", fmt.Errorf("%s must be 3 or more, got %q: lp sends 0 for a name, so give IPP's number, such as 4 (staple), 11 (trim) or 60 (trim-after-pages)", o.Name, typed)
+	}
 	if slices.Contains(values, "") || len(value) > maxValue {
 		return "", fmt.Errorf("%s must be %s, got %q", o.Name, o.Takes, typed)
 	}

@@ -80,6 +80,15 @@ func TestSpellings(t *testing.T) {
 	}
 }
 
+// CUPS's lp sends 0 for finishings=trim, so the error must not advise that name.
+func TestFinishingsZeroAdvisesNumbers(t *testing.T) {
+	for _, typed := range []string{"0", "4,0"} {
+		if _, err := Find(Finishings).Normalize(typed); err == nil || !strings.Contains(err.Error(), "11 (trim)") {
+			t.Errorf("%s: %v", typed, err)
+		}
+	}
+}
+
 func TestSpellingsAreUnambiguous(t *testing.T) {
 	all := []spellings{papers}
 	for i, o := range Table {
