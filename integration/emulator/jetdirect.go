@@ -25,6 +25,7 @@ type JetDirect struct {
 	agents    []net.PacketConn // for SNMP
 
 	thermal     *thermal // nil: it is no thermal printer
+	pulses      []int    // the cash drawers that were opened; like the paper, they outlast a power failure
 	roll        int      // labels that are left, or endless
 	losesAnswer bool     // LoseAnswer was called, and no answer is lost yet
 

@@ -17,7 +17,6 @@ type escposReader struct {
 	reported     string // the last automatic status
 	deselected   bool   // ESC = has turned to another device, such as a customer display
 	afterSetting bool   // the last command has neither printed nor moved the paper
-	pulses       []int  // the drawers that were opened
 	inLine       bool   // text waits for the end of its line
 }
 
@@ -126,7 +125,7 @@ func (e *escposReader) obey(from *session, c string) {
 		if is("\x1b@") {
 			e.inTurn(func() { e.automatic = false })
 		} else if is("\x1bp") {
-			e.inTurn(func() { e.pulses = append(e.pulses, 1+int(c[2]&1)) })
+			e.inTurn(func() { e.p.pulses = append(e.p.pulses, 1+int(c[2]&1)) })
 		} else if cuts {
 			e.endPage()
 		}

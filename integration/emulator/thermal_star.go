@@ -37,8 +37,7 @@ type starReader struct {
 	discarding      bool // the printer has stopped in such a document; its timeout is not emulated
 	droppable       map[*task]bool
 	greeted         *session
-	mute            bool  // see MuteCounter
-	pulses          []int // the drawers that were opened
+	mute            bool // see MuteCounter
 }
 
 func (e *starReader) is(language string) bool { return e.p.options.Thermal.Language == language }
@@ -109,9 +108,9 @@ func (e *starReader) obey(from *session, c string) {
 			e.obeyCounter(from, c)
 		}
 	case c == "\a", c == "\x1c":
-		e.inTurn(func() { e.pulses = append(e.pulses, 1) })
+		e.inTurn(func() { e.p.pulses = append(e.p.pulses, 1) })
 	case c == "\x19", c == "\x1a":
-		e.inTurn(func() { e.pulses = append(e.pulses, 2) })
+		e.inTurn(func() { e.p.pulses = append(e.p.pulses, 2) })
 	case !e.is("StarGraphic"):
 		e.page = append(e.page, c...)
 		if e.inked = e.inked || c[0] > ' ' || is("\x1b\x1dS") || is("\x1bb") || is("\x1bk"); is("\x1bd") {
@@ -192,19 +191,10 @@ func (p *JetDirect) MuteCounter(mute bool) {
 }
 
 // Drawers returns the number of the cash drawer, 1 or 2, for each pulse that a receipt printer has sent.
-func (p *JetDirect) Drawers() (opened []int) {
-	if p.thermal == nil {
-		return nil
-	}
-	p.change(func() {
-		switch r := p.thermal.reader.(type) {
-		case *starReader:
-			opened = slices.Clone(r.pulses)
-		case *escposReader:
-			opened = slices.Clone(r.pulses)
-		}
-	})
-	return opened
+func (p *JetDirect) Drawers() []int {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	return slices.Clone(p.pulses)
 }
 
 func (e *starReader) inTurn(command func()) { e.add(&task{size: 1, command: command}) }

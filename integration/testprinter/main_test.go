@@ -126,6 +126,18 @@ func TestPowerFailureTearsTheNextSheet(t *testing.T) {
 	b.post("/explode", http.StatusNotFound)
 }
 
+func TestPowerFailureAfterAPulse(t *testing.T) {
+	b := newBench(t, "receipt", t.TempDir())
+	for _, drawer := range []byte{1, 2} {
+		b.send("\x1bp" + string(drawer-1) + "\x32\xc8")
+		if got, want := b.line(), "cash drawer "+string('0'+drawer)+" opens"; got != want {
+			t.Fatalf("got the line %s, want %s", got, want)
+		}
+		b.post("/power-off", http.StatusOK)
+		b.post("/fix", http.StatusOK)
+	}
+}
+
 func TestFaultsStopThePrinterUntilTheyAreFixed(t *testing.T) {
 	for _, c := range []struct{ kind, path, document, shows string }{
 		{"laser", "/jam", "a\fb\f", "13 PAPER JAM"},
