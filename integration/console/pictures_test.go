@@ -86,7 +86,7 @@ func TestConsoleShowsTheLabel(t *testing.T) {
 	b.savePicture("label-preview")
 	b.drop("cut.zpl", "^XA^FDCut off")
 	b.reads("the document has no complete label")
-	b.reads("Check the output")
+	b.reads("The document is incomplete")
 	b.drop("damaged.zpl", "^XA^FO0,0^GFA,8,8,1,:Z64:AAAAAAAA:0000^FS^XZ")
 	b.reads("the label may print wrongly")
 

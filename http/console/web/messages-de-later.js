@@ -121,7 +121,7 @@ export default {
   "job.name": "Auftrag {id}",
   "job.noLanguage": "Für diesen Drucker ist keine Druckersprache eingestellt.",
   warning: {
-    "document-unfinished": "Der Auftrag ist unvollständig und wurde vielleicht nicht gedruckt",
+    "document-unfinished": "Das Dokument ist unvollständig",
     "pages-unconfirmed": "Ein Teil kann fehlen",
     "option-ignored": "Eine Option wird ignoriert",
     "option-unsupported": "Eine Option wird ignoriert",

@@ -196,7 +196,7 @@ export default {
   "job.name": "Job {id}",
   "job.noLanguage": "The printer language is not set.",
   warning: {
-    "document-unfinished": "It is incomplete, and may not have printed",
+    "document-unfinished": "The document is incomplete",
     "pages-unconfirmed": "Some of it may be missing",
     "option-ignored": "An option is ignored",
     "option-unsupported": "An option is ignored",

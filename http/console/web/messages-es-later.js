@@ -121,7 +121,7 @@ export default {
   "job.name": "Trabajo {id}",
   "job.noLanguage": "No se ha indicado el lenguaje de impresión de esta impresora.",
   warning: {
-    "document-unfinished": "Está incompleto y puede que no se haya impreso",
+    "document-unfinished": "El documento está incompleto",
     "pages-unconfirmed": "Puede faltar una parte",
     "option-ignored": "Se omite una opción",
     "option-unsupported": "Se omite una opción",

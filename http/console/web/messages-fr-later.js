@@ -122,7 +122,7 @@ export default {
   "job.name": "Tâche {id}",
   "job.noLanguage": "Le langage d’impression de cette imprimante n’est pas défini.",
   warning: {
-    "document-unfinished": "La tâche est incomplète et n’a peut-être pas été imprimée",
+    "document-unfinished": "Le document est incomplet",
     "pages-unconfirmed": "Il peut manquer une partie",
     "option-ignored": "Une option est ignorée",
     "option-unsupported": "Une option est ignorée",
