@@ -40,19 +40,23 @@ func (n *Node) BackupReserve() int64 {
 }
 
 // guardCopy calls stop when the copy of a store must end so that printing can continue. It returns when ctx ends.
-func (n *Node) guardCopy(ctx context.Context, store *boltStore, stop context.CancelCauseFunc) {
+// The caller reads the store's size before the copy begins, because afterwards that read can block.
+func (n *Node) guardCopy(ctx context.Context, store *boltStore, size int64, stop context.CancelCauseFunc) {
 	atStart, _ := space.Free(n.cfg.Dir) // without a measurement, the floor is negative
-	floor, size := min(n.BackupReserve(), int64(atStart)-n.slack()), store.size()
+	floor := min(n.BackupReserve(), int64(atStart)-n.slack())
 	wait.Every(ctx, 100*time.Millisecond, func() {
 		if free, err := space.Free(n.cfg.Dir); err == nil && int64(free) < floor {
 			stop(fmt.Errorf("member %d stopped copying its state, because its disk has only %s left for new jobs: free some space",
 				n.cfg.ID, space.Format(int64(free))))
 		}
-		if size > store.mapped-smallMapRoom { // a write that waits for a larger map also blocks this read
-			blocked := time.AfterFunc(remapPatience, func() { stop(errOutgrown) })
-			defer blocked.Stop()
+		// A write that waits for a larger map also blocks this read. Far from the end of the map, a slow disk is the likelier cause.
+		patience := remapPatience
+		if size < store.mapped-smallMapRoom {
+			patience = time.Minute
 		}
+		blocked := time.AfterFunc(patience, func() { stop(errOutgrown) })
 		size = store.size()
+		blocked.Stop()
 	})
 }
 

@@ -72,7 +72,7 @@ func TestCopyYieldsToALargerMap(t *testing.T) {
 	var guard sync.WaitGroup
 	defer guard.Wait()
 	defer stop(nil)
-	guard.Go(func() { (&Node{cfg: Options{Dir: t.TempDir()}}).guardCopy(ctx, store, stop) })
+	guard.Go(func() { (&Node{cfg: Options{Dir: t.TempDir()}}).guardCopy(ctx, store, 0, stop) })
 
 	noError(t, db.Update(func(tx *bbolt.Tx) error {
 		b, err := tx.CreateBucket([]byte("large"))

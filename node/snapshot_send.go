@@ -46,8 +46,9 @@ func (n *Node) serveChecked(ctx context.Context, w io.Writer, check func(*boltSt
 	defer guard.Wait()
 	defer stop(nil)
 	live := n.currentStore()
+	size := live.size()
 	guard.Go(func() {
-		n.guardCopy(ctx, live, stop)
+		n.guardCopy(ctx, live, size, stop)
 		n.post(func(c *consensus.Core) error { c.Unpin(); return nil }) // even if a write to the receiver still blocks
 	})
 	store, err := live.freeze(ctx)

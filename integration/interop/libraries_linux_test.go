@@ -86,4 +86,6 @@ func newNodeIPP(_ context.Context, d desk) client {
 	return nodeIPP{program{"node", d.install("client.cjs"), d.server}}
 }
 
-func (nodeIPP) example(ctx context.Context, d desk) { d.run(ctx, "node", "-e", d.manual("applications.md", "js", "ipp")) }
+func (nodeIPP) example(ctx context.Context, d desk) {
+	d.run(ctx, "node", "-e", d.manual("applications.md", "js", "ipp"))
+}
