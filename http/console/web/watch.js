@@ -114,7 +114,7 @@ let givingUp;
 /** What the printers last reported says nothing about them now. */
 function giveUp() {
   unreachable.value = true;
-  printers.value = new Map([...printers.value].map(([name, p]) => [name, { ...p, state: "stopped", reason: "no-server", jobs: [], paused: false, paused_by: "" }]));
+  printers.value = new Map([...printers.value].map(([name, p]) => [name, { ...p, state: "stopped", reason: "no-server", jobs: [], paused: false, paused_by: "", pause: undefined }]));
 }
 
 /** The page leaves a server that is cut off, but only once: it may reach no other. */
