@@ -35,7 +35,7 @@ func TestFirstToken(t *testing.T) {
 	values := strings.NewReplacer(" --follow", "", " --wait", "", "printq render ", "printq --timeout 10m render ", "HASH", strings.Repeat("0", 64))
 	// The last command of members.md invalidates all tokens.
 	for _, page := range []string{
-		"access", "certificates", "printers", "change-printer", "in-doubt", "troubleshooting", "audit-log", "upgrade", "monitoring",
+		"access", "one-address", "printers", "change-printer", "in-doubt", "troubleshooting", "audit-log", "upgrade", "monitoring",
 		"troubleshooting-admin", "members",
 	} {
 		for _, command := range clientCommands(t, "../docs/operating/"+page+".md") {
