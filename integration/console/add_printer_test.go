@@ -47,8 +47,10 @@ func TestConsoleAddsByAddress(t *testing.T) {
 	ctx, b, h := atConsole(t)
 	lookFor := func(name, address string) {
 		b.t.Helper()
+		b.sees("body:not(:has(dialog[open]))") // the last dialog closes only when its response has arrived
 		b.open("#/")
-		b.press("Add a printer")
+		b.sees(".call button")
+		b.run(chromedp.Evaluate[chromedp.Void](`document.querySelector(".call button").click()`)) // it moves when the headline changes
 		b.sees("dialog[open] [name=address]")
 		b.run(chromedp.KeyEvent(name))
 		b.fill("Address", address)
