@@ -40,10 +40,20 @@ func (a accident) String() string {
 	return strings.ReplaceAll(strings.Join([]string{a.printer, a.mishap, a.moment, a.way}, "/"), " ", "_")
 }
 
-// accidentMishaps are those of a shift, a short failover and a connection reset. A new leader is not told how long its predecessor has
-// been gone, so it cannot rule out that a laser has restarted.
+// accidentMishaps are those of a shift, a short failover, a connection reset and planned events at an empty printer.
+// Except in "empty handover", a new leader is not told how long its predecessor has been gone, so it cannot rule out that a laser has restarted.
 func (s *shift) accidentMishaps() []mishap {
+	whileEmpty := func(event func()) func() {
+		return func() { s.zebra.PaperOut(); time.Sleep(10 * time.Second); event() }
+	}
+	handOver := func() {
+		s.handOver()
+		s.ledUntil = map[uint64]time.Time{s.term: time.Now().Add(-50 * time.Millisecond)}
+		s.lead()
+	}
 	return append(s.mishaps(1),
+		mishap{"empty handover", "printer", whileEmpty(handOver), s.zebra.PaperIn},
+		mishap{"empty restart", "printer", whileEmpty(s.restartSender), s.zebra.PaperIn},
 		mishap{"failover", "leader", func() { s.lose(); time.Sleep(time.Second); s.lead() }, func() {}},
 		mishap{"reset", "printer", s.zebra.Reset, func() {}},
 	)

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"printq/integration/emulator"
+	"printq/integration/testsize"
 	"printq/printer/head"
 	"printq/printer/stream"
 )
@@ -235,4 +236,64 @@ func TestContractResetAmongCountedLabels(t *testing.T) {
 			x.t.Error("no job is in doubt")
 		}
 	})
+}
+
+// A Zebra stays empty or open while the leader or agent leaves, once or as in a rolling restart. It may count the spoiled label.
+// Nobody is asked, unless a label is then canceled at the panel. No such label is ever confirmed.
+func TestContractPlannedStopAtEmptyZebra(t *testing.T) {
+	t.Parallel()
+	const labels = 12
+	shapes := map[string]func(*route){
+		"labels": func(x *route) { x.submitSheets(1, labels, 0) },
+		"batch":  func(x *route) { x.submitZPL(fmt.Sprintf("^XA^FDsheet1^FS^PQ%d^XZ", labels)) },
+		"jobs": func(x *route) {
+			for n := 1; n <= labels; n++ {
+				x.submitSheets(n, n, 0)
+			}
+		},
+	}
+	for name, event := range plannedEvents {
+		for shape, submit := range shapes {
+			for variant := range 32 {
+				countsSpoiled, answers, open, twice, canceled := variant&1 != 0, variant&2 != 0, variant&4 != 0, variant&8 != 0, variant&16 != 0
+				if !testsize.Full() && variant != 1 && variant != 17 {
+					continue
+				}
+				model := func(o *emulator.Options) {
+					o.Thermal.CountsSpoiled, o.SilentWhenStopped, o.PageTime = countsSpoiled, !answers, 307*time.Millisecond
+				}
+				withCounter(t, fmt.Sprintf("%s/%s/%05b", name, shape, variant), model, func(x *route) {
+					stop, resume := x.zebra.PaperOut, x.zebra.PaperIn
+					if open {
+						stop, resume = x.zebra.OpenCover, x.zebra.CloseCover
+					}
+					x.submitSheets(101, 110, 0) // the count passes its tests
+					time.Sleep(30 * time.Second)
+					x.zebra.DuringPage(5, func() { time.AfterFunc(150*time.Millisecond, stop) })
+					submit(x)
+					time.Sleep(10 * time.Second)
+					if event(x); twice {
+						time.Sleep(10 * time.Second)
+						event(x)
+					}
+					if time.Sleep(10 * time.Second); canceled {
+						x.zebra.CancelFormat()
+					}
+					time.Sleep(10 * time.Second)
+					resume()
+					time.Sleep(5 * time.Minute)
+					job := uint64(2) // of the fifth label
+					if shape == "jobs" {
+						job += 4
+					}
+					result := x.resultOf(job)
+					if !canceled {
+						x.wantNoQuestion(10 + labels + 1)
+					} else if warned := countsSpoiled && result == sentUnwatched; !warned && !strings.HasPrefix(result, "held") {
+						x.t.Errorf("the job of the canceled label is %s, and %v are out", result, x.sheets())
+					}
+				})
+			}
+		}
+	}
 }

@@ -29,6 +29,7 @@ const (
 	stall
 	traits
 	labelsCleared
+	handover
 	decisions // their number
 )
 

@@ -28,6 +28,8 @@ func (c *Core) runEmpty() { c.drain, c.runsEmpty = true, true }
 // delaysStop reports whether Finish, WindDown or RunEmpty must still wait for this device.
 func (c *Core) delaysStop(now time.Time) bool {
 	switch {
+	case c.owesHandover():
+		return true
 	case c.inLongBatch(now), c.opensIdle():
 		return false
 	case c.stopsLocally() && c.session.unclear == c.drive.Work.Attempt: // the log has yet to record where the batch has stopped

@@ -5,6 +5,7 @@ import (
 
 	"printq/internal/device/language"
 	"printq/queue"
+	"printq/queue/queuepb"
 )
 
 // Before a planned handover, Finish pauses all printers for a few seconds. This file decides which printers need more time than that,
@@ -57,6 +58,23 @@ func (c *Core) owesBatchEnd() bool {
 	d, s := &c.drive, &c.session
 	records := c.leads && !d.Removed && !d.Stopped && !s.broken
 	return records && s.token == d.Token && !d.Resumed && s.state.Drain.First+s.state.Drain.Gone > 0
+}
+
+// owesHandover reports whether the log has yet to record that this leader, which is about to leave, has watched the labels in the printer.
+// Only then does the next leader go by the label count if the printer is empty or open.
+func (c *Core) owesHandover() bool {
+	w, d := c.drive.Oldest(), &c.drive
+	watches := c.leads && d.Resumed && c.session.token == d.Token && !c.session.broken && c.op != nil
+	return c.drain && watches && w != nil && w.Intended > w.Printed && w.Batch != nil && w.Batch.WantsHandover
+}
+
+func (p *planner) recordHandover() {
+	if !p.owesHandover() {
+		p.proposals[handover] = proposal{}
+		return
+	}
+	r := &queuepb.Report{Device: p.drive.Device, Token: p.token(), Handover: true}
+	p.propose(handover, &queuepb.Command{Body: &queuepb.Command_Report{Report: r}})
 }
 
 // stopsLocally reports whether a job is being canceled, held or moved at a printer that tells only this member how far it came.

@@ -169,7 +169,7 @@ func (d *device) focus(attempt uint64) (restore func()) {
 }
 
 // worksAhead returns Drive.Ahead.
-func (d *device) worksAhead() *[]*Work {
+func (s *State) worksAhead(d *device) *[]*Work {
 	if len(d.ahead) == 0 {
 		return nil
 	}
@@ -186,7 +186,8 @@ func (d *device) worksAhead() *[]*Work {
 			w.Watcher = a.Announced.GetTerm()
 		}
 		if a.Batch != nil {
-			w.Batch = &Batch{Counter: a.Counter, Labels: 1, BootID: a.Batch.BootId, Due: max(d.Due, due)}
+			w.Batch = s.batchOf(d, a.Counter, a.Batch)
+			w.Batch.Labels, w.Batch.Due = 1, max(d.Due, due)
 		}
 		list[i] = w
 	}

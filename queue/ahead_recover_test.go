@@ -117,7 +117,7 @@ func TestDoubtNamesTheJobsThatWereInThePrinter(t *testing.T) {
 func TestEveryLabelOfARunHasItsDueCount(t *testing.T) {
 	p := threeInside(t, Counted, true)
 	for i := range uint64(3) {
-		if got, want := *p.Drive(1).Oldest().Batch, (Batch{Counter: 100 + i, Labels: 1, BootID: "b", Due: 103}); got != want {
+		if got, want := *p.Drive(1).Oldest().Batch, (Batch{Counter: 100 + i, Labels: 1, BootID: "b", Due: 103, WantsHandover: true}); got != want {
 			t.Errorf("job %d has %+v, want %+v", i+1, got, want)
 		}
 		p.confirms(i + 1)
@@ -179,6 +179,30 @@ func TestSilenceMayHideASpoiledLabel(t *testing.T) {
 		for id := range uint64(3) {
 			if got := p.job(id + 1).Output; (got == outputSent) != labels {
 				t.Errorf("labels %v: job %d has the output %d", labels, id+1, got)
+			}
+		}
+	}
+}
+
+// The count of an empty printer outlasts a planned handover, but not a failure.
+func TestSpoiledLabelAtAHandover(t *testing.T) {
+	for planned, want := range map[bool]string{true: "completed completed completed", false: "jobs-together jobs-together counter-unknown"} {
+		p := threeInside(t, Counted, true)
+		if p.reports(1, "media-empty"); planned {
+			p.must(&queuepb.Command{Term: p.term, Body: &queuepb.Command_Report{Report: &queuepb.Report{
+				Device: 1, Token: p.devices[1].Token, Handover: true,
+			}}})
+		}
+		p.failsOver()
+		p.drain()
+		if b := p.Drive(1).Oldest().Batch; b.Repeats != planned {
+			t.Errorf("planned %v: the batch is %+v", planned, b)
+		}
+		p.answers(1, counterAt(103))
+		p.are(want)
+		for id := range uint64(3) {
+			if j := p.job(id + 1); planned && (j.Output != outputSent || !hasWarning(j, WarningUnwatched)) {
+				t.Errorf("job %d has the output %d and the warnings %v", id+1, j.Output, j.Warnings)
 			}
 		}
 	}

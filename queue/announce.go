@@ -44,7 +44,9 @@ func (t *transition) intent(m *queuepb.Intent) error {
 		d.Counts == counts && d.Counter == m.Counter && d.Base == m.Base && d.BasePages == m.Pages && proto.Equal(d.Batch, batch) {
 		return nil
 	}
-	d.Cleared = d.Cleared && d.hasUnitsInFlight()
+	if !d.hasUnitsInFlight() { // a new window begins
+		d.Cleared, d.Spoiled, d.HandedOver = false, false, false
+	}
 	d.Intended, d.Announced = units, d.Token
 	d.Counts, d.Counter, d.Base, d.BasePages, d.Batch = counts, m.Counter, m.Base, m.Pages, batch
 	t.noteSpoiled(d)

@@ -61,6 +61,9 @@ func (t *transition) revokeClaim(d *device, next Token) {
 	t.interruptCheck(d.job)
 	d.Token, d.Resumed, d.Closing = next.message(), false, 0
 	d.Recovering, d.Room = d.job != nil && !d.parked(), 0
+	if d.Spoiled {
+		d.dropSpoiledCount()
+	}
 	t.deviceChanged(d)
 	t.updateJobState(d)
 }

@@ -256,6 +256,9 @@ func (t *transition) report(m *queuepb.Report) error {
 	case m.Cleared:
 		t.reportCleared(d)
 		return nil
+	case m.Handover:
+		t.reportHandover(d)
+		return nil
 	case m.StalledJob != nil:
 		t.reportStall(d, *m.StalledJob)
 		return nil

@@ -29,19 +29,45 @@ func SpoilsLabel(reason string) bool {
 }
 
 // noteSpoiled keeps a later leader from confirming labels that were in flight during such a stop. In the count, the spoiled label could
-// stand in for one that somebody has canceled at the panel. Several units are then in doubt, and a single one is only sent.
-// A silence may hide such a stop, so all are only sent after one.
+// stand in for one that somebody has canceled at the panel. A single unit is then only sent. Several units are only sent after a
+// planned handover, and in doubt after a failure. A silence may hide such a stop, so all are only sent after one.
 func (t *transition) noteSpoiled(d *device) {
 	ahead := len(d.Ahead) > 0 && d.Ahead[0].Batch != nil
 	switch {
 	case t.version < PaperVersion, !ahead && d.Batch == nil:
 	case SpoilsLabel(d.Reason) && (ahead || d.Intended > d.Base+1):
-		d.Due, d.Counts = 0, false
+		if d.Spoiled = t.version >= DailyVersion; !d.Spoiled || !d.Resumed { // otherwise a handover may follow, so revokeClaim decides
+			d.dropSpoiledCount()
+		}
 	case SpoilsLabel(d.Reason), d.Reason == "timed-out":
 		d.SpoiledUnit = d.Intended
 		for _, j := range d.ahead {
 			t.noteOnlySent(j, true)
 		}
+	}
+}
+
+// dropSpoiledCount forgets the first reading of the label count, unless the labels were handed over.
+func (d *device) dropSpoiledCount() {
+	if !d.HandedOver {
+		d.Due, d.Counts = 0, false
+	}
+}
+
+// reportHandover records that the leader leaves the labels in flight to the next leader in an orderly way.
+func (t *transition) reportHandover(d *device) {
+	if d.Resumed && d.hasUnitsInFlight() {
+		d.HandedOver = true
+		t.deviceChanged(d)
+	}
+}
+
+// batchOf returns the Batch of labels that were announced at this count.
+func (s *State) batchOf(d *device, counter uint64, b *queuepb.LabelBatch) *Batch {
+	spoiled := d.Spoiled || d.job != nil && d.SpoiledUnit > d.job.Printed
+	return &Batch{
+		Counter: counter, Labels: int(b.Labels), BootID: b.BootId,
+		WantsHandover: s.version >= DailyVersion && !d.HandedOver, Repeats: d.HandedOver && spoiled,
 	}
 }
 

@@ -204,6 +204,11 @@ type Batch struct {
 	// separate units or jobs. A count does not show which label is missing, so the driver reports the count only if it matches
 	// the labels that the printer has received.
 	Due uint64
+	// WantsHandover reports that the log would record a planned handover of these labels (queuepb.Report.Handover).
+	WantsHandover bool
+	// Repeats reports that the labels were handed over, and that the printer may have spoiled, counted and repeated some of them.
+	// The driver then leaves extra labels out of the count, and the jobs are only sent.
+	Repeats bool
 }
 
 // Drives returns the Drive of every device, sorted by device ID.
@@ -234,7 +239,7 @@ func (s *State) Drive(id uint64) Drive {
 	drive.KeepsCleared = s.version >= OwnerVersion && d.hasUnitsInFlight()
 	drive.Cleared = d.Cleared && drive.KeepsCleared
 	drive.About, drive.Address, drive.Unfinished = d.About, d.Address, d.unfinished()
-	drive.ahead, drive.TornBytes = d.worksAhead(), int64(d.TornBytes)
+	drive.ahead, drive.TornBytes = s.worksAhead(d), int64(d.TornBytes)
 	if len(d.Abandoned) > 0 {
 		a := d.Abandoned[0]
 		drive.Abandoned = &Work{Job: a.Job, Attempt: a.Attempt, Remote: a.Remote, Units: 1, Copies: 1}
@@ -250,7 +255,7 @@ func (s *State) Drive(id uint64) Drive {
 		w.Returnable = s.returnable(d)
 		w.Watcher, w.RemoteLast, w.Room = d.watcher(), int(d.RemoteLast), int(d.Room)
 		if b := d.Batch; b != nil {
-			w.Batch = &Batch{Counter: d.Counter, Labels: int(b.Labels), BootID: b.BootId}
+			w.Batch = s.batchOf(d, d.Counter, b)
 			if followed := d.Due == d.Counter+1 && b.Labels == 1; followed || d.Intended > d.Base+1 {
 				w.Batch.Due = d.Counter + uint64(d.Intended-d.Base)
 			}

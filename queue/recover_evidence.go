@@ -26,7 +26,7 @@ func (t *transition) recoverUnfenced(d *device, m *queuepb.Resume, replaced bool
 		}
 	}
 	e := evidence.Judge(t.facts(d, m, replaced))
-	t.noteUnwatched(j, e.Out > j.Printed && (m.Unwatched || d.SpoiledUnit > j.Printed))
+	t.noteUnwatched(j, e.Out > j.Printed && (m.Unwatched || d.Spoiled || d.SpoiledUnit > j.Printed))
 	j.Printed, d.Pages = max(j.Printed, e.Out), e.Pages
 	if e.Doubt == 0 && j.insideUnit() { // the unit must not be sent again
 		e.Doubt, e.Why = d.lastInFlight(), evidence.Behind
@@ -39,7 +39,7 @@ func (t *transition) recoverUnfenced(d *device, m *queuepb.Resume, replaced bool
 		if e.Why == "device-cannot-tell" { // the driver withholds the count after a possible cancel
 			e.Why = causeOfDoubt(m, e.Why)
 		}
-		if watched := d.Counts && !m.Unwatched && d.SpoiledUnit <= j.Printed; watched && d.Base == j.Printed && t.endDrained(d, seen) {
+		if watched := d.Counts && !m.Unwatched && !d.Spoiled && d.SpoiledUnit <= j.Printed; watched && d.Base == j.Printed && t.endDrained(d, seen) {
 			return "stopped"
 		}
 		if t.doubtUnits(d, seen, e) {

@@ -63,7 +63,8 @@ const (
 	OwnerVersion = 14
 	// DailyVersion added edition 6 of the rules for documents. It also lets a device have render=always or tls=on, and lets a job open a
 	// cash drawer (R38) and have more than MaxOptions options.
-	// A job that is closed because its document was refused keeps the cause as a warning.
+	// A job that is closed because its document was refused keeps the cause as a warning. The label count of an empty or open printer
+	// outlasts a planned handover.
 	DailyVersion = 15
 )
 
@@ -231,6 +232,7 @@ var since = map[protoreflect.FullName]uint32{
 	"printq.queue.v1.Printed.reported": OwnerVersion,
 
 	"printq.queue.v1.CloseJob.refused": DailyVersion,
+	"printq.queue.v1.Report.handover":  DailyVersion,
 }
 
 // keywords holds the values that each printer setting takes, with the version in which they were added.

@@ -23,7 +23,7 @@ var fields = []struct {
 		"id token last resumed known recovering stopped adopt epoch closing attempt job class intended sent counts counter base base_pages " +
 			"pages remote remote_last used out_of_order announced reason last_attempt renew output recall overdue withdrawn abandoned " +
 			"ahead room due batch reached",
-		"uri printer identity progress detail skips about formats capabilities reason_values learned waits_for condition last_check late_resets interrupted next_part awaits_part awaits_since feedback traits stalled torn torn_bytes torn_format awaits_restart called_off together neighbors cleared spoiled_unit stalled_unit address rested reported background",
+		"uri printer identity progress detail skips about formats capabilities reason_values learned waits_for condition last_check late_resets interrupted next_part awaits_part awaits_since feedback traits stalled torn torn_bytes torn_format awaits_restart called_off together neighbors cleared spoiled handed_over spoiled_unit stalled_unit address rested reported background",
 	},
 	{&queuepb.JobAhead{}, "job attempt announced counter remote may_be_torn batch overdue", ""},
 	{

@@ -157,7 +157,7 @@ func (s *Server) settle(ctx context.Context, o Open, uri string) error {
 	if b != nil && b.Counts {
 		opening.Since = b.since(s.boot)
 		if b.Labels {
-			opening.Batch = &queue.Batch{Counter: b.Counter, Labels: int(min(b.Due, math.MaxInt32)), BootID: b.BootID}
+			opening.Batch = &queue.Batch{Counter: b.Counter, Labels: int(min(b.Due, math.MaxInt32)), BootID: b.BootID, Repeats: b.Spoiled && b.HandedOver}
 			opening.WasStopped = b.WasStopped
 			if f := b.Flight; f.Several() || b.Follows {
 				opening.Batch.Due, opening.Force = b.Counter+uint64(f.Sent-f.From), o.Force

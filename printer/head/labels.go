@@ -102,13 +102,15 @@ func (s *Server) witnessing(ctx context.Context) context.Context {
 	})
 }
 
-// noteWatched saves, at the end of an orderly stop, that the head has watched a running label printer until now.
+// noteWatched saves, at the end of an orderly stop, that the head has watched a label printer until now.
 func (s *Server) noteWatched() {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if r := s.store.record; s.draining && s.task != nil && r.Begun != nil && r.Begun.Labels && s.reason == "" {
+	if r := s.store.record; s.draining && s.task != nil && r.Begun != nil && r.Begun.Labels {
 		b := *r.Begun
-		b.Seen, r.Begun = time.Now(), &b
+		if b.HandedOver, r.Begun = true, &b; s.reason == "" {
+			b.Seen = time.Now()
+		}
 		_ = s.save(r) // after an error the server stops
 	}
 }

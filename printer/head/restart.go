@@ -93,7 +93,7 @@ func (r *record) facts(s device.State, now time.Time) evidence.Facts {
 		Base: uint32(first - 1), Recorded: uint32(r.out()), Arrived: uint32(max(b.Flight.Whole, r.out())), Announced: uint32(max(b.Flight.Sent, first)),
 		Before: evidence.Reading{Known: b.Counts, Count: b.Counter}, Now: evidence.Reading{Known: s.Counts, Count: s.Counter},
 		CountsSides: r.Traits&queue.CountsSides != 0, CountsShort: r.Traits&queue.CountsShort != 0, NoReprint: r.Traits&queue.NoReprint != 0,
-		Restarted: s.MayHaveRestarted && !stayedOn, Follows: b.Follows, Disturbed: b.Spoiled || b.Lost, Broken: b.Broken, CalledOff: b.CalledOff,
+		Restarted: s.MayHaveRestarted && !stayedOn, Follows: b.Follows, Disturbed: b.Spoiled && !b.HandedOver || b.Lost, Broken: b.Broken, CalledOff: b.CalledOff,
 	}
 	switch {
 	case b.Labels && b.Ahead > 0 && !f.Disturbed: // it is judged as the last of several jobs, and a label prints only if it has arrived

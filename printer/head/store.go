@@ -86,6 +86,8 @@ type begun struct {
 	WasStopped bool `json:"was_stopped,omitempty"`
 	// Spoiled means that the printer has stopped, and may have counted a label or sheet that it did not finish.
 	Spoiled bool `json:"spoiled,omitempty"`
+	// HandedOver means that the head has watched these labels until an orderly stop.
+	HandedOver bool `json:"handed_over,omitempty"`
 	// CalledOff means that the printer may have been told to drop these labels.
 	CalledOff bool `json:"called_off,omitempty"`
 	// ExitResets means that the system resets the printer's connection if the head dies.

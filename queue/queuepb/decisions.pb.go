@@ -9,11 +9,12 @@
 package queuepb
 
 import (
-	protoreflect "google.golang.org/protobuf/reflect/protoreflect"
-	protoimpl "google.golang.org/protobuf/runtime/protoimpl"
 	reflect "reflect"
 	sync "sync"
 	unsafe "unsafe"
+
+	protoreflect "google.golang.org/protobuf/reflect/protoreflect"
+	protoimpl "google.golang.org/protobuf/runtime/protoimpl"
 )
 
 const (
@@ -1775,7 +1776,9 @@ type Report struct {
 	// If present, the report says only that these are the queue.Traits of the device.
 	Traits *uint32 `protobuf:"varint,180,opt,name=traits,proto3,oneof" json:"traits,omitempty"`
 	// If set, the report says only that labels in flight have vanished from the printer's buffer (rule R36).
-	Cleared       bool `protobuf:"varint,181,opt,name=cleared,proto3" json:"cleared,omitempty"`
+	Cleared bool `protobuf:"varint,181,opt,name=cleared,proto3" json:"cleared,omitempty"`
+	// If set, the report says only that the leader is about to hand over or stop, and has watched the labels in flight until now.
+	Handover      bool `protobuf:"varint,182,opt,name=handover,proto3" json:"handover,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -1855,6 +1858,13 @@ func (x *Report) GetTraits() uint32 {
 func (x *Report) GetCleared() bool {
 	if x != nil {
 		return x.Cleared
+	}
+	return false
+}
+
+func (x *Report) GetHandover() bool {
+	if x != nil {
+		return x.Handover
 	}
 	return false
 }
@@ -2406,7 +2416,7 @@ const file_decisions_proto_rawDesc = "" +
 	"\x06Closed\x12\x16\n" +
 	"\x06device\x18\x01 \x01(\x04R\x06device\x12,\n" +
 	"\x05token\x18\x02 \x01(\v2\x16.printq.queue.v1.TokenR\x05token\x12\x18\n" +
-	"\aattempt\x18\x03 \x01(\x04R\aattempt\"\xf9\x01\n" +
+	"\aattempt\x18\x03 \x01(\x04R\aattempt\"\x96\x02\n" +
 	"\x06Report\x12\x16\n" +
 	"\x06device\x18\x01 \x01(\x04R\x06device\x12,\n" +
 	"\x05token\x18\x02 \x01(\v2\x16.printq.queue.v1.TokenR\x05token\x12\x16\n" +
@@ -2415,7 +2425,8 @@ const file_decisions_proto_rawDesc = "" +
 	"\vstalled_job\x18\xaf\x01 \x01(\x04H\x00R\n" +
 	"stalledJob\x88\x01\x01\x12\x1c\n" +
 	"\x06traits\x18\xb4\x01 \x01(\rH\x01R\x06traits\x88\x01\x01\x12\x19\n" +
-	"\acleared\x18\xb5\x01 \x01(\bR\aclearedB\x0e\n" +
+	"\acleared\x18\xb5\x01 \x01(\bR\acleared\x12\x1b\n" +
+	"\bhandover\x18\xb6\x01 \x01(\bR\bhandoverB\x0e\n" +
 	"\f_stalled_jobB\t\n" +
 	"\a_traits\"\xfe\x02\n" +
 	"\x06Expire\x12\x10\n" +
@@ -2458,36 +2469,39 @@ func file_decisions_proto_rawDescGZIP() []byte {
 	return file_decisions_proto_rawDescData
 }
 
-var file_decisions_proto_msgTypes = make([]protoimpl.MessageInfo, 25)
-var file_decisions_proto_goTypes = []any{
-	(*Token)(nil),          // 0: printq.queue.v1.Token
-	(*Claim)(nil),          // 1: printq.queue.v1.Claim
-	(*StaleClaim)(nil),     // 2: printq.queue.v1.StaleClaim
-	(*Mark)(nil),           // 3: printq.queue.v1.Mark
-	(*JobMark)(nil),        // 4: printq.queue.v1.JobMark
-	(*Resume)(nil),         // 5: printq.queue.v1.Resume
-	(*Drain)(nil),          // 6: printq.queue.v1.Drain
-	(*Trace)(nil),          // 7: printq.queue.v1.Trace
-	(*Plan)(nil),           // 8: printq.queue.v1.Plan
-	(*Warn)(nil),           // 9: printq.queue.v1.Warn
-	(*Printed)(nil),        // 10: printq.queue.v1.Printed
-	(*Done)(nil),           // 11: printq.queue.v1.Done
-	(*Intent)(nil),         // 12: printq.queue.v1.Intent
-	(*LabelBatch)(nil),     // 13: printq.queue.v1.LabelBatch
-	(*Remote)(nil),         // 14: printq.queue.v1.Remote
-	(*Doubtful)(nil),       // 15: printq.queue.v1.Doubtful
-	(*Yield)(nil),          // 16: printq.queue.v1.Yield
-	(*Closed)(nil),         // 17: printq.queue.v1.Closed
-	(*Report)(nil),         // 18: printq.queue.v1.Report
-	(*Expire)(nil),         // 19: printq.queue.v1.Expire
-	(*Checkpoint)(nil),     // 20: printq.queue.v1.Checkpoint
-	(*RaiseVersion)(nil),   // 21: printq.queue.v1.RaiseVersion
-	(*PromoteMembers)(nil), // 22: printq.queue.v1.PromoteMembers
-	(*DismissMember)(nil),  // 23: printq.queue.v1.DismissMember
-	(*UseSpare)(nil),       // 24: printq.queue.v1.UseSpare
-	(*Warning)(nil),        // 25: printq.queue.v1.Warning
-	(*CheckResult)(nil),    // 26: printq.queue.v1.CheckResult
-}
+var (
+	file_decisions_proto_msgTypes = make([]protoimpl.MessageInfo, 25)
+	file_decisions_proto_goTypes  = []any{
+		(*Token)(nil),          // 0: printq.queue.v1.Token
+		(*Claim)(nil),          // 1: printq.queue.v1.Claim
+		(*StaleClaim)(nil),     // 2: printq.queue.v1.StaleClaim
+		(*Mark)(nil),           // 3: printq.queue.v1.Mark
+		(*JobMark)(nil),        // 4: printq.queue.v1.JobMark
+		(*Resume)(nil),         // 5: printq.queue.v1.Resume
+		(*Drain)(nil),          // 6: printq.queue.v1.Drain
+		(*Trace)(nil),          // 7: printq.queue.v1.Trace
+		(*Plan)(nil),           // 8: printq.queue.v1.Plan
+		(*Warn)(nil),           // 9: printq.queue.v1.Warn
+		(*Printed)(nil),        // 10: printq.queue.v1.Printed
+		(*Done)(nil),           // 11: printq.queue.v1.Done
+		(*Intent)(nil),         // 12: printq.queue.v1.Intent
+		(*LabelBatch)(nil),     // 13: printq.queue.v1.LabelBatch
+		(*Remote)(nil),         // 14: printq.queue.v1.Remote
+		(*Doubtful)(nil),       // 15: printq.queue.v1.Doubtful
+		(*Yield)(nil),          // 16: printq.queue.v1.Yield
+		(*Closed)(nil),         // 17: printq.queue.v1.Closed
+		(*Report)(nil),         // 18: printq.queue.v1.Report
+		(*Expire)(nil),         // 19: printq.queue.v1.Expire
+		(*Checkpoint)(nil),     // 20: printq.queue.v1.Checkpoint
+		(*RaiseVersion)(nil),   // 21: printq.queue.v1.RaiseVersion
+		(*PromoteMembers)(nil), // 22: printq.queue.v1.PromoteMembers
+		(*DismissMember)(nil),  // 23: printq.queue.v1.DismissMember
+		(*UseSpare)(nil),       // 24: printq.queue.v1.UseSpare
+		(*Warning)(nil),        // 25: printq.queue.v1.Warning
+		(*CheckResult)(nil),    // 26: printq.queue.v1.CheckResult
+	}
+)
+
 var file_decisions_proto_depIdxs = []int32{
 	2,  // 0: printq.queue.v1.Claim.stale:type_name -> printq.queue.v1.StaleClaim
 	0,  // 1: printq.queue.v1.StaleClaim.token:type_name -> printq.queue.v1.Token

@@ -9,11 +9,12 @@
 package queuepb
 
 import (
-	protoreflect "google.golang.org/protobuf/reflect/protoreflect"
-	protoimpl "google.golang.org/protobuf/runtime/protoimpl"
 	reflect "reflect"
 	sync "sync"
 	unsafe "unsafe"
+
+	protoreflect "google.golang.org/protobuf/reflect/protoreflect"
+	protoimpl "google.golang.org/protobuf/runtime/protoimpl"
 )
 
 const (
@@ -2687,7 +2688,11 @@ type Device struct {
 	// The last check that ran to its end. It outlasts a change of options, since a check recommends them.
 	LastCheck *CheckResult `protobuf:"bytes,230,opt,name=last_check,json=lastCheck,proto3" json:"last_check,omitempty"`
 	// The latest resets after completed jobs, the oldest first. Unset before cluster version 14.
-	LateResets    []*LateReset `protobuf:"bytes,234,rep,name=late_resets,json=lateResets,proto3" json:"late_resets,omitempty"`
+	LateResets []*LateReset `protobuf:"bytes,234,rep,name=late_resets,json=lateResets,proto3" json:"late_resets,omitempty"`
+	// The printer has stopped in a way that spoils a label while it had several labels of the latest window. Unset before cluster version 15.
+	Spoiled bool `protobuf:"varint,235,opt,name=spoiled,proto3" json:"spoiled,omitempty"`
+	// A Report has announced a handover during the latest window. Unset before cluster version 15.
+	HandedOver    bool `protobuf:"varint,236,opt,name=handed_over,json=handedOver,proto3" json:"handed_over,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -3238,6 +3243,20 @@ func (x *Device) GetLateResets() []*LateReset {
 		return x.LateResets
 	}
 	return nil
+}
+
+func (x *Device) GetSpoiled() bool {
+	if x != nil {
+		return x.Spoiled
+	}
+	return false
+}
+
+func (x *Device) GetHandedOver() bool {
+	if x != nil {
+		return x.HandedOver
+	}
+	return false
 }
 
 // A JobAhead is an attempt of one sheet that is wholly in the printer. Its fields are those that its Device had.
@@ -4670,7 +4689,7 @@ const file_records_proto_rawDesc = "" +
 	"\x05roles\x18\x04 \x03(\tR\x05roles\x12\x18\n" +
 	"\aexpires\x18\x05 \x01(\x03R\aexpires\x12\x0e\n" +
 	"\x02by\x18\x06 \x01(\tR\x02by\x12\x12\n" +
-	"\x04made\x18\a \x01(\x03R\x04made\"\x80\x12\n" +
+	"\x04made\x18\a \x01(\x03R\x04made\"\xbd\x12\n" +
 	"\x06Device\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\x04R\x02id\x12\x10\n" +
 	"\x03uri\x18\x02 \x01(\tR\x03uri\x12\x18\n" +
@@ -4759,7 +4778,10 @@ const file_records_proto_rawDesc = "" +
 	"\n" +
 	"last_check\x18\xe6\x01 \x01(\v2\x1c.printq.queue.v1.CheckResultR\tlastCheck\x12<\n" +
 	"\vlate_resets\x18\xea\x01 \x03(\v2\x1a.printq.queue.v1.LateResetR\n" +
-	"lateResets\"\x8b\x02\n" +
+	"lateResets\x12\x19\n" +
+	"\aspoiled\x18\xeb\x01 \x01(\bR\aspoiled\x12 \n" +
+	"\vhanded_over\x18\xec\x01 \x01(\bR\n" +
+	"handedOver\"\x8b\x02\n" +
 	"\bJobAhead\x12\x10\n" +
 	"\x03job\x18\x01 \x01(\x04R\x03job\x12\x18\n" +
 	"\aattempt\x18\x02 \x01(\x04R\aattempt\x124\n" +
@@ -4883,54 +4905,57 @@ func file_records_proto_rawDescGZIP() []byte {
 	return file_records_proto_rawDescData
 }
 
-var file_records_proto_msgTypes = make([]protoimpl.MessageInfo, 33)
-var file_records_proto_goTypes = []any{
-	(*Extent)(nil),             // 0: printq.queue.v1.Extent
-	(*Position)(nil),           // 1: printq.queue.v1.Position
-	(*Doubt)(nil),              // 2: printq.queue.v1.Doubt
-	(*PieceRange)(nil),         // 3: printq.queue.v1.PieceRange
-	(*Receipt)(nil),            // 4: printq.queue.v1.Receipt
-	(*Attempt)(nil),            // 5: printq.queue.v1.Attempt
-	(*Job)(nil),                // 6: printq.queue.v1.Job
-	(*Sender)(nil),             // 7: printq.queue.v1.Sender
-	(*Count)(nil),              // 8: printq.queue.v1.Count
-	(*Joined)(nil),             // 9: printq.queue.v1.Joined
-	(*Coming)(nil),             // 10: printq.queue.v1.Coming
-	(*RestoredJob)(nil),        // 11: printq.queue.v1.RestoredJob
-	(*Printer)(nil),            // 12: printq.queue.v1.Printer
-	(*UnstoredCancel)(nil),     // 13: printq.queue.v1.UnstoredCancel
-	(*Pause)(nil),              // 14: printq.queue.v1.Pause
-	(*PrinterDescription)(nil), // 15: printq.queue.v1.PrinterDescription
-	(*PrinterTimes)(nil),       // 16: printq.queue.v1.PrinterTimes
-	(*Unseen)(nil),             // 17: printq.queue.v1.Unseen
-	(*Subscription)(nil),       // 18: printq.queue.v1.Subscription
-	(*AccessToken)(nil),        // 19: printq.queue.v1.AccessToken
-	(*Device)(nil),             // 20: printq.queue.v1.Device
-	(*JobAhead)(nil),           // 21: printq.queue.v1.JobAhead
-	(*AbandonedJob)(nil),       // 22: printq.queue.v1.AbandonedJob
-	(*Recall)(nil),             // 23: printq.queue.v1.Recall
-	(*Gap)(nil),                // 24: printq.queue.v1.Gap
-	(*RemovedDevice)(nil),      // 25: printq.queue.v1.RemovedDevice
-	(*Upload)(nil),             // 26: printq.queue.v1.Upload
-	(*Session)(nil),            // 27: printq.queue.v1.Session
-	(*SessionAnswer)(nil),      // 28: printq.queue.v1.SessionAnswer
-	(*Key)(nil),                // 29: printq.queue.v1.Key
-	(*Member)(nil),             // 30: printq.queue.v1.Member
-	(*Meta)(nil),               // 31: printq.queue.v1.Meta
-	(*Requests)(nil),           // 32: printq.queue.v1.Requests
-	(*Token)(nil),              // 33: printq.queue.v1.Token
-	(*Option)(nil),             // 34: printq.queue.v1.Option
-	(*Warning)(nil),            // 35: printq.queue.v1.Warning
-	(*CreateJob)(nil),          // 36: printq.queue.v1.CreateJob
-	(*Quantity)(nil),           // 37: printq.queue.v1.Quantity
-	(*PrinterSettings)(nil),    // 38: printq.queue.v1.PrinterSettings
-	(*Condition)(nil),          // 39: printq.queue.v1.Condition
-	(*LabelBatch)(nil),         // 40: printq.queue.v1.LabelBatch
-	(*Mark)(nil),               // 41: printq.queue.v1.Mark
-	(*CheckResult)(nil),        // 42: printq.queue.v1.CheckResult
-	(*LateReset)(nil),          // 43: printq.queue.v1.LateReset
-	(*ClockJump)(nil),          // 44: printq.queue.v1.ClockJump
-}
+var (
+	file_records_proto_msgTypes = make([]protoimpl.MessageInfo, 33)
+	file_records_proto_goTypes  = []any{
+		(*Extent)(nil),             // 0: printq.queue.v1.Extent
+		(*Position)(nil),           // 1: printq.queue.v1.Position
+		(*Doubt)(nil),              // 2: printq.queue.v1.Doubt
+		(*PieceRange)(nil),         // 3: printq.queue.v1.PieceRange
+		(*Receipt)(nil),            // 4: printq.queue.v1.Receipt
+		(*Attempt)(nil),            // 5: printq.queue.v1.Attempt
+		(*Job)(nil),                // 6: printq.queue.v1.Job
+		(*Sender)(nil),             // 7: printq.queue.v1.Sender
+		(*Count)(nil),              // 8: printq.queue.v1.Count
+		(*Joined)(nil),             // 9: printq.queue.v1.Joined
+		(*Coming)(nil),             // 10: printq.queue.v1.Coming
+		(*RestoredJob)(nil),        // 11: printq.queue.v1.RestoredJob
+		(*Printer)(nil),            // 12: printq.queue.v1.Printer
+		(*UnstoredCancel)(nil),     // 13: printq.queue.v1.UnstoredCancel
+		(*Pause)(nil),              // 14: printq.queue.v1.Pause
+		(*PrinterDescription)(nil), // 15: printq.queue.v1.PrinterDescription
+		(*PrinterTimes)(nil),       // 16: printq.queue.v1.PrinterTimes
+		(*Unseen)(nil),             // 17: printq.queue.v1.Unseen
+		(*Subscription)(nil),       // 18: printq.queue.v1.Subscription
+		(*AccessToken)(nil),        // 19: printq.queue.v1.AccessToken
+		(*Device)(nil),             // 20: printq.queue.v1.Device
+		(*JobAhead)(nil),           // 21: printq.queue.v1.JobAhead
+		(*AbandonedJob)(nil),       // 22: printq.queue.v1.AbandonedJob
+		(*Recall)(nil),             // 23: printq.queue.v1.Recall
+		(*Gap)(nil),                // 24: printq.queue.v1.Gap
+		(*RemovedDevice)(nil),      // 25: printq.queue.v1.RemovedDevice
+		(*Upload)(nil),             // 26: printq.queue.v1.Upload
+		(*Session)(nil),            // 27: printq.queue.v1.Session
+		(*SessionAnswer)(nil),      // 28: printq.queue.v1.SessionAnswer
+		(*Key)(nil),                // 29: printq.queue.v1.Key
+		(*Member)(nil),             // 30: printq.queue.v1.Member
+		(*Meta)(nil),               // 31: printq.queue.v1.Meta
+		(*Requests)(nil),           // 32: printq.queue.v1.Requests
+		(*Token)(nil),              // 33: printq.queue.v1.Token
+		(*Option)(nil),             // 34: printq.queue.v1.Option
+		(*Warning)(nil),            // 35: printq.queue.v1.Warning
+		(*CreateJob)(nil),          // 36: printq.queue.v1.CreateJob
+		(*Quantity)(nil),           // 37: printq.queue.v1.Quantity
+		(*PrinterSettings)(nil),    // 38: printq.queue.v1.PrinterSettings
+		(*Condition)(nil),          // 39: printq.queue.v1.Condition
+		(*LabelBatch)(nil),         // 40: printq.queue.v1.LabelBatch
+		(*Mark)(nil),               // 41: printq.queue.v1.Mark
+		(*CheckResult)(nil),        // 42: printq.queue.v1.CheckResult
+		(*LateReset)(nil),          // 43: printq.queue.v1.LateReset
+		(*ClockJump)(nil),          // 44: printq.queue.v1.ClockJump
+	}
+)
+
 var file_records_proto_depIdxs = []int32{
 	3,  // 0: printq.queue.v1.Doubt.earlier:type_name -> printq.queue.v1.PieceRange
 	33, // 1: printq.queue.v1.Attempt.token:type_name -> printq.queue.v1.Token
