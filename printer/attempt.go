@@ -30,7 +30,7 @@ func (p *planner) recordProgress(w *queue.Work) {
 	}
 	p.propose(printed, &queuepb.Command{Body: &queuepb.Command_Printed{Printed: &queuepb.Printed{
 		Device: p.drive.Device, Token: p.token(), Attempt: w.Attempt, Units: uint32(units), Sent: uint32(sent), Part: part,
-		OnlySent: p.session.onlySent(w), Room: room, Reported: reported,
+		OnlySent: p.session.onlySent(w), Room: room, Reported: reported, Pulsed: p.session.pulsed == w.Attempt,
 	}}})
 }
 
@@ -81,7 +81,7 @@ func (p *planner) endEarly(w *queue.Work, units int) {
 
 func (p *planner) end(w *queue.Work, end *queuepb.Done) {
 	end.Device, end.Token, end.Attempt = p.drive.Device, p.token(), w.Attempt
-	end.OnlySent = end.OnlySent || p.session.onlySent(w)
+	end.OnlySent, end.Pulsed = end.OnlySent || p.session.onlySent(w), p.session.pulsed == w.Attempt
 	if s := p.session.sides; s.attempt == w.Attempt {
 		end.Sides = uint32(s.units)
 	}

@@ -17,9 +17,10 @@ import (
 	"printq/printer/render/rendertest"
 	"printq/printer/stream"
 	"printq/queue"
+	"printq/queue/queuepb"
 )
 
-// Each job has two copies of two pages.
+// Each job has two copies of two pages. In the last job, the roll ends with the first page, and the log's clock advances by a minute.
 func TestCutAndDrawer(t *testing.T) {
 	t.Parallel()
 	testsize.NeedFull(t, "it prints in real time")
@@ -56,7 +57,15 @@ func TestCutAndDrawer(t *testing.T) {
 					{"cash-drawer=2", "-x-x", "[2]"},
 					{"cash-drawer=1 cut=none", "----", "[2 1]"},
 					{"cash-drawer=none cut=page", "xxxx", "[2 1]"},
+					{"cash-drawer=1", "-x-x", "[2 1 1]"},
 				} {
+					if i == 4 {
+						p.AfterPages(1, func() {
+							p.PaperOut()
+							l.advanceClock(time.Minute)
+							time.AfterFunc(100*time.Millisecond, p.PaperIn)
+						})
+					}
 					l.submitNew(queue.Edition(queue.Version), document.PDF, rendertest.Coded(1, 2), 1, 2, c.options)
 					await(t, func() string {
 						l.mu.Lock()
@@ -76,4 +85,12 @@ func TestCutAndDrawer(t *testing.T) {
 			})
 		}
 	}
+}
+
+// advanceClock commits an entry from the future. The log's clock never goes back.
+func (l *fakeLog) advanceClock(d time.Duration) {
+	c := &queuepb.Command{Body: &queuepb.Command_Cancel{Cancel: &queuepb.Cancel{Job: 1}}} // it has ended
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	l.commit(queue.Pack(time.Now().Add(d).UnixNano(), []queue.Packed{{Head: queue.Encode(c)}}))
 }

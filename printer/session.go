@@ -26,6 +26,7 @@ type session struct {
 	failed      failedAttempt
 	unclear     uint64 // the attempt of which one unit may or may not be out
 	noPaper     uint64 // the attempt of which a unit is out without evidence of paper; the next session inherits it
+	pulsed      uint64 // the attempt that has opened a cash drawer
 	offered     uint64 // the last attempt of which a unit may have reached a fenced device
 	missed      uint64 // the attempt whose first unit has not reached its printer
 	runSettings string // Result.Settings of the label that was last sent to an empty printer

@@ -76,8 +76,15 @@ func (j *job) dropPulse(cause string) {
 	}
 }
 
-// settlePulse ends the pulse of the device's job once its first unit is out or its attempt ends. Drivers do not report a pulse. If the
-// unit is out while the pulse is still allowed, the pulse was sent before it.
+// notePulsed is called when a unit is out. If the device has sent the pulse before that unit, it does not matter how long the unit took.
+func (j *job) notePulsed(pulsed bool) {
+	if pulsed {
+		j.endPulse("")
+	}
+}
+
+// settlePulse ends the pulse of the device's job once its first unit is out or its attempt ends. If the unit is out while the pulse
+// is still allowed, the pulse was sent before it, even if no driver has reported that.
 func (s *State) settlePulse(d *device, outcome string) {
 	j := d.job
 	if !j.wantsPulse() {

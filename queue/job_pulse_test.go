@@ -95,6 +95,28 @@ func TestPulse(t *testing.T) {
 	}
 }
 
+// The roll ends with the first receipt, after the pulse, and is changed a minute later.
+func TestPulseBeforeALateReceipt(t *testing.T) {
+	for _, units := range []uint32{1, 2} {
+		w := setUp(t, nil)
+		id := w.submitSale("p")
+		w.now = w.now.Add(time.Minute)
+		w.must(setPrinter("q", &queuepb.PrinterSettings{Devices: []string{"tray:/q"}}))
+		d := w.Drive(1)
+		if units == 1 {
+			w.entry(w.tag(&queuepb.Command{Body: &queuepb.Command_Printed{Printed: &queuepb.Printed{
+				Device: 1, Token: d.Token.message(), Attempt: d.Work.Attempt, Units: 1, Pulsed: true,
+			}}}))
+		}
+		w.entry(w.tag(&queuepb.Command{Body: &queuepb.Command_Done{Done: &queuepb.Done{
+			Device: 1, Token: d.Token.message(), Attempt: d.Work.Attempt, Units: 2, Pulsed: units == 2,
+		}}}))
+		if j := w.job(id); JobState(j.State) != Completed || len(j.Warnings) > 0 {
+			t.Errorf("%d units at first: the job is %v, with the warnings %v", units, JobState(j.State), j.Warnings)
+		}
+	}
+}
+
 func TestNoPulseBeforeItsVersion(t *testing.T) {
 	w := setUpAt(t, DailyVersion-1, nil)
 	w.submitSale("p")

@@ -38,6 +38,7 @@ func (t *transition) printed(m *queuepb.Printed) error {
 	moved := m.Units > j.Printed
 	if moved {
 		j.Printed, d.Pages = m.Units, 0
+		j.notePulsed(m.Pulsed)
 		t.settlePulse(d, "")
 	}
 	if reported := min(m.Reported, j.Printed); reported > d.Reported {
@@ -114,6 +115,7 @@ func (t *transition) done(m *queuepb.Done) error {
 	}
 	if m.Units > j.Printed {
 		j.Printed, d.Pages = m.Units, 0
+		j.notePulsed(m.Pulsed)
 	}
 	d.notePart(m.Units, m.Part)
 	t.noteOnlySent(j, m.OnlySent)

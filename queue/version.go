@@ -233,6 +233,8 @@ var since = map[protoreflect.FullName]uint32{
 
 	"printq.queue.v1.CloseJob.refused": DailyVersion,
 	"printq.queue.v1.Report.handover":  DailyVersion,
+	"printq.queue.v1.Printed.pulsed":   DailyVersion,
+	"printq.queue.v1.Done.pulsed":      DailyVersion,
 }
 
 // keywords holds the values that each printer setting takes, with the version in which they were added.

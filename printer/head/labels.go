@@ -24,21 +24,22 @@ type labelReport struct {
 	Discarded  bool       `json:"discarded,omitempty"`
 	PartAtMost int        `json:"part_at_most,omitempty"`
 	NoPaper    bool       `json:"no_paper,omitempty"`
+	Pulsed     bool       `json:"pulsed,omitempty"`
 	Sides      int        `json:"sides,omitempty"`
 	Risk       risk.Level `json:"risk,omitempty"`
 
 	Shortage risk.Shortage `json:"shortage,omitzero"`
 }
 
-// noteLabels keeps NoPaper, Risk and Shortage from earlier windows, which the driver may not have heard of. The caller holds mu.
+// noteLabels keeps NoPaper, Pulsed, Risk and Shortage from earlier windows, which the driver may not have heard of. The caller holds mu.
 func (s *Server) noteLabels(attempt uint64, sent device.Sent) {
 	r := s.store.record
 	if r.Risk.Merge(risk.Note{Attempt: attempt, Level: sent.Risk, Shortage: sent.Shortage}) {
 		_ = s.save(r) // after an error the server stops
 	}
 	s.labels = labelReport{
-		attempt, sent.Out, sent.Part, sent.Discarded, sent.PartAtMost, sent.NoPaper || r.NoPaper == attempt, sent.Sides,
-		r.Risk.For(attempt).Level, r.Risk.For(attempt).Shortage,
+		attempt, sent.Out, sent.Part, sent.Discarded, sent.PartAtMost, sent.NoPaper || r.NoPaper == attempt,
+		sent.Pulsed || s.labels.Pulsed && s.labels.Attempt == attempt, sent.Sides, r.Risk.For(attempt).Level, r.Risk.For(attempt).Shortage,
 	}
 }
 
@@ -140,7 +141,7 @@ func (s *Server) completeDrain(b *begun) {
 func (s *Server) reportLabels(h http.Header) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if l := s.labels; l.Part > 0 || l.Discarded || l.NoPaper || l.Sides > 0 || l.Risk != risk.None || l.Shortage.Due > 0 {
+	if l := s.labels; l.Part > 0 || l.Discarded || l.NoPaper || l.Pulsed || l.Sides > 0 || l.Risk != risk.None || l.Shortage.Due > 0 {
 		text, _ := json.Marshal(l) // it has only numbers
 		h.Set(labelsHeader, string(text))
 	}
@@ -162,7 +163,8 @@ func (d *Device) Labels(attempt uint64) device.Sent {
 	defer d.mu.Unlock()
 	if l := d.labels; l.Attempt == attempt {
 		return device.Sent{
-			Out: l.Out, Part: l.Part, Discarded: l.Discarded, PartAtMost: l.PartAtMost, NoPaper: l.NoPaper, Sides: l.Sides, Risk: l.Risk, Shortage: l.Shortage,
+			Out: l.Out, Part: l.Part, Discarded: l.Discarded, PartAtMost: l.PartAtMost, NoPaper: l.NoPaper, Pulsed: l.Pulsed,
+			Sides: l.Sides, Risk: l.Risk, Shortage: l.Shortage,
 		}
 	}
 	return device.Sent{}

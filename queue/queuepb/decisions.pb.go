@@ -1018,7 +1018,9 @@ type Printed struct {
 	// The device has the whole job, and takes further ones until it has this many (rule R36).
 	Room uint32 `protobuf:"varint,8,opt,name=room,proto3" json:"room,omitempty"`
 	// Units whose pages a laser without a counter has reported (rule R27); 0: unknown.
-	Reported      uint32 `protobuf:"varint,9,opt,name=reported,proto3" json:"reported,omitempty"`
+	Reported uint32 `protobuf:"varint,9,opt,name=reported,proto3" json:"reported,omitempty"`
+	// The device has sent the job's pulse for the cash drawer (rule R38).
+	Pulsed        bool `protobuf:"varint,10,opt,name=pulsed,proto3" json:"pulsed,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -1116,6 +1118,13 @@ func (x *Printed) GetReported() uint32 {
 	return 0
 }
 
+func (x *Printed) GetPulsed() bool {
+	if x != nil {
+		return x.Pulsed
+	}
+	return false
+}
+
 // Done ends an attempt.
 type Done struct {
 	state   protoimpl.MessageState `protogen:"open.v1"`
@@ -1143,6 +1152,8 @@ type Done struct {
 	Sides uint32 `protobuf:"varint,12,opt,name=sides,proto3" json:"sides,omitempty"`
 	// With unclear: labels were removed from the printer's buffer, as in device.Sent.
 	Cleared bool `protobuf:"varint,13,opt,name=cleared,proto3" json:"cleared,omitempty"`
+	// As in Printed.
+	Pulsed bool `protobuf:"varint,14,opt,name=pulsed,proto3" json:"pulsed,omitempty"`
 	// For a check that ran to its end.
 	Check *CheckResult `protobuf:"bytes,20,opt,name=check,proto3" json:"check,omitempty"`
 	// For a check: whether a part of a receipt may be left on the roll. Absent: the check cannot tell.
@@ -1275,6 +1286,13 @@ func (x *Done) GetSides() uint32 {
 func (x *Done) GetCleared() bool {
 	if x != nil {
 		return x.Cleared
+	}
+	return false
+}
+
+func (x *Done) GetPulsed() bool {
+	if x != nil {
+		return x.Pulsed
 	}
 	return false
 }
@@ -2347,7 +2365,7 @@ const file_decisions_proto_rawDesc = "" +
 	"\aattempt\x18\x03 \x01(\x04R\aattempt\x124\n" +
 	"\bwarnings\x18\x04 \x03(\v2\x18.printq.queue.v1.WarningR\bwarnings\x12\x1f\n" +
 	"\vlabel_bytes\x18\x05 \x01(\x04R\n" +
-	"labelBytes\"\xf4\x01\n" +
+	"labelBytes\"\x8c\x02\n" +
 	"\aPrinted\x12\x16\n" +
 	"\x06device\x18\x01 \x01(\x04R\x06device\x12,\n" +
 	"\x05token\x18\x02 \x01(\v2\x16.printq.queue.v1.TokenR\x05token\x12\x18\n" +
@@ -2357,7 +2375,9 @@ const file_decisions_proto_rawDesc = "" +
 	"\x04part\x18\x06 \x01(\rR\x04part\x12\x1b\n" +
 	"\tonly_sent\x18\a \x01(\bR\bonlySent\x12\x12\n" +
 	"\x04room\x18\b \x01(\rR\x04room\x12\x1a\n" +
-	"\breported\x18\t \x01(\rR\breported\"\xfa\x03\n" +
+	"\breported\x18\t \x01(\rR\breported\x12\x16\n" +
+	"\x06pulsed\x18\n" +
+	" \x01(\bR\x06pulsed\"\x92\x04\n" +
 	"\x04Done\x12\x16\n" +
 	"\x06device\x18\x01 \x01(\x04R\x06device\x12,\n" +
 	"\x05token\x18\x02 \x01(\v2\x16.printq.queue.v1.TokenR\x05token\x12\x18\n" +
@@ -2374,7 +2394,8 @@ const file_decisions_proto_rawDesc = "" +
 	"partAtMost\x88\x01\x01\x12\x18\n" +
 	"\afurther\x18\v \x01(\rR\afurther\x12\x14\n" +
 	"\x05sides\x18\f \x01(\rR\x05sides\x12\x18\n" +
-	"\acleared\x18\r \x01(\bR\acleared\x122\n" +
+	"\acleared\x18\r \x01(\bR\acleared\x12\x16\n" +
+	"\x06pulsed\x18\x0e \x01(\bR\x06pulsed\x122\n" +
 	"\x05check\x18\x14 \x01(\v2\x1c.printq.queue.v1.CheckResultR\x05check\x12\x17\n" +
 	"\x04torn\x18\x15 \x01(\bH\x01R\x04torn\x88\x01\x01B\x0f\n" +
 	"\r_part_at_mostB\a\n" +

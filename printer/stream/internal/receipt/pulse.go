@@ -9,7 +9,12 @@ import (
 
 // pulseDue reports whether the next unit begins with a pulse.
 func (p *receiptPrinter) pulseDue(s *send.Window) bool {
-	return s.Begun == 0 && p.d.pulsed != s.Job.Attempt && s.Job.Pulse.Due()
+	return s.Begun == 0 && !p.hasPulsed(s) && s.Job.Pulse.Due()
+}
+
+// hasPulsed reports whether the window's attempt has opened the drawer.
+func (p *receiptPrinter) hasPulsed(s *send.Window) bool {
+	return p.d.pulsed != 0 && p.d.pulsed == s.Job.Attempt
 }
 
 // Inspect asks for the state again before a pulse, because the unit may have taken long to render.
