@@ -23,6 +23,9 @@ const (
 type fileCheck struct {
 	at         time.Time
 	data, logs fs.FileInfo // the two directories; nil: not readable
+
+	generation uint64
+	logsPath   string // of that generation; building it for each sync would slow submits down
 }
 
 // covers reports whether a later check would find the same.
@@ -35,9 +38,13 @@ func (c fileCheck) covers(later fileCheck) bool {
 
 // MissingFile returns the path of a file that a restart would need and not find, or "".
 func (s shell) MissingFile() string {
-	n, check := s.n, fileCheck{at: time.Now()}
+	n, check := s.n, s.n.fileCheck
+	if g := n.manifest.Generation; check.logsPath == "" || check.generation != g {
+		check.generation, check.logsPath = g, n.dir.logs(g)
+	}
+	check.at = time.Now()
 	check.data, _ = os.Stat(n.dir.path)
-	check.logs, _ = os.Stat(n.dir.logs(n.manifest.Generation))
+	check.logs, _ = os.Stat(check.logsPath)
 	if n.fileCheck.covers(check) {
 		return ""
 	}
