@@ -54,7 +54,7 @@ func (s *State) pulseObstacle(d *device) string {
 		return "the job was redirected"
 	case len(d.printer.devices) > 1:
 		return "the printer is a pool"
-	case len(j.Attempts) > 1, tokenOf(j.attempt().Token) != d.token():
+	case tokenOf(j.Attempts[0].Token).Term != s.term:
 		return "the job was interrupted"
 	case s.elapsed(j.Submitted.GetTime(), int64(pulseTime)-s.clockDoubt.of(j)):
 		return "the receipt did not print within " + pulseTime.String()
@@ -85,12 +85,19 @@ func (j *job) notePulsed(pulsed bool) {
 
 // settlePulse ends the pulse of the device's job once its first unit is out or its attempt ends. If the unit is out while the pulse
 // is still allowed, the pulse was sent before it, even if no driver has reported that.
+//
+// An attempt or claim that has sent nothing leaves the pulse to the next one. So a sale opens the drawer
+// although its agent has restarted, or its printer was briefly unreachable.
 func (s *State) settlePulse(d *device, outcome string) {
 	j := d.job
 	if !j.wantsPulse() {
 		return
 	}
 	cause := s.pulseObstacle(d)
+	if outcome == "yielded" {
+		j.dropPulse(cause)
+		return
+	}
 	if j.Printed == 0 {
 		cause = cmp.Or(cause, "the job was interrupted")
 	}

@@ -52,8 +52,15 @@ func TestPulse(t *testing.T) {
 			w.must(setPrinter("p", &queuepb.PrinterSettings{Devices: []string{"tray:/a", "tray:/b"}}))
 			return w.submitSale("p")
 		}, false, "was not opened: the printer is a pool"},
+		"agent restarted": {func(w *world) uint64 {
+			id := w.submitSale("p")
+			w.takeOver(1, &queuepb.Mark{Closed: true}, "e1")
+			return id
+		}, true, ""},
 		"failover": {func(w *world) uint64 {
 			id := w.submitSale("p")
+			w.epoch++
+			w.entry()
 			w.takeOver(1, &queuepb.Mark{Closed: true}, "e1")
 			return id
 		}, false, "may not have opened: the job was interrupted"},
@@ -113,6 +120,26 @@ func TestPulseBeforeALateReceipt(t *testing.T) {
 		}}}))
 		if j := w.job(id); JobState(j.State) != Completed || len(j.Warnings) > 0 {
 			t.Errorf("%d units at first: the job is %v, with the warnings %v", units, JobState(j.State), j.Warnings)
+		}
+	}
+}
+
+// An attempt that has sent nothing keeps the pulse for the next attempt. An attempt in doubt does not.
+func TestPulseInASecondAttempt(t *testing.T) {
+	for _, sent := range []bool{false, true} {
+		w := newWorld(t)
+		w.must(setPrinter("p", &queuepb.PrinterSettings{Devices: []string{"socket://a"}, InDoubt: "reprint"}))
+		w.answers(1, &queuepb.Resume{Class: uint32(Blind)})
+		id := w.submitSale("p")
+		if sent {
+			must(t, w.intends(1, &queuepb.Intent{Units: 1}))
+		} else {
+			must(t, w.yields(1))
+		}
+		w.answers(1, &queuepb.Resume{Class: uint32(Blind)})
+		j := w.job(id)
+		if drawer, _ := w.Drive(1).Work.Pulse(); len(j.Attempts) != 2 || (drawer == 0) != sent || hasWarning(j, "option-ignored") != sent {
+			t.Errorf("sent %v: drawer %d may open in attempt %d, and the warnings are %v", sent, drawer, len(j.Attempts), j.Warnings)
 		}
 	}
 }

@@ -17,6 +17,7 @@ func (t *transition) continueJob(d *device, m *queuepb.Resume, amnesia bool, bef
 		t.noteOnlySent(j, m.OnlySent)
 		t.noteUnwatched(j, m.OnlySent && m.Unwatched)
 	}
+	begun := j != nil && (d.Intended > 0 || mark.GetAttempt() == d.Attempt)
 	rolledBack := !amnesia && before == Fenced && d.class() == Fenced && t.noticeRollback(d, mark)
 	switch {
 	case j == nil:
@@ -30,6 +31,9 @@ func (t *transition) continueJob(d *device, m *queuepb.Resume, amnesia bool, bef
 		outcome = t.recoverUnfenced(d, m, amnesia, before)
 	default:
 		outcome = t.recoverFenced(d, m, amnesia)
+	}
+	if begun && d.job == j { // a unit that is sent again may have opened the drawer
+		t.settlePulse(d, "")
 	}
 	if amnesia || d.isBehind(mark) { // accept the device's current mark as the new baseline (R24)
 		d.Reached = nil

@@ -14,11 +14,11 @@ const pulseInvariant = 44
 
 // A sale is what decides whether a job may open a cash drawer.
 type sale struct {
-	till    string // the printer that it was submitted to, or the base of that alias
-	barred  string // why it must not open the drawer
-	attempt uint64 // its first attempt, and the claim that began it
-	token   queue.Token
-	opened  bool
+	till   string // the printer that it was submitted to, or the base of that alias
+	barred string // why its attempts from now on must not open the drawer; a pulse of an earlier attempt may already be on its way
+	free   uint64 // the last attempt that began before that
+	term   uint64 // in which its first attempt began
+	opened bool
 }
 
 // withDrawer returns what makes a job ask for the cash drawer.
@@ -29,16 +29,19 @@ func withDrawer() *queuepb.Intake {
 func (h *committedLog) observeSale(l line, j *jobHistory) {
 	s := &j.sale
 	switch {
-	case !h.w.plan.tills, s.attempt != 0:
+	case !h.w.plan.tills:
 	case l.Type == "reprint", l.Type == "move", l.Type == "hold", l.Type == "submit" && l.State == "held":
 		s.barred = "after a " + l.Type + " that left it " + l.State
 	case l.Type == "submit":
 		s.till = cmp.Or(h.routes[l.Printer].GetSettings().GetAliasOf(), l.Printer)
 	case l.Type == "start":
 		d := h.drive(l.Device)
-		s.attempt, s.token = l.Attempt, d.Token
+		s.term = cmp.Or(s.term, d.Token.Term)
 		if d.Printer != s.till || slices.ContainsFunc(h.drives, func(x queue.Drive) bool { return x.Printer == s.till && x.Device != d.Device }) {
 			s.barred = cmp.Or(s.barred, "at another till")
+		}
+		if s.barred == "" {
+			s.free = l.Attempt
 		}
 	}
 }
@@ -58,10 +61,10 @@ func (w *World) pulse(r request, unit int) {
 	switch s, age := &j.sale, w.now-j.submittedAt; {
 	case s.opened:
 		w.violated(pulseInvariant, "job %d opens the drawer twice", id)
-	case s.barred != "":
+	case r.op.Work.Attempt > s.free:
 		w.violated(pulseInvariant, "job %d opens the drawer %s", id, s.barred)
-	case s.attempt != r.op.Work.Attempt || s.token != r.op.Token:
-		w.violated(pulseInvariant, "job %d opens the drawer in a later attempt or claim", id)
+	case s.term != r.op.Token.Term:
+		w.violated(pulseInvariant, "job %d opens the drawer after a failover", id)
 	case age > 30*time.Second+w.expiryTolerance() && !w.clockWasOff(j.submittedAt):
 		w.violated(pulseInvariant, "job %d opens the drawer late, after %v", id, age)
 	}

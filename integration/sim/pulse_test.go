@@ -41,11 +41,18 @@ func TestTills(t *testing.T) {
 // pulseBugs break rule R38.
 var pulseBugs = []sourceBug{
 	{
-		name: "pulse-under-a-new-claim",
-		old:  `tokenOf(j.attempt().Token) != d.token():`,
-		new:  `tokenOf(j.attempt().Token) != d.token() && !PLANTED:`,
+		name: "pulse-after-a-failover",
+		old:  `tokenOf(j.Attempts[0].Token).Term != s.term:`,
+		new:  `tokenOf(j.Attempts[0].Token).Term != s.term && !PLANTED:`,
 		plan: tillPlan,
-		text: "opens the drawer",
+		text: "opens the drawer after a failover",
+	},
+	{
+		name: "pulse-with-a-unit-that-is-sent-again",
+		old:  `if begun && d.job == j {`,
+		new:  `if begun && d.job == j && !PLANTED {`,
+		plan: tillPlan,
+		text: "opens the drawer twice",
 	},
 	{
 		name: "pulse-after-a-hold",

@@ -147,7 +147,7 @@ type Sent struct {
 	Risk risk.Level
 	// Shortage gives the job a warning. It must be set by the time that Out includes the unit.
 	Shortage risk.Shortage
-	// Pulsed means that the device has sent the attempt's Job.Pulse. It must be set by the time that Out includes the first unit.
+	// Pulsed means that the device has sent Job.Pulse. It must be set by the time that Out includes the first unit.
 	Pulsed bool
 	// Reported is how many of Out a laser without a counter has reported as printed; 0: unknown.
 	Reported int

@@ -12,9 +12,9 @@ func (p *receiptPrinter) pulseDue(s *send.Window) bool {
 	return s.Begun == 0 && !p.hasPulsed(s) && s.Job.Pulse.Due()
 }
 
-// hasPulsed reports whether the window's attempt has opened the drawer.
+// hasPulsed reports whether the window's job has opened the drawer.
 func (p *receiptPrinter) hasPulsed(s *send.Window) bool {
-	return p.d.pulsed != 0 && p.d.pulsed == s.Job.Attempt
+	return p.d.pulsed != 0 && p.d.pulsed == s.Job.ID
 }
 
 // Inspect asks for the state again before a pulse, because the unit may have taken long to render.
@@ -25,11 +25,11 @@ func (p *receiptPrinter) Inspect(s *send.Window, part send.Part) error {
 	return nil
 }
 
-// takePulse returns the command for a pulse that is due, once for each attempt.
+// takePulse returns the command for a pulse that is due, once for each job.
 func (p *receiptPrinter) takePulse(s *send.Window) []byte {
 	if !p.pulseDue(s) {
 		return nil
 	}
-	p.d.pulsed = s.Job.Attempt
+	p.d.pulsed = s.Job.ID
 	return []byte(p.commands.Pulses[s.Job.Pulse.Drawer])
 }

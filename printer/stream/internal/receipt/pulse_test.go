@@ -20,7 +20,7 @@ func TestPulseNeverWaitsInThePrinter(t *testing.T) {
 			if _, err := x.Device.Open(ctx, device.Opening{}); err != nil {
 				x.T.Fatal(err)
 			}
-			job := device.Job{Attempt: 1, Format: document.ESCPOS, Units: 1, Copies: 1, Pulse: device.Pulse{Drawer: 1, By: time.Now().Add(30 * time.Second)}}
+			job := device.Job{ID: 1, Attempt: 1, Format: document.ESCPOS, Units: 1, Copies: 1, Pulse: device.Pulse{Drawer: 1, By: time.Now().Add(30 * time.Second)}}
 			for range 2 {
 				if _, err := x.Device.Ready(ctx, job); err != nil {
 					x.T.Fatal(err)
