@@ -109,7 +109,8 @@ func (s *Server) noteWatched() {
 	defer s.mu.Unlock()
 	if r := s.store.record; s.draining && s.task != nil && r.Begun != nil && r.Begun.Labels {
 		b := *r.Begun
-		if b.HandedOver, r.Begun = true, &b; s.reason == "" {
+		b.HandedOver, r.Begun = true, &b
+		if s.reason == "" {
 			b.Seen = time.Now()
 		}
 		_ = s.save(r) // after an error the server stops
