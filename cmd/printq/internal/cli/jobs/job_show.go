@@ -52,10 +52,8 @@ func jobFacts(w io.Writer, j *api.Job, at places) {
 	cli.Fact(w, "state", j.State)
 	waitFacts(w, j)
 	for _, warning := range j.Warnings {
-		if warning.Code != "" { // by which the manual lists it
-			warning.Message += " [" + warning.Code + "]"
-		}
 		cli.Fact(w, "warning", warning.Message)
+		cli.Fact(w, "its code", warning.Code) // by which the manual lists it
 	}
 	if len(j.Inside) > 0 {
 		cli.Fact(w, "inside", inside(j))
