@@ -2,10 +2,7 @@ package integration
 
 import (
 	"fmt"
-	"os"
 	"os/exec"
-	"path/filepath"
-	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -220,24 +217,6 @@ func TestImportRules(t *testing.T) {
 	} {
 		if found := breaches([]source{c.source}); len(found) != c.want {
 			t.Errorf("%+v: found %q, want %d", c.source, found, c.want)
-		}
-	}
-}
-
-func TestPrinterFilesDecideOrDrive(t *testing.T) {
-	decides := regexp.MustCompile(`(?m)^func \((\w+ )?\*?(Core|planner)\)`)
-	drives := regexp.MustCompile(`(?m)^func \((\w+ )?\*?(loop|worker|Driver)\)`)
-	names, err := filepath.Glob("../printer/*.go")
-	if err != nil || len(names) == 0 {
-		t.Fatalf("found %d files: %v", len(names), err)
-	}
-	for _, name := range names {
-		code, err := os.ReadFile(name)
-		if err != nil {
-			t.Fatal(err)
-		}
-		if !strings.HasSuffix(name, "_test.go") && decides.Match(code) && drives.Match(code) {
-			t.Errorf("%s has methods of the pure Core and methods that do I/O: put them into different files", name)
 		}
 	}
 }

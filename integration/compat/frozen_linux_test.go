@@ -17,6 +17,12 @@ import (
 	"printq/queue"
 )
 
+// The first releases whose archives have these contents.
+const (
+	firstWithPeople = 6  // also routed jobs and a backup
+	firstWithSites  = 12 // also quantities of labels
+)
+
 // TestFrozenData runs the current binary on the data directory, trays and agents' data that each release left behind when
 // it was killed. TestFreeze shows how the jobs got into their states.
 func TestFrozenData(t *testing.T) {
@@ -36,10 +42,10 @@ func TestFrozenData(t *testing.T) {
 			s.checkRemembered(r)
 			s.finishInterruptedJobs(r.Jobs)
 			s.finishRestingJobs(r.Jobs)
-			if release.version >= queue.PeopleVersion {
+			if release.version >= firstWithPeople {
 				s.finishRoutedJobs(r.Jobs)
 			}
-			if release.version >= queue.SiteVersion {
+			if release.version >= firstWithSites {
 				s.finishQuantities(r.Jobs["quantities"])
 				s.finishJobsAtAgent(r.Jobs)
 			}
@@ -54,7 +60,7 @@ func TestFrozenData(t *testing.T) {
 func TestFrozenBackups(t *testing.T) {
 	testsize.NeedFull(t, "it runs printq")
 	for _, release := range releases {
-		if release.version < queue.PeopleVersion { // its archive has no backup
+		if release.version < firstWithPeople { // its archive has no backup
 			continue
 		}
 		t.Run(release.name, func(t *testing.T) {
@@ -70,7 +76,7 @@ func TestFrozenBackups(t *testing.T) {
 				return isJob && !api.Ended(state)
 			})
 			s.checkRemembered(r)
-			if release.version >= queue.SiteVersion { // the certificate authority is new, so the agent needs a new code
+			if release.version >= firstWithSites { // the certificate authority is new, so the agent needs a new code
 				s.enroll("/v1/sites/shop/renew", api.SiteCodeRequest{Addresses: []string{s.member.Addr}})
 				s.startAgent()
 			}
@@ -81,7 +87,7 @@ func TestFrozenBackups(t *testing.T) {
 			s.Post(s.ctx, "/v1/printers/office/resume")
 			s.await(r.Jobs["pending"], "completed")
 			s.wantPaper(s.tray("office"), "completed", "urgent", "urgent", "pending")
-			if release.version >= queue.SiteVersion {
+			if release.version >= firstWithSites {
 				s.await(s.submit("counter", "restored"), "completed")
 				s.wantPaper(string(readFile(t, "counter")), "completed in the shop", "restored")
 			}

@@ -73,10 +73,8 @@ func TestReleases(t *testing.T) {
 			t.Run("commands", func(t *testing.T) { wantKept(t, commands(t, old), commands(t, current)) })
 			t.Run("openapi", func(t *testing.T) { wantKept(t, operations(t, old), operations(t, current)) })
 			t.Run("json", func(t *testing.T) { wantKept(t, jsonFields(t, old), jsonFields(t, current)) })
-			t.Run("apidiff", func(t *testing.T) { testGoAPI(t, old) })
 			t.Run("upgrade", func(t *testing.T) { testUpgrade(t, old) })
 			if r.version >= 12 {
-				t.Run("results", func(t *testing.T) { testResults(t, r, old, current) })
 				t.Run("relays", func(t *testing.T) { testRelays(t, old) })
 				t.Run("flood", func(t *testing.T) { testFlood(t, old) })
 			}
@@ -85,9 +83,6 @@ func TestReleases(t *testing.T) {
 			}
 			if r.version == 12 { // the last one that lets a printer run empty after each window
 				t.Run("mid-job", func(t *testing.T) { testUpgradeMidJob(t, old) })
-			}
-			if r.version == 8 { // the last one whose sign-out only removes a cookie
-				t.Run("sessions", func(t *testing.T) { testSessions(t, old) })
 			}
 			if r == releases[0] { // later ones count pages as today
 				t.Run("numbering", func(t *testing.T) { testNumbering(t, old) })

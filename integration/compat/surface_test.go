@@ -115,7 +115,7 @@ func (d openAPI) resolve(ref string) map[string]any {
 	return d
 }
 
-// jsonFields lists the JSON names in the exported types of the API and of the print head's protocol. apidiff ignores tags.
+// jsonFields lists the JSON names in the exported types of the API and of the print head's protocol.
 func jsonFields(t *testing.T, b build) (facts []string) {
 	const format = `{{range .GoFiles}}{{$.Dir}}/{{.}}{{"\n"}}{{end}}`
 	for path := range strings.Lines(mustRun(t, b.source, "go", "list", "-f", format, "./http/api", "./printer/head", "./printer/device")) {
