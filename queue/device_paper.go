@@ -184,7 +184,7 @@ func (d *device) mostLacking() uint64 {
 	}
 	// The size of a rendered label may be unrecorded in two cases: a check may try a language other than the device's first, and an
 	// older job may have begun before the upgrade to OwnerVersion.
-	unrecorded := d.job.isCheck() || d.job.Edition < Edition(OwnerVersion)
+	unrecorded := d.job.isCheck() || d.job.Edition < LayersEdition
 	if unrecorded && slices.ContainsFunc(d.Formats, rendersBinaryImage) && !rendersBinaryImage(d.job.Format) {
 		most = max(most, largeLabel)
 	}

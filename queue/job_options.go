@@ -9,7 +9,7 @@ import (
 
 // OptionLimit returns how many options a job of an [Edition] may have.
 func OptionLimit(edition uint32) int {
-	if edition >= Edition(DailyVersion) {
+	if edition >= DrawerEdition {
 		return 2 * MaxOptions
 	}
 	return MaxOptions

@@ -40,7 +40,7 @@ func (w *Work) ShiftDeadlines(d time.Duration) {
 
 func (j *job) wantsPulse() bool {
 	drawer := OptionValue(j.Options, optionDrawer)
-	return j.Edition >= Edition(DailyVersion) && (drawer == "1" || drawer == "2")
+	return j.Edition >= DrawerEdition && (drawer == "1" || drawer == "2")
 }
 
 // pulseObstacle returns why the device's job must not open the drawer, or "".

@@ -44,7 +44,7 @@ func (t *transition) noteBackground(d *device, a *queuepb.Attempt) {
 		d.BackgroundOf = 0
 	}
 	d.BackgroundOf = j.backgroundAfter(d.BackgroundOf, j.Printed == j.total())
-	if j.Edition < Edition(AdoptionVersion) { // it has no BackgroundUse, and may have begun before backgrounds were cleared
+	if j.Edition < BackgroundEdition { // it has no BackgroundUse, and may have begun before backgrounds were cleared
 		t.suspectBackground(d)
 	}
 }
@@ -80,7 +80,7 @@ func (d *device) inheritedBackground() uint64 {
 // mayCutGroups reports whether the job may cut after groups of labels. ZPL jobs from before edition 5 have no Job.CutsGroups, so they
 // are all assumed to cut that way.
 func (j *job) mayCutGroups() bool {
-	return j.CutsGroups || j.Format == formatZPL && j.Edition < Edition(OwnerVersion)
+	return j.CutsGroups || j.Format == formatZPL && j.Edition < LayersEdition
 }
 
 // edgeOfCopy returns the piece after which a layered job continues if the answer sets Resolve.Partial. Such an answer treats each copy

@@ -24,7 +24,7 @@ const (
 // isLabelFormat reports whether format is a label language. The argument edition is the job's Job.Edition. Brother QL counts only from
 // the edition in which all members know that language.
 func isLabelFormat(format string, edition uint32) bool {
-	return format == formatZPL || format == formatEPL || format == formatTSPL || format == formatQL && edition >= Edition(OwnerVersion)
+	return format == formatZPL || format == formatEPL || format == formatTSPL || format == formatQL && edition >= LayersEdition
 }
 
 func isReceiptFormat(format string, version uint32) bool {

@@ -17,7 +17,7 @@ var deviceFailures = []string{
 // neededFormat returns the format that a device must list to get the job, or "" if any device may get it. A job from before
 // PaperVersion needs no format. It finds a suitable device only through the refusals of the others.
 func (j *job) neededFormat() string {
-	if j.Edition < Edition(PaperVersion) {
+	if j.Edition < PiecesEdition {
 		return ""
 	}
 	return j.Format

@@ -93,7 +93,7 @@ func (j *job) repeatsBatch(likely uint32) bool {
 		return true
 	case j.InDoubt.Why == "reported" && (many && j.countsLabels() || at.obstacle == obstacleStored):
 		return true // the printer stayed connected: it may have printed without reporting, or somebody canceled the batch
-	case j.Edition < Edition(PaperVersion), j.Planned, !isLabelFormat(j.Format, j.Edition): // the label quantities are unknown
+	case j.Edition < PiecesEdition, j.Planned, !isLabelFormat(j.Format, j.Edition): // the label quantities are unknown
 		return false
 	}
 	return !j.countsLabels() || many && j.Format != formatZPL

@@ -47,7 +47,7 @@ func (j *job) severalSheets() bool {
 // isRawQL reports whether the job is sent unchanged to a Brother QL printer. The next such job erases any labels that are still
 // waiting in the printer.
 func (j *job) isRawQL() bool {
-	return j.Edition >= Edition(OwnerVersion) && hasWarning(&j.Job, "document-brother-raster")
+	return j.Edition >= LayersEdition && hasWarning(&j.Job, "document-brother-raster")
 }
 
 // unreserve frees the device that is reserved for a job, if there is one.

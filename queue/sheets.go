@@ -13,15 +13,13 @@ const (
 	optionSides      = "sides"
 )
 
-// The options that say in which order pages are printed. Jobs of editions before orderEdition ignore them.
+// The options that say in which order pages are printed. Jobs of editions before OrderEdition ignore them.
 const (
 	optionBooklet  = "imposition-template"
 	optionPageSet  = "page-set"
 	optionDelivery = "page-delivery"
 	optionFinish   = "finishings"
 	optionCollate  = "multiple-document-handling"
-
-	orderEdition = 2
 )
 
 // Sheets maps the pages of a document to sheets of paper. It applies the same steps in the same order as the CUPS filters, except that

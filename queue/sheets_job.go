@@ -19,7 +19,7 @@ func (w *Work) recipe() recipe {
 
 // option returns the value of an option, or "" if the job's edition ignores that option.
 func (r recipe) option(name string) string {
-	if r.edition < orderEdition && name != optionPageRanges && name != optionNumberUp && name != optionSides {
+	if r.edition < OrderEdition && name != optionPageRanges && name != optionNumberUp && name != optionSides {
 		return ""
 	}
 	return r.value(name)

@@ -16,7 +16,7 @@ const uncollated = "separate-documents-uncollated-copies"
 
 // ordered returns a planned job of the newest edition. Options are written as in "page-set=odd number-up=2".
 func ordered(pages, copies int, options string) *Job {
-	j := &Job{Edition: orderEdition, Planned: true, Pages: uint32(pages), Copies: uint32(copies)}
+	j := &Job{Edition: OrderEdition, Planned: true, Pages: uint32(pages), Copies: uint32(copies)}
 	for o := range strings.FieldsSeq(options) {
 		name, value, _ := strings.Cut(o, "=")
 		j.Options = mergeOptions(j.Options, []*queuepb.Option{{Name: name, Value: value}})
@@ -125,7 +125,7 @@ func TestOrderAgainstNaiveModel(t *testing.T) {
 				selected = append(selected, pages)
 			}
 			for _, copies := range []int{1, 3} {
-				s := (&Work{Edition: orderEdition, Copies: copies, Options: options}).Plan(pages)
+				s := (&Work{Edition: OrderEdition, Copies: copies, Options: options}).Plan(pages)
 				if wrong := differs(s, copies, naiveUnits(selected, copies, options)); wrong != "" {
 					t.Fatalf("%d pages, %d copies, %v: %s", pages, copies, options, wrong)
 				}
@@ -164,9 +164,9 @@ func differs(s Sheets, copies int, want [][][]int) string {
 
 func TestUncollatedJob(t *testing.T) {
 	w, id := plannedAt(t, ClientVersion, func(m *queuepb.Submit) {
-		m.Options, m.Intake = []*queuepb.Option{{Name: optionCollate, Value: uncollated}}, &queuepb.Intake{Edition: orderEdition}
+		m.Options, m.Intake = []*queuepb.Option{{Name: optionCollate, Value: uncollated}}, &queuepb.Intake{Edition: OrderEdition}
 	})
-	j := &job{Job: Job{Edition: orderEdition, Planned: true, Pages: 13, Units: 13, Copies: 2, Options: w.job(id).Options}}
+	j := &job{Job: Job{Edition: OrderEdition, Planned: true, Pages: 13, Units: 13, Copies: 2, Options: w.job(id).Options}}
 	j.InDoubt = &queuepb.Doubt{Copy: 1, From: 13, To: 13, Last: 14}
 	if got, want := ProgressOf(&j.Job).InDoubt(), "sheets 13 to 14 of 26"; got != want {
 		t.Errorf("in doubt: %s, want %s", got, want)

@@ -1,0 +1,49 @@
+package queue
+
+// The editions of the rules for documents. A stored job can have any edition, including 0, and must keep its page numbers.
+const (
+	// TicketEdition added job options that are checked at the submit, and warnings on jobs.
+	TicketEdition = 1
+	// OrderEdition added the options that change the order of pages.
+	OrderEdition = 2
+	// UsageEdition added the options for usage reports.
+	UsageEdition = 3
+	// PiecesEdition counts the labels and receipts within a unit. Its jobs also record whether their client got the response.
+	PiecesEdition = 4
+	// LayersEdition makes separate units of labels that share a background, and counts Star receipts and Brother labels.
+	LayersEdition = 5
+	// DrawerEdition added the cash drawer.
+	DrawerEdition = 6
+	// BackgroundEdition records how a document treats a Zebra's background. Its receipts can be confirmed by a counter.
+	BackgroundEdition = 7
+)
+
+// Edition returns the edition of the rules by which a cluster of that version detects, counts and paginates new documents.
+// A job keeps its edition, so all members find the same pages in it, before and after an upgrade.
+func Edition(version uint32) uint32 {
+	switch {
+	case version >= AdoptionVersion:
+		return BackgroundEdition
+	case version >= DailyVersion:
+		return DrawerEdition
+	case version >= OwnerVersion:
+		return LayersEdition
+	case version >= PaperVersion:
+		return PiecesEdition
+	case version >= UsageVersion:
+		return UsageEdition
+	case version >= ClientVersion:
+		return OrderEdition
+	case version >= TicketVersion:
+		return TicketEdition
+	}
+	return 0
+}
+
+// FirstWith returns the first cluster version whose new jobs have at least the given edition.
+func FirstWith(edition uint32) (version uint32) {
+	for version = firstVersion; version < Version && Edition(version) < edition; {
+		version++
+	}
+	return version
+}
