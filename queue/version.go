@@ -24,7 +24,7 @@ import (
 // TestSchema fails until they are listed.
 const (
 	// Version is the newest cluster version that this program can apply.
-	Version      = 16
+	Version      = 17
 	firstVersion = 1
 	// WaitVersion added in_doubt=wait with StepAside (R11), ids for doubts, and idempotency keys for actions (R12). From this version
 	// on, recovery also puts a job in doubt if the page counter is too low, if a page was counted after a second claim, or if a mark
@@ -80,6 +80,8 @@ const (
 	// An access token may have sign-in codes.
 	// A printer may let its operators reprint its jobs.
 	AdoptionVersion = 16
+	// defaultsVersion is the version of release 0.17.
+	defaultsVersion = 17
 )
 
 // since maps each field of a command to the cluster version that added it. Fields of the first version are omitted. A whole command is
