@@ -48,9 +48,13 @@ func (s *rack) member(i int) *host { return s.byAddr[memberAddr(i)] }
 
 func (s *rack) start(i int) {
 	s.t.Helper()
+	flags := s.flags
+	if !strings.Contains(flags, "--raw ") {
+		flags += " --raw :9100=office"
+	}
 	s.members[i] = s.serve(s.member(i), fmt.Sprintf("env PRINTQ_SECRET=%s printq serve --id %d --data /var/lib/printq --device-path %s "+
 		"--http :8631 --advertise-http %s:8631 --peer %[4]s:8632 --cluster 1=10.0.0.1:8632,2=10.0.0.2:8632,3=10.0.0.3:8632 "+
-		"--ipp :631 --lpd :515 --raw :9100=office %s", os.Getenv("PRINTQ_SECRET"), i+1, s.dir, memberAddr(i), s.flags))
+		"--ipp :631 --lpd :515 %s", os.Getenv("PRINTQ_SECRET"), i+1, s.dir, memberAddr(i), flags))
 }
 
 // works reports whether a command succeeds on a host.
@@ -74,6 +78,14 @@ func (s *rack) cut(i int) {
 	s.t.Helper()
 	s.take(s.member(i), `nft 'add table ip cut; add chain ip cut in { type filter hook input priority 0; }; `+
 		`add rule ip cut in tcp dport 8632 drop; add rule ip cut in tcp sport 8632 drop'`)
+}
+
+// cutPower kills a member, and drops all packets of its host, so that nobody receives a close or a reset.
+func (s *rack) cutPower(i int) {
+	s.t.Helper()
+	s.take(s.member(i), `nft 'add table ip power; add chain ip power in { type filter hook input priority 0; policy drop; }; `+
+		`add chain ip power out { type filter hook output priority 0; policy drop; }'`)
+	s.members[i].Kill()
 }
 
 func (s *rack) heal(i int) { s.take(s.member(i), "nft delete table ip cut") }
