@@ -11,7 +11,6 @@ import (
 	"time"
 
 	"printq/integration/internal/harness"
-	"printq/integration/testsize"
 )
 
 // shows is a shell function that repeats a command until its output has a text as whole words, as a reader would.
@@ -56,10 +55,13 @@ func (n *hosts) runPage(h *host, script string) string {
 // TestGettingStarted runs the commands of docs/getting-started.md in one shell. A comment `# shows "TEXT"` is a condition to wait for.
 func TestGettingStarted(t *testing.T) {
 	t.Parallel()
-	testsize.NeedFull(t, "it starts a cluster")
+	harness.WithBothManuals(t, "..", testGettingStarted)
+}
+
+func testGettingStarted(t *testing.T, source string) {
 	n := newHosts(t, computer)
 	h, bin := n.byAddr[computer], buildTestPrinter(t)
-	page, err := os.ReadFile("../docs/getting-started.md")
+	page, err := os.ReadFile(filepath.Join(source, "docs", "getting-started.md"))
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -7,20 +7,23 @@ import (
 	"strings"
 	"testing"
 
-	"printq/integration/testsize"
+	"printq/integration/internal/harness"
 )
 
 // TestReadme runs the README's commands in one shell, and checks the labels. The submit runs twice, as the README suggests.
 func TestReadme(t *testing.T) {
 	t.Parallel()
-	testsize.NeedFull(t, "it runs the demo and starts a member")
+	harness.WithBothManuals(t, "..", testReadme)
+}
+
+func testReadme(t *testing.T, source string) {
 	n := newHosts(t, computer)
 	h := n.byAddr[computer]
-	page, err := os.ReadFile("../README.md")
+	page, err := os.ReadFile(filepath.Join(source, "README.md"))
 	if err != nil {
 		t.Fatal(err)
 	}
-	ci, err := os.ReadFile("../.ci/run")
+	ci, err := os.ReadFile(filepath.Join(source, ".ci", "run"))
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -5,6 +5,7 @@ import (
 	"bytes"
 	"encoding/json"
 	"flag"
+	"fmt"
 	"io"
 	"net"
 	"net/http"
@@ -54,7 +55,12 @@ func TestFreeze(t *testing.T) {
 
 	r := &record{Jobs: map[string]uint64{}}
 	s.makeRestingJobs(r.Jobs)
-	r.Token = s.call(http.MethodPost, "/v1/tokens", api.NewToken{Name: "ward", Roles: []string{"submit:office"}})["token"].(string)
+	token := s.call(http.MethodPost, "/v1/tokens", api.NewToken{Name: "ward", Roles: []string{"submit:office"}})
+	r.Token = token["token"].(string)
+	if releases[i].version >= firstWithCodes {
+		r.Code = s.makeSignInCode(token["id"])
+		s.makeReceipt(r.Jobs)
+	}
 	s.makeDoubt(r.Jobs)
 	s.makeDoubtInQuantity(r.Jobs)
 	s.makeRoutedJobs(r.Jobs)
@@ -146,6 +152,23 @@ func (s *site) makeJobOfPerson(jobs map[string]uint64, directory *ldaptest.Serve
 		s.T.Fatalf("the job does not wait for its owner: %s, %+v, %v", resp.Status, job, err)
 	}
 	jobs["for release"] = job.ID
+}
+
+// makeSignInCode returns an unused sign-in code for an access token.
+func (s *site) makeSignInCode(token any) string {
+	link := s.call(http.MethodPost, fmt.Sprint("/v1/tokens/", token, "/codes"), api.NewSignInCode{Server: "https://print.example.org"})["url"].(string)
+	_, code, _ := strings.Cut(link, "?code=")
+	return code
+}
+
+// makeReceipt leaves a job with text-only at a paused receipt printer, whose operators may reprint.
+func (s *site) makeReceipt(jobs map[string]uint64) {
+	writeFile(s.T, "receipts", "")
+	s.call(http.MethodPut, "/v1/printers/receipts", api.PrinterSettings{Device: "file:" + here + "receipts?speaks=escpos", ReprintBy: "operators"})
+	s.Post(s.ctx, "/v1/printers/receipts/pause")
+	r := submission("receipts", "text only", "text-only=true")
+	r.Body = harness.InMemory([]byte("a note" + openDrawer + "\n"))
+	jobs["text only"] = s.makeJob(r)
 }
 
 // signOut starts a session with an access token, and ends it.

@@ -21,6 +21,7 @@ import (
 const (
 	firstWithPeople = 6  // also routed jobs and a backup
 	firstWithSites  = 12 // also quantities of labels
+	firstWithCodes  = 16 // a sign-in code, and a job with text-only
 )
 
 // TestFrozenData runs the current binary on the data directory, trays and agents' data that each release left behind when
@@ -32,13 +33,10 @@ func TestFrozenData(t *testing.T) {
 			if release != newest {
 				testsize.NeedFull(t, "the quick run opens only the data of the newest release")
 			}
-			s := startSite(t, harness.Program(), unzip(t, readFile(t, "testdata", release.name+".zip")))
+			s := startSite(t, harness.Program(), harness.Unzip(t, readFile(t, "testdata", release.name+".zip")))
 			var r record
 			check(t, json.Unmarshal(readFile(t, recordFile), &r))
-			harness.Until(s.ctx, t, "the cluster version is current", func() bool {
-				status := s.member.Status(s.ctx)
-				return status != nil && status.Version == queue.Version
-			})
+			awaitVersion(s.ctx, s.Cluster, queue.Version)
 			s.checkRemembered(r)
 			s.finishInterruptedJobs(r.Jobs)
 			s.finishRestingJobs(r.Jobs)
@@ -48,6 +46,10 @@ func TestFrozenData(t *testing.T) {
 			if release.version >= firstWithSites {
 				s.finishQuantities(r.Jobs["quantities"])
 				s.finishJobsAtAgent(r.Jobs)
+			}
+			if release.version >= firstWithCodes {
+				s.checkSignInCode(r.Code)
+				s.finishReceipt(r.Jobs["text only"])
 			}
 			if log := s.log(); len(log) < len(r.Log) || !slices.Equal(log[:len(r.Log)], r.Log) {
 				t.Errorf("the log does not begin with the lines in %s:\n%s", recordFile, strings.Join(log, "\n"))
@@ -64,7 +66,7 @@ func TestFrozenBackups(t *testing.T) {
 			continue
 		}
 		t.Run(release.name, func(t *testing.T) {
-			dir := unzip(t, readFile(t, "testdata", release.name+".zip"))
+			dir := harness.Unzip(t, readFile(t, "testdata", release.name+".zip"))
 			check(t, os.RemoveAll(filepath.Join(dir, "data")))
 			mustRun(t, dir, harness.Program(), "backup", "verify", backupFile)
 			mustRun(t, dir, harness.Program(), "restore", backupFile, "--data", "data")
@@ -129,6 +131,22 @@ func (s *site) finishQuantities(id uint64) {
 	s.resolve(id, 2)
 	if got := string(readFile(s.T, "zebra")); got != strings.Join(quantities(), "") {
 		s.T.Errorf("want each format once and unchanged, got formats that begin with %.30q", strings.SplitAfter(got, "^XZ"))
+	}
+}
+
+func (s *site) checkSignInCode(code string) {
+	answer := s.call(http.MethodPost, "/v1/sign-in/code/check", api.UseSignInCode{Code: code, Nonce: "a-nonce-for-this-test"})
+	if answer["name"] != "ward" {
+		s.T.Errorf("the sign-in code has lost its token: %v", answer)
+	}
+}
+
+// finishReceipt prints a job with text-only, whose document contains a command.
+func (s *site) finishReceipt(id uint64) {
+	s.Post(s.ctx, "/v1/printers/receipts/resume")
+	s.await(id, "completed")
+	if got := string(readFile(s.T, "receipts")); got == "" || strings.Contains(got, openDrawer) {
+		s.T.Errorf("want a receipt that does not open the drawer, got %.80q", got)
 	}
 }
 

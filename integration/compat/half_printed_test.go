@@ -9,7 +9,16 @@ import (
 	"printq/integration/emulator"
 	"printq/integration/internal/harness"
 	"printq/integration/internal/press"
+	"printq/integration/testsize"
 )
+
+// TestHalfPrinted runs with the last releases that send a page as one image, and as tiles.
+func TestHalfPrinted(t *testing.T) {
+	testsize.NeedLong(t, "it builds two old releases")
+	for _, r := range []release{releaseOf(7), releaseOf(12)} {
+		t.Run(r.name, func(t *testing.T) { testHalfPrinted(t, r.build(t)) })
+	}
+}
 
 // testHalfPrinted replaces all members while printers are in the middle of rendered jobs. The release has sent the first pages as
 // images, and the rest follows as display lists.
@@ -38,12 +47,7 @@ func testHalfPrinted(t *testing.T, old build) {
 		}
 	}
 
-	for _, m := range c.Members {
-		c.Kill(m)
-		m.Program = harness.Program()
-	}
-	c.Start(c.Members...)
-	c.Ready(ctx, c.Members...)
+	upgradeAtOnce(ctx, c)
 	goOn()
 	press.Reckon(ctx, c, presses)
 

@@ -22,7 +22,7 @@ import (
 
 // TestLegacyData is TestFrozenData for da0f913. The directory also has what a conversion leaves when it is killed.
 func TestLegacyData(t *testing.T) {
-	dir := unzip(t, readFile(t, "testdata", legacy.name+".zip"))
+	dir := harness.Unzip(t, readFile(t, "testdata", legacy.name+".zip"))
 	check(t, os.CopyFS(filepath.Join(dir, "data", "log-1"), os.DirFS(filepath.Join(dir, "data", "log-0"))))
 	writeFile(t, filepath.Join(dir, "data", "state-1.db"), "half written")
 	s := startSite(t, harness.Program(), dir)
@@ -51,12 +51,7 @@ func TestLegacyData(t *testing.T) {
 func (s *site) awaitConverted() (r record) {
 	check(s.T, json.Unmarshal(readFile(s.T, recordFile), &r))
 	s.Ready(s.ctx, s.Members...)
-	for _, m := range s.Members {
-		harness.Until(s.ctx, s.T, "the cluster version is current", func() bool {
-			status := m.Status(s.ctx)
-			return status != nil && status.Version == queue.Version
-		})
-	}
+	awaitVersion(s.ctx, s.Cluster, queue.Version)
 	return r
 }
 
@@ -134,7 +129,7 @@ func newLegacyCluster(t *testing.T, program, dir string, args ...string) *site {
 }
 
 func frozenCluster(t *testing.T) *site {
-	return newLegacyCluster(t, harness.Program(), unzip(t, readFile(t, "testdata", legacy.name+"-cluster.zip")))
+	return newLegacyCluster(t, harness.Program(), harness.Unzip(t, readFile(t, "testdata", legacy.name+"-cluster.zip")))
 }
 
 // TestLegacyCluster converts three members that were killed at different indexes. TestFreezeLegacyCluster shows how.
@@ -214,7 +209,7 @@ func TestLegacyDamagedDocument(t *testing.T) {
 
 // TestLegacyDamagedState flips a bit in the state of a single member.
 func TestLegacyDamagedState(t *testing.T) {
-	s := newLegacyCluster(t, harness.Program(), unzip(t, readFile(t, "testdata", legacy.name+".zip")))
+	s := newLegacyCluster(t, harness.Program(), harness.Unzip(t, readFile(t, "testdata", legacy.name+".zip")))
 	s.Members = s.Members[:1]
 	s.Members[0].Dir = "data"
 	damage(t, "data/state-0.db", "ward 3")

@@ -2,7 +2,6 @@ package compat
 
 import (
 	"context"
-	"fmt"
 	"testing"
 	"time"
 
@@ -57,8 +56,5 @@ func upgradeAll(ctx context.Context, c *harness.Cluster) {
 		c.Start(m)
 		c.Ready(ctx, c.Members...)
 	}
-	harness.Until(ctx, c.T, fmt.Sprint("the cluster has version ", queue.Version), func() bool {
-		s := c.Leader(ctx).Status(ctx)
-		return s != nil && s.Version == queue.Version
-	})
+	awaitVersion(ctx, c, queue.Version)
 }

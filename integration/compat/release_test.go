@@ -1,13 +1,13 @@
 package compat
 
 import (
-	"archive/zip"
 	"bytes"
 	"context"
 	"fmt"
 	"os"
 	"os/exec"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 
@@ -35,6 +35,7 @@ var releases = []release{
 	{"2d1c099", "2d1c099e05f50f53aa77d78ebf3e0ac167c65699", 13},
 	{"79fe496", "79fe496152fbb27fdc90988a5c75f04266fd45f0", 14},
 	{"19b797c", "19b797cf66b82d937d0f0c80c39c19b940aaa393", 15},
+	{"2869023", harness.LastRelease, 16},
 }
 
 // newest is the last release.
@@ -59,65 +60,44 @@ func (b build) startCluster(ctx context.Context, t *testing.T, args ...string) *
 	return c
 }
 
-// TestReleases builds releases from the git history, and compares them with the current code.
+// TestReleases builds the last release from the git history, compares it with the current code, and upgrades from it member by member.
 func TestReleases(t *testing.T) {
-	testsize.NeedFull(t, "it builds the releases")
-	current := build{root, harness.Program()}
-	for _, r := range releases {
-		t.Run(r.name, func(t *testing.T) {
-			if r != releases[0] && r.version != 12 && r != releases[len(releases)-1] {
-				testsize.NeedLong(t, "the full run builds the oldest release, 0.12 and the newest")
-			}
-			t.Parallel()
-			old := compile(t, r.checkout(t))
-			t.Run("commands", func(t *testing.T) { wantKept(t, commands(t, old), commands(t, current)) })
-			t.Run("openapi", func(t *testing.T) { wantKept(t, operations(t, old), operations(t, current)) })
-			t.Run("json", func(t *testing.T) { wantKept(t, jsonFields(t, old), jsonFields(t, current)) })
-			t.Run("upgrade", func(t *testing.T) { testUpgrade(t, old) })
-			if r.version >= 12 {
-				t.Run("relays", func(t *testing.T) { testRelays(t, old) })
-				t.Run("flood", func(t *testing.T) { testFlood(t, old) })
-			}
-			if r.version == 7 || r.version == 12 { // the last ones that send a page as one image, and as tiles
-				t.Run("half printed", func(t *testing.T) { testHalfPrinted(t, old) })
-			}
-			if r.version == 12 { // the last one that lets a printer run empty after each window
-				t.Run("mid-job", func(t *testing.T) { testUpgradeMidJob(t, old) })
-			}
-			if r == releases[0] { // later ones count pages as today
-				t.Run("numbering", func(t *testing.T) { testNumbering(t, old) })
-			}
-		})
-	}
+	testsize.NeedFull(t, "it builds the last release")
+	t.Parallel()
+	old, current := newest.build(t), build{root, harness.Program()}
+	t.Run("commands", func(t *testing.T) { wantKept(t, commands(t, old), commands(t, current)) })
+	t.Run("openapi", func(t *testing.T) { wantKept(t, operations(t, old), operations(t, current)) })
+	t.Run("json", func(t *testing.T) { wantKept(t, jsonFields(t, old), jsonFields(t, current)) })
+	t.Run("upgrade", func(t *testing.T) { testUpgrade(t, old) })
+	t.Run("mid-job", func(t *testing.T) { testUpgradeMidJob(t, old) })
+	t.Run("relays", func(t *testing.T) { testRelays(t, old) })
+	t.Run("flood", func(t *testing.T) { testFlood(t, old) })
+}
+
+// releaseOf returns the release that has a cluster version.
+func releaseOf(version uint32) release {
+	return releases[slices.IndexFunc(releases, func(r release) bool { return r.version == version })]
 }
 
 // checkout returns a temporary folder with the source of the release.
 func (r release) checkout(t *testing.T) string {
 	t.Helper()
-	archive, err := run(t, root, "git", "archive", "--format=zip", "-0", r.commit)
-	if err != nil {
-		missing(t, "a git history with release "+r.name+" (git fetch --unshallow)", err)
-	}
-	return unzip(t, []byte(archive))
+	return harness.Checkout(t, root, r.commit)
+}
+
+func (r release) build(t *testing.T) build {
+	t.Helper()
+	return compile(t, r.checkout(t))
 }
 
 func compile(t *testing.T, source string) build {
 	t.Helper()
 	if _, err := run(t, source, "go", "list", "-buildvcs=false", "-deps", "./cmd/printq"); err != nil {
-		missing(t, "the modules that the release depends on", err)
+		harness.MissingOutsideCI(t, "needs the modules that the release depends on: %v", err)
 	}
 	program := filepath.Join(t.TempDir(), filepath.Base(harness.Program()))
 	mustRun(t, source, "go", "build", "-buildvcs=false", "-o", program, "./cmd/printq")
 	return build{source, program}
-}
-
-// missing skips a test that lacks something, but fails it in CI.
-func missing(t *testing.T, what string, err error) {
-	t.Helper()
-	if os.Getenv("CI") == "true" {
-		t.Fatalf("CI needs %s: %v", what, err)
-	}
-	t.Skipf("needs %s: %v", what, err)
 }
 
 // run runs a program in dir, and returns its standard output.
@@ -137,16 +117,6 @@ func mustRun(t *testing.T, dir, program string, args ...string) string {
 	out, err := run(t, dir, program, args...)
 	check(t, err)
 	return out
-}
-
-// unzip extracts an archive into a temporary folder.
-func unzip(t *testing.T, archive []byte) (dir string) {
-	t.Helper()
-	files, err := zip.NewReader(bytes.NewReader(archive), int64(len(archive)))
-	check(t, err)
-	dir = t.TempDir()
-	check(t, os.CopyFS(dir, files))
-	return dir
 }
 
 func readFile(t *testing.T, path ...string) []byte {

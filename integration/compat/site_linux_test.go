@@ -37,6 +37,7 @@ type record struct {
 	Answers map[string]any    // by path, for what does not change by itself
 	Log     []string
 	Token   string
+	Code    string // a sign-in code for Token
 }
 
 const (
@@ -96,6 +97,9 @@ func pages(name string) (pages []string) {
 	}
 	return pages
 }
+
+// openDrawer is the ESC/POS command that opens a cash drawer.
+const openDrawer = "\x1bp\x00\x19\x19"
 
 // quantities returns three formats of five labels each. The second does not fit in a pipe.
 func quantities() []string {

@@ -115,10 +115,10 @@ func (d openAPI) resolve(ref string) map[string]any {
 	return d
 }
 
-// jsonFields lists the JSON names in the exported types of the API and of the print head's protocol.
+// jsonFields lists the JSON names in the exported types of package api.
 func jsonFields(t *testing.T, b build) (facts []string) {
 	const format = `{{range .GoFiles}}{{$.Dir}}/{{.}}{{"\n"}}{{end}}`
-	for path := range strings.Lines(mustRun(t, b.source, "go", "list", "-f", format, "./http/api", "./printer/head", "./printer/device")) {
+	for path := range strings.Lines(mustRun(t, b.source, "go", "list", "-f", format, "./http/api")) {
 		file, err := parser.ParseFile(token.NewFileSet(), strings.TrimSpace(path), nil, parser.SkipObjectResolution)
 		check(t, err)
 		for n := range ast.Preorder(file) {

@@ -33,15 +33,32 @@ func testUpgrade(t *testing.T, old build) {
 			leadAndCrash(ctx, c, load, last)
 		}
 	}
-	for _, m := range c.Members {
-		harness.Until(ctx, t, fmt.Sprintf("member %d has cluster version %d", m.ID, queue.Version), func() bool {
-			s := m.Status(ctx)
-			return s != nil && s.Version == queue.Version
-		})
-	}
+	awaitVersion(ctx, c, queue.Version)
 	load.Acked(ctx, 50)
 	load.Stop()
 	c.Audit(ctx)
+}
+
+// awaitVersion waits until all members have a cluster version.
+func awaitVersion(ctx context.Context, c *harness.Cluster, version uint32) {
+	c.T.Helper()
+	for _, m := range c.Members {
+		harness.Until(ctx, c.T, fmt.Sprintf("member %d has cluster version %d", m.ID, version), func() bool {
+			s := m.Status(ctx)
+			return s != nil && s.Version == version
+		})
+	}
+}
+
+// upgradeAtOnce kills all members, and starts them with the current program.
+func upgradeAtOnce(ctx context.Context, c *harness.Cluster) {
+	c.Kill(c.Members...)
+	for _, m := range c.Members {
+		m.Program = harness.Program()
+	}
+	c.Start(c.Members...)
+	c.Ready(ctx, c.Members...)
+	awaitVersion(ctx, c, queue.Version)
 }
 
 // startLoad starts clients that each wait for their job to end. Progress then means printing, and a slow disk builds no backlog.

@@ -27,7 +27,7 @@ var clientFiles = map[string]string{"python": "printq.py", "js": "printq.mjs"}
 
 func TestManualQuotesClients(t *testing.T) {
 	for language, file := range clientFiles {
-		if quote := harness.GuideCode(t, language, "quote"); quote == "" || !strings.Contains(read(t, "../../clients/"+file), quote) {
+		if quote := harness.GuideCode(t, root, language, "quote"); quote == "" || !strings.Contains(read(t, "../../clients/"+file), quote) {
 			t.Errorf("clients/%s differs from what the manual quotes:\n%s", file, quote)
 		}
 	}
@@ -47,12 +47,12 @@ func TestClients(t *testing.T) {
 	bin := t.TempDir()
 	must(t, os.Symlink(harness.Program(), filepath.Join(bin, "printq")))
 	setUp := []string{servers(hung, cut, third), "PATH=" + bin + ":" + os.Getenv("PATH")}
-	run(ctx, t, bin, setUp, "sh", "-c", harness.GuideCode(t, "sh", "setup")+`echo "$SHOP_TOKEN" > token`)
+	run(ctx, t, bin, setUp, "sh", "-c", harness.GuideCode(t, root, "sh", "setup")+`echo "$SHOP_TOKEN" > token`)
 	guideToken := strings.TrimSpace(read(t, filepath.Join(bin, "token")))
 
 	var shops []*shop
 	for language := range clientFiles {
-		s := newShop(t, language, servers(hung, cut, third), "SHOP_TOKEN="+guideToken)
+		s := newShop(t, root, language, servers(hung, cut, third), "SHOP_TOKEN="+guideToken)
 		s.reads(ctx, s.start(ctx, "print"), "job 1 is completed confirmed\n") // the second language repeats the key
 		s.wantRefusal(ctx)
 		c.Printer(ctx, language, "")
@@ -108,14 +108,14 @@ func (s *shop) wantRefusal(ctx context.Context) {
 		"js":     `await client.submit("labels", new Uint8Array(12 << 20), { key: "large" });`,
 	}[s.language]
 	s.env = append(s.env, "SHOP_TOKEN=none")
-	e := s.startCode(ctx, "refused", harness.GuideCode(s.t, s.language, "connect")+submit)
+	e := s.startCode(ctx, "refused", harness.GuideCode(s.t, s.source, s.language, "connect")+submit)
 	harness.Until(ctx, s.t, s.language+" is refused", func() bool { return strings.Contains(read(s.t, e.err), "(status 401)") })
 }
 
 // printTwo prints a text and bytes, neither in ASCII.
 func (s *shop) printTwo(ctx context.Context, key string) *example {
 	s.env = append(s.env, "KEY="+key)
-	return s.startCode(ctx, key, harness.GuideCode(s.t, s.language, "connect")+read(s.t, "testdata/two."+s.language+".txt"))
+	return s.startCode(ctx, key, harness.GuideCode(s.t, s.source, s.language, "connect")+read(s.t, "testdata/two."+s.language+".txt"))
 }
 
 // deleteFirstLines makes the log longer than it may be, and returns what m then has left of it.
@@ -200,7 +200,7 @@ func TestClientsLeaveSilentMember(t *testing.T) {
 				}
 			}))
 			t.Cleanup(sound.Close)
-			s := newShop(t, language, "PRINTQ_SERVER="+silent.URL+","+sound.URL, "SHOP_TOKEN=none")
+			s := newShop(t, root, language, "PRINTQ_SERVER="+silent.URL+","+sound.URL, "SHOP_TOKEN=none")
 			both := s.printTwo(ctx, "key")
 			tail := s.startCode(ctx, "tail", strings.NewReplacer(`"SHOP_TOKEN"])`, impatient, "SHOP_TOKEN)", impatient).Replace(s.code("tail")))
 			s.reads(ctx, both, "key completed sent completed sent\n")

@@ -32,7 +32,7 @@ func TestFollowersReportErrors(t *testing.T) {
 		}
 		server.StartTLS()
 		t.Cleanup(server.Close)
-		s := newShop(t, language, "PRINTQ_SERVER="+server.URL, "SHOP_TOKEN=none")
+		s := newShop(t, root, language, "PRINTQ_SERVER="+server.URL, "SHOP_TOKEN=none")
 		follower := s.start(ctx, "tail")
 		harness.Until(ctx, t, language+" has tried four times", func() bool { return attempts.Load() >= 4 })
 		if said := read(t, follower.err); strings.Count(said, server.URL) != 1 || !strings.Contains(said, "certificate") {
@@ -56,7 +56,7 @@ func TestFollowersStop(t *testing.T) {
 				http.Error(w, strconv.Itoa(status), status)
 			}))
 			t.Cleanup(server.Close)
-			s := newShop(t, language, "PRINTQ_SERVER="+server.URL, "SHOP_TOKEN=none")
+			s := newShop(t, root, language, "PRINTQ_SERVER="+server.URL, "SHOP_TOKEN=none")
 			write(t, s.dir, "position", "from=7\n")
 			out, err := command(ctx, s.dir, s.env, append(args, s.code("tail"))...).CombinedOutput()
 			if err == nil || attempts.Load() != 1 || !strings.Contains(string(out), strconv.Itoa(status)) {

@@ -30,6 +30,7 @@ const labels = "^XA^FD1^FS^PQ3^XZ^XA^FD2^FS^PQ3^XZ^XA^FD3^FS^PQ3^XZ^XA^FD4^FS^PQ
 // A shop runs the examples of one language, as a user and with a printer of its own.
 type shop struct {
 	t                    *testing.T
+	source               string // the folder with the manual and the clients
 	language, dir, built string
 	env                  []string
 	zebra                *emulator.JetDirect
@@ -46,13 +47,13 @@ type example struct {
 }
 
 // newShop returns a shop whose folder has the client of its language.
-func newShop(t *testing.T, language string, env ...string) *shop {
-	s := &shop{t: t, language: language, dir: t.TempDir(), env: append([]string{"no_proxy=*", "PYTHONUNBUFFERED=1", "PYTHONUTF8=1"}, env...)}
+func newShop(t *testing.T, source, language string, env ...string) *shop {
+	s := &shop{t: t, source: source, language: language, dir: t.TempDir(), env: append([]string{"no_proxy=*", "PYTHONUNBUFFERED=1", "PYTHONUTF8=1"}, env...)}
 	if file := clientFiles[language]; file != "" {
-		write(t, s.dir, file, read(t, "../../clients/"+file))
+		write(t, s.dir, file, read(t, filepath.Join(source, "clients", file)))
 	}
 	if language == "js" { // as npm install links a folder
-		clients, err := filepath.Abs("../../clients")
+		clients, err := filepath.Abs(filepath.Join(source, "clients"))
 		must(t, err)
 		must(t, os.Mkdir(filepath.Join(s.dir, "node_modules"), 0o700))
 		must(t, os.Symlink(clients, filepath.Join(s.dir, "node_modules", "printq")))
@@ -63,9 +64,9 @@ func newShop(t *testing.T, language string, env ...string) *shop {
 // code returns the source of an example.
 func (s *shop) code(name string) string {
 	if name == "print" && clientFiles[s.language] != "" {
-		return harness.GuideCode(s.t, s.language, "connect", "print")
+		return harness.GuideCode(s.t, s.source, s.language, "connect", "print")
 	}
-	return harness.GuideCode(s.t, s.language, examples[name]...)
+	return harness.GuideCode(s.t, s.source, s.language, examples[name]...)
 }
 
 func (s *shop) start(ctx context.Context, name string) *example {
@@ -119,9 +120,9 @@ func (s *shop) paper() (digits string) {
 }
 
 // openShop sets up a paused printer that will lose its power in the fifth label, and starts the examples.
-func openShop(ctx context.Context, c *harness.Cluster, language string, env []string) *shop {
+func openShop(ctx context.Context, c *harness.Cluster, source, language string, env []string) *shop {
 	t := c.T
-	s := newShop(t, language, env...)
+	s := newShop(t, source, language, env...)
 	s.receiver = harness.FreeAddrs(t, 1)[0]
 	s.zebra = emulator.NewJetDirect(emulator.Options{HostStatus: true, PageTime: time.Millisecond})
 	s.zebra.DuringPage(5, func() { s.zebra.PowerOff(); s.zebra.PowerOn() })
@@ -135,10 +136,10 @@ func openShop(ctx context.Context, c *harness.Cluster, language string, env []st
 	s.env = append(s.env, "SHOP_TOKEN="+newToken(ctx, c, language, "submit:"+language, "audit"), "PRINTQ_PRINTER="+language,
 		"PORT="+port, "NAME="+language, "RECEIVER_URL=http://"+s.receiver)
 	if language == "go" {
-		s.built, s.env = buildGo(ctx, t), append(s.env, "SSL_CERT_FILE=") // the token names the authority
+		s.built, s.env = buildGo(ctx, t, source), append(s.env, "SSL_CERT_FILE=") // the token names the authority
 	}
 	if language != "sh" {
-		s.env = append(s.env, "WEBHOOK_SECRET="+strings.TrimSpace(run(ctx, t, s.dir, s.env, "sh", "-c", harness.GuideCode(t, "sh", "target"))))
+		s.env = append(s.env, "WEBHOOK_SECRET="+strings.TrimSpace(run(ctx, t, s.dir, s.env, "sh", "-c", harness.GuideCode(t, source, "sh", "target"))))
 		s.webhook = s.start(ctx, "webhook")
 	}
 	s.tail = s.start(ctx, "tail")
@@ -149,6 +150,10 @@ func openShop(ctx context.Context, c *harness.Cluster, language string, env []st
 func TestGuide(t *testing.T) {
 	t.Parallel()
 	need(t, "curl", "jq", "python3", "node")
+	harness.WithBothManuals(t, root, testGuide)
+}
+
+func testGuide(t *testing.T, source string) {
 	ctx := harness.Within(t, 90*time.Second)
 	c := harness.StartCluster(ctx, t)
 	leader := c.Leader(ctx)
@@ -163,7 +168,7 @@ func TestGuide(t *testing.T) {
 	}
 	var shops []*shop
 	for _, language := range []string{"go", "sh", "python", "js"} {
-		shops = append(shops, openShop(ctx, c, language, env))
+		shops = append(shops, openShop(ctx, c, source, language, env))
 	}
 	var list api.Jobs
 	for i, s := range shops {

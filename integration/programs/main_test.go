@@ -7,4 +7,7 @@ import (
 	"printq/integration/internal/harness"
 )
 
+// root is the folder of the current source.
+const root = "../.."
+
 func TestMain(m *testing.M) { os.Exit(harness.Main(m)) }

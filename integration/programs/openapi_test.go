@@ -49,7 +49,7 @@ func TestGeneratedClients(t *testing.T) {
 	t.Run("openapi-fetch", func(t *testing.T) {
 		dir := nodeProject(t, "openapi-typescript", "openapi-fetch", "typescript")
 		given := fmt.Sprintf("const server = %q, token = %q;\n", server, token)
-		write(t, dir, "main.mts", given+harness.GuideCode(t, "ts", "generated")+read(t, "testdata/defaults.ts"))
+		write(t, dir, "main.mts", given+harness.GuideCode(t, root, "ts", "generated")+read(t, "testdata/defaults.ts"))
 		run(ctx, t, dir, nil, "node", "node_modules/.bin/openapi-typescript", "openapi.json", "-o", "printq.d.ts")
 		run(ctx, t, dir, nil, "node", "node_modules/.bin/tsc", "--strict", "--module", "nodenext", "--target", "es2022", "main.mts")
 		if out := run(ctx, t, dir, nil, "node", "main.mjs"); out != "job 1 is completed\n" {

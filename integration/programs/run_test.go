@@ -88,20 +88,20 @@ var examples = map[string][]string{
 	"print": {"connect", "submit", "wait", "doubt", "wait"}, "tail": {"connect", "tail"}, "webhook": {"webhook"},
 }
 
-// buildGo builds the examples in a module of their own, which imports the client as the guide says.
-func buildGo(ctx context.Context, t *testing.T) (program string) {
-	root, err := filepath.Abs("../..")
+// buildGo builds the examples in a module of their own, which imports the current client as the guide says.
+func buildGo(ctx context.Context, t *testing.T, source string) (program string) {
+	module, err := filepath.Abs(root)
 	must(t, err)
 	dir := filepath.Join(t.TempDir(), "shop")
 	must(t, os.Mkdir(dir, 0o700))
-	must(t, os.Symlink(root, filepath.Join(dir, "..", "printq")))
-	source := strings.Replace(read(t, "testdata/main.go.txt"), "IMPORTS\n", harness.GuideCode(t, "go", "imports"), 1)
+	must(t, os.Symlink(module, filepath.Join(dir, "..", "printq")))
+	code := strings.Replace(read(t, "testdata/main.go.txt"), "IMPORTS\n", harness.GuideCode(t, source, "go", "imports"), 1)
 	for name, blocks := range examples {
-		source = strings.Replace(source, strings.ToUpper(name)+"\n", harness.GuideCode(t, "go", blocks...), 1)
+		code = strings.Replace(code, strings.ToUpper(name)+"\n", harness.GuideCode(t, source, "go", blocks...), 1)
 	}
-	write(t, dir, "main.go", source)
+	write(t, dir, "main.go", code)
 	// With the flags of this test, the build cache has the standard library.
 	offline := []string{"GOPROXY=off", "GOWORK=off", "GOFLAGS=" + os.Getenv("GOFLAGS") + " -buildvcs=false"}
-	run(ctx, t, dir, offline, "sh", "-ec", "go mod init shop\n"+harness.GuideCode(t, "sh", "import")+"go build")
+	run(ctx, t, dir, offline, "sh", "-ec", "go mod init shop\n"+harness.GuideCode(t, source, "sh", "import")+"go build")
 	return filepath.Join(dir, "shop")
 }

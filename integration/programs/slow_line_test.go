@@ -39,8 +39,8 @@ func TestClientsUploadOverSlowLine(t *testing.T) {
 				}
 			}))
 			t.Cleanup(slow.Close)
-			s := newShop(t, language, "PRINTQ_SERVER="+slow.URL, "SHOP_TOKEN=none")
-			s.reads(ctx, s.startCode(ctx, "slow", harness.GuideCode(t, language, "connect")+submit), "pending\n")
+			s := newShop(t, root, language, "PRINTQ_SERVER="+slow.URL, "SHOP_TOKEN=none")
+			s.reads(ctx, s.startCode(ctx, "slow", harness.GuideCode(t, root, language, "connect")+submit), "pending\n")
 			if n := uploads.Load(); n != 1 {
 				t.Errorf("the document was sent %d times", n)
 			}

@@ -2,28 +2,29 @@ package harness
 
 import (
 	"os"
+	"path/filepath"
 	"strings"
 	"testing"
 )
 
 // GuideCode returns code blocks of the manual's pages for programs, one after the other. Each is named after its language in its
-// opening fence. The test must be in a folder directly below integration.
-func GuideCode(t *testing.T, language string, names ...string) string {
+// opening fence. source is the folder that contains docs.
+func GuideCode(t *testing.T, source, language string, names ...string) string {
 	t.Helper()
-	return codeOf(t, []string{"programming.md", "printing/applications.md", "reference/http-api.md"}, language, names)
+	return codeOf(t, source, []string{"programming.md", "printing/applications.md", "reference/http-api.md"}, language, names)
 }
 
-// ManualCode is GuideCode for any page below docs.
+// ManualCode is GuideCode for any page of the current manual. The test must be in a folder directly below integration.
 func ManualCode(t *testing.T, page, language string, names ...string) string {
 	t.Helper()
-	return codeOf(t, []string{page}, language, names)
+	return codeOf(t, "../..", []string{page}, language, names)
 }
 
-func codeOf(t *testing.T, pages []string, language string, names []string) (code string) {
+func codeOf(t *testing.T, source string, pages []string, language string, names []string) (code string) {
 	t.Helper()
 	var guide string
 	for _, page := range pages {
-		text, err := os.ReadFile("../../docs/" + page)
+		text, err := os.ReadFile(filepath.Join(source, "docs", page))
 		if err != nil {
 			t.Fatal(err)
 		}
