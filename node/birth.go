@@ -10,6 +10,8 @@ import (
 	"net"
 	"slices"
 	"strings"
+
+	"printq/queue"
 )
 
 // A cluster is formed once:
@@ -34,7 +36,7 @@ type probe struct {
 	Member  uint64            `json:"member"`
 	Key     []byte            `json:"key"` // public
 	Members map[uint64]string `json:"members"`
-	// The newest cluster version that its program knows. Programs that know only the first do not say.
+	// The newest cluster version that its program knows.
 	Version uint32 `json:"version,omitempty"`
 	// The log that it has from da0f913, until that is converted.
 	Legacy legacyLog `json:"legacy,omitzero"`
@@ -82,6 +84,8 @@ func (p *probe) decide(answers map[uint64]*probe) (m *manifest, waiting string, 
 			silent = append(silent, fmt.Sprintf("member %d (%s: %s)", id, p.Members[id], a.refusal))
 		case a.Member != id:
 			return nil, "", fmt.Errorf("%w: %s is member %d, not %d", ErrMembers, p.Members[id], a.Member, id)
+		case a.Version < queue.OldestVersion:
+			return nil, fmt.Sprintf("member %d runs a release older than %s: start it with this release", id, queue.OldestRelease), nil
 		case a.Legacy.Cluster != p.Legacy.Cluster:
 			return nil, p.otherOrigin(a), nil
 		case !maps.Equal(a.Members, p.Members):

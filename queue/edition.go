@@ -40,6 +40,9 @@ func Edition(version uint32) uint32 {
 	return 0
 }
 
+// Edition returns the edition of the jobs that clients submit now. An outdated cluster accepts no job before it has OldestVersion.
+func (s *State) Edition() uint32 { return Edition(max(s.version, OldestVersion)) }
+
 // FirstWith returns the first cluster version whose new jobs have at least the given edition.
 func FirstWith(edition uint32) (version uint32) {
 	for version = firstVersion; version < Version && Edition(version) < edition; {

@@ -26,7 +26,7 @@ func (c *Core) apply(entries []*raftpb.Entry) error {
 		for _, id := range slices.Concat(res.Devices, res.Wanted) {
 			devices[id] = true
 		}
-		if c.leader == c.id && e.GetTerm() == c.term && !c.lead.active {
+		if c.leader == c.id && e.GetTerm() == c.term && !c.lead.active && !c.queue.Outdated() {
 			c.beginLeadership()
 		}
 	}

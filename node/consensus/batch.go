@@ -193,7 +193,7 @@ func FirstBatchAt(cluster string, founders []*queue.Member, version uint32) *Bat
 // JoiningBatch returns the first batch of a member that joins a running cluster. The batch holds only the given member records, which
 // tell the new member whom to trust. The rest of the state arrives in a snapshot from the leader.
 func JoiningBatch(cluster string, id uint64, members []*queue.Member) *Batch {
-	state, conf := queue.New(cluster), &raftpb.ConfState{Learners: []uint64{id}}
+	state, conf := queue.NewAt(cluster, queue.OldestVersion), &raftpb.ConfState{Learners: []uint64{id}}
 	state.Found(members)
 	for _, m := range members {
 		if m.GetId() != id && queue.Belongs(m) {

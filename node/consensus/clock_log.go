@@ -5,8 +5,6 @@ import (
 	"slices"
 	"time"
 
-	"go.etcd.io/raft/v3/raftpb"
-
 	"printq/queue"
 	"printq/queue/queuepb"
 )
@@ -133,12 +131,7 @@ func (c *Core) timeDoubt() time.Duration {
 // decideFirst proposes a decision ahead of all waiting proposals, and reports whether raft accepted it.
 func (c *Core) decideFirst(cmd *queuepb.Command) bool {
 	cmd.Term = c.term
-	entries, size := c.pack([]proposal{{command: queue.Encode(cmd)}})
-	if c.raft.Step(&raftpb.Message{Type: raftpb.MsgProp.Enum(), From: new(c.id), Entries: entries}) != nil {
-		return false
-	}
-	c.proposals.unapplied += size
-	return true
+	return c.proposeEntries(c.pack([]proposal{{command: queue.Encode(cmd)}}))
 }
 
 // keepTime is called at every tick. On a leader, it renews the driver's deadlines, tracks clock skew for the alarm, and sets the log's

@@ -263,6 +263,8 @@ func (c *Core) Tick(now Instant) error {
 		return err
 	}
 	c.handOverIfUnfit()
+	c.leaveOutdated()
+	c.logOutdated()
 	if c.ticks%statusTicks == 0 {
 		c.sendStatus()
 		c.countCopies()

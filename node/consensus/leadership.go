@@ -9,7 +9,8 @@ import (
 )
 
 // leadership holds what a member keeps only while it leads. It becomes active when an entry of the member's own term is applied. Until
-// then, the queue may lack an earlier leader's entries, so the member serves no reads and makes no decisions.
+// then, the queue may lack an earlier leader's entries, so the member serves no reads and makes no decisions. An outdated cluster has
+// no active leader; see upgrade.go.
 type leadership struct {
 	active bool
 	since  uint64             // tick
@@ -70,23 +71,6 @@ func (c *Core) checkpoint() {
 	if c.decides() && c.applied.Index-c.lead.checkpoint >= c.cfg.CheckpointEvery {
 		c.lead.checkpoint = c.applied.Index
 		c.Decide(&queuepb.Command{Term: c.term, Body: &queuepb.Command_Checkpoint{Checkpoint: &queuepb.Checkpoint{}}})
-	}
-}
-
-// raiseVersion proposes a higher cluster version once all members are up and run programs that support it.
-func (c *Core) raiseVersion() {
-	if !c.decides() || c.queue.VersionHeld() {
-		return
-	}
-	known := uint32(queue.Version)
-	for _, id := range c.Others() {
-		if !c.isUp(id) {
-			return
-		}
-		known = min(known, c.peer(id).version)
-	}
-	if known > c.queue.Version() {
-		c.Decide(&queuepb.Command{Term: c.term, Body: &queuepb.Command_RaiseVersion{RaiseVersion: &queuepb.RaiseVersion{Version: known}}})
 	}
 }
 

@@ -18,6 +18,7 @@ type peer struct {
 	applied     uint64
 	stored      uint64
 	version     uint32 // the newest cluster version that its program supports
+	tooOld      bool   // its release is refused; see upgrade.go
 	software    string // the version of its program
 	checkpoint  checkpoint
 	clockOffset time.Duration // its clock minus this member's, when the status arrived
@@ -111,7 +112,7 @@ func (c *Core) noteStatus(from uint64, s *nodepb.Status) error {
 	p.heardAt = c.ticks
 	p.applied = s.GetApplied()
 	p.stored = s.GetStored()
-	p.version = s.GetVersion()
+	c.noteRelease(from, s.GetVersion())
 	p.software = s.GetSoftware()
 	p.clockOffset = time.Unix(0, s.GetTime()).Sub(c.now.Wall)
 	p.clockUnread = s.GetTime() == time.Time{}.UnixNano()
@@ -224,7 +225,7 @@ func (c *Core) SetDamaged(what string) { c.alarms.damaged = what }
 func (c *Core) Alarms() (texts []string) {
 	a := c.alarms
 	texts = c.historyAlarms()
-	texts = slices.Concat(texts, c.spaceAlarms(), c.lineAlarms(), c.lagAlarms())
+	texts = slices.Concat(texts, c.upgradeAlarms(), c.spaceAlarms(), c.lineAlarms(), c.lagAlarms())
 	if a.overfull {
 		texts = append(texts, "too many files are open: this member refuses new documents until fewer are, or its limit is raised (LimitNOFILE, ulimit -n)")
 	}

@@ -49,24 +49,33 @@ func (q *proposals) applied(size int) { q.unapplied = max(0, q.unapplied-size) }
 func (c *Core) propose() {
 	q := &c.proposals
 	gathering := q.unapplied > 0 && q.bytes < packBytes
-	if len(q.waiting) == 0 || c.leader != c.id || q.unapplied >= maxUnapplied || gathering || !c.mayStamp() {
+	if len(q.waiting) == 0 || c.leader != c.id || c.queue.Outdated() {
+		return
+	}
+	if q.unapplied >= maxUnapplied || gathering || !c.mayStamp() {
 		return
 	}
 	now, later := q.choose()
 	entries, size := c.pack(now)
-	if len(entries) > 0 {
-		err := c.raft.Step(&raftpb.Message{Type: raftpb.MsgProp.Enum(), From: new(c.id), Entries: entries})
-		if err != nil {
-			return // raft is transferring leadership or has too much uncommitted data; all proposals keep waiting
-		}
+	if len(entries) > 0 && !c.proposeEntries(entries, size) {
+		return // all proposals keep waiting
 	}
 	c.counts.Proposals += uint64(len(now))
-	q.unapplied += size
 	clear(q.waiting) // the entries have copies
 	q.waiting, q.bytes = q.waiting[:0], 0
 	for _, p := range later {
 		q.push(p)
 	}
+}
+
+// proposeEntries passes entries with size bytes of data to raft, and reports whether raft accepted them. Raft refuses entries while it
+// transfers leadership or has too much uncommitted data.
+func (c *Core) proposeEntries(entries []*raftpb.Entry, size int) bool {
+	if c.raft.Step(&raftpb.Message{Type: raftpb.MsgProp.Enum(), From: new(c.id), Entries: entries}) != nil {
+		return false
+	}
+	c.proposals.unapplied += size
+	return true
 }
 
 // choose splits the waiting proposals into those to propose now and those to propose later. Small requests (labels) overtake large

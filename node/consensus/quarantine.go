@@ -42,11 +42,12 @@ func (c *Core) standing() nodepb.History_Standing {
 	return nodepb.History_SERVING
 }
 
-// apart reports whether this member must not work with another member: their histories differ, or one of the two is quarantined or was
-// rolled back.
+// apart reports whether this member must not work with another member: their histories differ, one of the two is quarantined or was
+// rolled back, or the other's release is too old.
 func (c *Core) apart(id uint64) bool {
 	p := c.peer(id)
-	return id != c.id && (c.quarantine != "" || p.differsAt != 0 || p.theirs.GetStanding() != nodepb.History_SERVING)
+	refused := p.tooOld || p.differsAt != 0 || p.theirs.GetStanding() != nodepb.History_SERVING
+	return id != c.id && (c.quarantine != "" || refused)
 }
 
 // worksWith reports whether another member is connected, and is not excluded by apart.

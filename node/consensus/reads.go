@@ -50,6 +50,10 @@ func (c *Core) Barrier(done func(Position, error)) (cancel func()) {
 		done(Position{}, c.errQuarantined())
 		return func() {}
 	}
+	if c.queue.Outdated() {
+		done(Position{}, c.errOutdated())
+		return func() {}
+	}
 	b := &barrier{done: done}
 	c.reads.waiting = append(c.reads.waiting, b)
 	return func() {

@@ -109,6 +109,8 @@ func (c *Core) admit(r *Request) error {
 		return fmt.Errorf("%w: ask another member", ErrStopping)
 	case c.quarantine != "":
 		return c.errQuarantined()
+	case c.queue.Outdated():
+		return c.errOutdated()
 	case len(payload) > queue.MaxInline:
 		return fmt.Errorf("%w: %d bytes in one command, the limit is %d", ErrTooLarge, len(payload), queue.MaxInline)
 	case len(q.pending) >= c.cfg.MaxPending || q.bytes+len(r.command)+len(payload) > c.cfg.MaxPendingBytes:

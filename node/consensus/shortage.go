@@ -208,6 +208,8 @@ func (c *Core) Hindrance() error {
 	switch short := c.spaceHindrance(); {
 	case c.dataLost:
 		return c.errQuarantined()
+	case c.queue.Outdated():
+		return c.errOutdated()
 	case c.othersLeader() != 0:
 		return fmt.Errorf("%w: this member is cut off: the others have a leader, whose messages do not arrive here", ErrNoQuorum)
 	case c.leader == 0 && c.catchUp.behind: // without this, it would look ready from a leader's first message to the next tick

@@ -61,8 +61,8 @@ type MemberStatus struct {
 	Unfit bool
 	// Behind means that the member is so far behind the leader that it is not ready, and does not count for Tolerates.
 	Behind bool
-	// Apart means that the member and this one do not work together, although they may be connected: their histories differ, or one of
-	// them is quarantined or was rolled back (R14).
+	// Apart means that the member and this one do not work together, although they may be connected: their histories differ, one of
+	// them is quarantined or was rolled back (R14), or the member's release is too old.
 	Apart bool
 	// Leaving means that the member has been asked to leave, but still belongs to the cluster.
 	Leaving bool

@@ -32,6 +32,8 @@ type world struct {
 	seen func(packet)
 	// lost reports that a packet does not arrive; nil: all do.
 	lost func(packet) bool
+	// rewrite returns what arrives in place of a packet; nil: the packet itself.
+	rewrite func(packet) packet
 }
 
 type packet struct {
@@ -65,7 +67,10 @@ type member struct {
 	probing
 }
 
-func newWorld(t *testing.T, size int) *world {
+func newWorld(t *testing.T, size int) *world { return newWorldAt(t, size, queue.Version) }
+
+// newWorldAt returns a world whose cluster begins with the given version.
+func newWorldAt(t *testing.T, size int, version uint32) *world {
 	w := &world{t: t, members: map[uint64]*member{}, now: Instant{Wall: time.Date(2026, 1, 1, 0, 0, 0, 0, time.UTC)}, cut: func(_, _ uint64) bool { return false }}
 	var founders []*queue.Member
 	for id := range uint64(size) {
@@ -74,7 +79,7 @@ func newWorld(t *testing.T, size int) *world {
 	for _, f := range founders {
 		id := f.Id
 		m := &member{w: w, id: id, disk: logtest.New(), store: newMemStore()}
-		if err := m.store.Commit(FirstBatch("c1", founders)); err != nil {
+		if err := m.store.Commit(FirstBatchAt("c1", founders, version)); err != nil {
 			t.Fatal(err)
 		}
 		w.members[id] = m
@@ -257,6 +262,9 @@ func (w *world) work() {
 			to := w.members[p.to]
 			if to.core == nil || w.cut(p.from, p.to) || w.lost != nil && w.lost(p) {
 				continue
+			}
+			if w.rewrite != nil {
+				p = w.rewrite(p)
 			}
 			if w.seen != nil {
 				w.seen(p)
