@@ -9,8 +9,6 @@ import (
 	"time"
 
 	"printq/internal/wait"
-	"printq/node/consensus"
-	"printq/queue"
 )
 
 // Only the leader talks to devices. A member that needs their word outside of the log asks the leader a question.
@@ -32,9 +30,6 @@ const (
 	answerIsMissing
 )
 
-// ErrLeaderTooOld means that the leader's program answers no questions.
-var ErrLeaderTooOld = errors.New("the leader runs an older version of printq: upgrade all members")
-
 var errNoAnswer = errors.New("it no longer leads, or took too long")
 
 // A leaderError is the text of the error that a subject's function has returned.
@@ -51,7 +46,7 @@ func (n *Node) Answer(subject string, answer func(ctx context.Context, question 
 }
 
 // AskLeader returns the leader's answer to a question of at most 4 KiB, within 25 s. If the leader changes meanwhile, the next one
-// is asked, so a question must be safe to repeat. The error is ErrNoQuorum if no leader answers, ErrLeaderTooOld, that of ctx, or
+// is asked, so a question must be safe to repeat. The error is ErrNoQuorum if no leader answers, that of ctx, or
 // has only the text of the error that the leader's function returned.
 func (n *Node) AskLeader(ctx context.Context, subject string, question []byte) ([]byte, error) {
 	if len(question) > maxQuestion {
@@ -62,7 +57,7 @@ func (n *Node) AskLeader(ctx context.Context, subject string, question []byte) (
 	var failing time.Time
 	for {
 		answer, err := n.askOnce(limited, subject, question)
-		if err == nil || errors.As(err, new(leaderError)) || errors.Is(err, ErrLeaderTooOld) {
+		if err == nil || errors.As(err, new(leaderError)) {
 			return answer, err
 		}
 		if failing.IsZero() {
@@ -90,18 +85,10 @@ func (n *Node) askOnce(ctx context.Context, subject string, question []byte) ([]
 		return decodeAnswer(n.answer(ctx, request))
 	}
 	answer, err := n.fetch(ctx, leader, append([]byte{streamQuestion}, request...), 1+maxAnswer)
-	if err != nil && n.tooOldToAsk(leader) {
-		return nil, ErrLeaderTooOld
-	} else if err != nil {
+	if err != nil {
 		return nil, err
 	}
 	return decodeAnswer(answer)
-}
-
-func (n *Node) tooOldToAsk(id uint64) bool {
-	return slices.ContainsFunc(n.Cluster().Members, func(m consensus.MemberStatus) bool {
-		return m.ID == id && m.KnowsVersion != 0 && m.KnowsVersion < queue.ConfirmVersion
-	})
 }
 
 // whileLeads returns a context that also ends when the leader changes, and a function that releases it.

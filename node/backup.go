@@ -25,7 +25,7 @@ func (n *Node) Backup(ctx context.Context, w io.Writer) error {
 	if err := n.awaitStored(ctx); err != nil {
 		return err
 	}
-	return n.serveChecked(ctx, w, func(frozen *boltStore, c *contents) error {
+	return n.serveChecked(ctx, w, func() {}, func(frozen *boltStore, c *contents) error {
 		if err := frozen.db.CheckPages(func() {}); err != nil {
 			return err
 		}
@@ -38,7 +38,7 @@ func (n *Node) BackupWithDamagedLog(ctx context.Context, w io.Writer) error {
 	if err := n.awaitStored(ctx); err != nil {
 		return err
 	}
-	return n.serveSnapshot(ctx, w)
+	return n.serveSnapshot(ctx, w, func() {})
 }
 
 // awaitStored waits until the store has all that is applied now.

@@ -182,7 +182,7 @@ type Newborn struct{ self *probe }
 
 // NewNewborn returns a member that was given a list of members and made a key.
 func NewNewborn(id uint64, members map[uint64]string, key string) *Newborn {
-	return &Newborn{&probe{Member: id, Members: members, Key: []byte(key)}}
+	return &Newborn{&probe{Member: id, Members: members, Key: []byte(key), Version: queue.Version}}
 }
 
 // Probe returns what the member answers to a probe.

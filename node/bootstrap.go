@@ -61,7 +61,7 @@ func Found(path, peer string) (id uint64, err error) {
 }
 
 func writeFounderState(d *dir, m *manifest) error {
-	if err := writeFirstState(d, m, consensus.FirstBatchAt(m.Cluster, m.Birth.founders(), m.Birth.Version)); err != nil {
+	if err := writeFirstState(d, m, consensus.FirstBatch(m.Cluster, m.Birth.founders(), m.Birth.Version)); err != nil {
 		return fmt.Errorf("write first state: %w", err)
 	}
 	return nil

@@ -77,7 +77,7 @@ func (t hubTransport) Stream(ctx context.Context, to uint64, header []byte) (io.
 	}
 	r, w := io.Pipe()
 	go func() {
-		err := n.ServeStream(ctx, t.id, header, w)
+		err := n.ServeStream(ctx, t.id, header, w, func() {})
 		if err == nil {
 			err = io.EOF
 		}
@@ -130,6 +130,11 @@ type quietDriver struct{}
 func (quietDriver) Lead(context.Context, uint64, []queue.Drive) {}
 func (quietDriver) Changed([]queue.Drive)                       {}
 func (quietDriver) Finish(context.Context) error                { return nil }
+func (quietDriver) WindDown(context.Context) error              { return nil }
+func (quietDriver) RunEmpty(context.Context) error              { return nil }
+func (quietDriver) Steps() uint64                               { return uint64(time.Now().UnixNano()) }
+func (quietDriver) Probe(context.Context, string, bool) error   { return errors.ErrUnsupported }
+func (quietDriver) SelfTest(context.Context) bool               { return true }
 
 // A cluster is three nodes on disk, in virtual time.
 type cluster struct {

@@ -5,6 +5,8 @@ import (
 	"fmt"
 	"strings"
 	"testing"
+
+	"printq/queue"
 )
 
 // legacyProbes returns what members 1, 2, … answer when they have these logs of da0f913.
@@ -13,7 +15,7 @@ func legacyProbes(logs ...legacyLog) map[uint64]*probe {
 	for i, l := range logs {
 		id := uint64(i + 1)
 		members[id] = fmt.Sprintf("127.0.0.1:%d", id)
-		probes[id] = &probe{Member: id, Members: members, Key: []byte{byte(id)}, Legacy: l}
+		probes[id] = &probe{Version: queue.Version, Member: id, Members: members, Key: []byte{byte(id)}, Legacy: l}
 	}
 	return probes
 }

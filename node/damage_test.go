@@ -38,7 +38,7 @@ func TestDamagedLineOfAnOlderRelease(t *testing.T) {
 				return bytes.ReplaceAll(record, []byte(old), []byte(text))
 			})
 			backup := new(bytes.Buffer)
-			noError(t, n.serveSnapshot(t.Context(), backup))
+			noError(t, n.serveSnapshot(t.Context(), backup, func() {}))
 			return backup
 		}
 		_, err = Verify(rewrite("office", "office"))

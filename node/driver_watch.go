@@ -11,14 +11,10 @@ import (
 // watchDriver makes this member unfit to lead while the driver's loop has made no step for unfitSeconds. A loop with a long
 // backlog still makes steps. The seconds are counted one by one, so a pause of the whole process counts as one.
 func (n *Node) watchDriver(ctx context.Context) {
-	driver, ok := n.driver.(interface{ Steps() uint64 })
-	if !ok {
-		return
-	}
-	last, seconds := driver.Steps(), 0
+	last, seconds := n.driver.Steps(), 0
 	wait.Every(ctx, time.Second, func() {
 		seconds++
-		if steps := driver.Steps(); steps != last {
+		if steps := n.driver.Steps(); steps != last {
 			last, seconds = steps, 0
 		}
 		stalled := seconds >= unfitSeconds

@@ -3,7 +3,6 @@ package node
 import (
 	"bytes"
 	"context"
-	"encoding/binary"
 	"errors"
 	"io"
 	"io/fs"
@@ -225,7 +224,7 @@ func TestSnapshotHoldsOnlyLiveDocuments(t *testing.T) {
 		c.cancel(jobs[0].Id)
 		time.Sleep(3 * time.Second) // it expires, but is not erased yet
 		var stream bytes.Buffer
-		if err := c.leader().serveSnapshot(t.Context(), &stream); err != nil {
+		if err := c.leader().serveSnapshot(t.Context(), &stream, func() {}); err != nil {
 			t.Fatal(err)
 		}
 		if s := stream.String(); strings.Contains(s, "a secret") || !strings.Contains(s, "still needed") {
@@ -240,7 +239,7 @@ func TestErasedDocumentIsNotSent(t *testing.T) {
 		n, jobs := c.leader(), c.printTogether("a secret", "still needed")
 		time.Sleep(time.Second) // the state is written
 		r, w := io.Pipe()
-		go func() { w.CloseWithError(n.serveSnapshot(t.Context(), w)) }()
+		go func() { w.CloseWithError(n.serveSnapshot(t.Context(), w, func() {})) }()
 		synctest.Wait()
 		c.cancel(jobs[0].Id)
 		time.Sleep(eraseWithin)
@@ -255,10 +254,6 @@ func TestErasedDocumentIsNotSent(t *testing.T) {
 			if !errors.Is(err, want) || err == nil && string(e.Data[at.Offset:]) != "still needed" {
 				t.Errorf("document %d from another member: %q, %v", i, e.GetData(), err)
 			}
-		}
-		var whole bytes.Buffer
-		if err := n.serveEntry(binary.AppendUvarint(nil, jobs[1].Document[0].Index), &whole); err != nil || !strings.Contains(whole.String(), "still needed") {
-			t.Errorf("for an older program: %q, %v", whole.String(), err)
 		}
 	})
 }

@@ -20,16 +20,6 @@ const (
 	maxTestReads = 16                      // documents in a self-test
 )
 
-// A prober is a Driver that can say what this member could print if it led. With any other, leadership does not follow the printers.
-type prober interface {
-	// Probe returns nil if the device can be reached, and errors.ErrUnsupported if it cannot tell without disturbing a job.
-	Probe(ctx context.Context, uri string, busy bool) error
-	// SelfTest reports whether pages can be rendered and stored.
-	SelfTest(ctx context.Context) bool
-}
-
-var _ consensus.Prober = shell{}
-
 func (s shell) Probe(targets []consensus.Target, done func([]*nodepb.Finding)) {
 	n := s.n
 	n.work.Go(func() {
@@ -51,10 +41,7 @@ func (s shell) Probe(targets []consensus.Target, done func([]*nodepb.Finding)) {
 func (n *Node) probeDevice(t consensus.Target) *nodepb.Finding {
 	ctx, cancel := context.WithTimeout(n.background, probeTimeout)
 	defer cancel()
-	err := errors.ErrUnsupported
-	if p, ok := n.driver.(prober); ok {
-		err = p.Probe(ctx, t.URI, t.Busy)
-	}
+	err := n.driver.Probe(ctx, t.URI, t.Busy)
 	if err == nil {
 		return &nodepb.Finding{Device: t.Device, Result: nodepb.Finding_OPEN}
 	}
@@ -70,8 +57,7 @@ func (n *Node) probeDevice(t consensus.Target) *nodepb.Finding {
 func (s shell) SelfTest(done func(passed bool)) {
 	n := s.n
 	n.work.Go(func() {
-		p, ok := n.driver.(prober)
-		passed := n.readsDocuments() && (!ok || p.SelfTest(n.background))
+		passed := n.readsDocuments() && n.driver.SelfTest(n.background)
 		n.post(func(*consensus.Core) error { done(passed); return nil })
 	})
 }

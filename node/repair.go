@@ -144,7 +144,7 @@ func (n *Node) groupLines(first, last uint64) ([]queue.Line, error) {
 	return n.tail.read(first, int(min(last-first+1, maxGroupLines)))
 }
 
-// fetchLines asks another member for lines. The request is two keys, and the response a group. An older program refuses.
+// fetchLines asks another member for lines. The request is two keys, and the response a group.
 func (n *Node) fetchLines(ctx context.Context, from, first, last uint64) ([]queue.Line, error) {
 	ctx, cancel := context.WithTimeout(ctx, copyTimeout)
 	defer cancel()

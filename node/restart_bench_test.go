@@ -61,7 +61,7 @@ func fillStore(b *testing.B, path string, printers, jobs int) {
 		if _, err := state.Apply(queue.Entry{Index: at.Index, Term: at.Term, Data: data}, store); err != nil {
 			b.Fatal(err)
 		}
-		batch := consensus.FirstBatch("c", []*queue.Member{{Id: 1}})
+		batch := consensus.FirstBatch("c", []*queue.Member{{Id: 1}}, queue.Version)
 		batch.Applied, batch.Changes, batch.Lines = at, state.Drain(), nil
 		if err := store.Commit(batch); err != nil {
 			b.Fatal(err)

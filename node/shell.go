@@ -84,7 +84,7 @@ func (s shell) Fetch(m *raftpb.Message) {
 		meta, err := n.fetchSnapshot(ctx, m.GetFrom())
 		if err != nil {
 			n.logger.Warn("cannot fetch a snapshot; the leader will offer another", "from", m.GetFrom(), "error", err)
-			n.post(func(c *consensus.Core) error { c.FetchFailedWith(err); return nil })
+			n.post(func(c *consensus.Core) error { c.FetchFailed(err); return nil })
 			return
 		}
 		n.post(func(c *consensus.Core) error { return c.Fetched(meta) })
@@ -186,7 +186,7 @@ func (n *Node) fetch(ctx context.Context, from uint64, header []byte, limit int6
 
 // ServeStream writes a snapshot, a document, lines, the certificate authority, this member's health or the answer to
 // a question. Only members get here.
-func (n *Node) ServeStream(ctx context.Context, _ uint64, header []byte, w io.Writer) error {
+func (n *Node) ServeStream(ctx context.Context, _ uint64, header []byte, w io.Writer, keepAlive func()) error {
 	if !wait.Closed(n.started) {
 		return fmt.Errorf("member %d is starting", n.cfg.ID)
 	}
@@ -207,7 +207,7 @@ func (n *Node) ServeStream(ctx context.Context, _ uint64, header []byte, w io.Wr
 		_, err := w.Write(n.answer(ctx, header[1:]))
 		return err
 	case len(header) > 0 && header[0] == streamSnapshot:
-		return n.serveSnapshot(ctx, w)
+		return n.serveSnapshot(ctx, w, keepAlive)
 	}
 	return fmt.Errorf("member %d does not know the stream %q", n.cfg.ID, header)
 }

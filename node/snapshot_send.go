@@ -31,13 +31,13 @@ import (
 
 // serveSnapshot streams the store and the entries of its live documents. Both are pinned meanwhile, within the limits of
 // guardCopy. A pin does not outlast Options.EraseWithin: the stream fails if it comes to a document that was erased.
-func (n *Node) serveSnapshot(ctx context.Context, w io.Writer) error {
+func (n *Node) serveSnapshot(ctx context.Context, w io.Writer, keepAlive func()) error {
 	// Damaged lines must not keep a member from catching up. It repairs them by itself.
-	return n.serveChecked(ctx, w, func(*boltStore, *contents) error { return nil })
+	return n.serveChecked(ctx, w, keepAlive, func(*boltStore, *contents) error { return nil })
 }
 
 // serveChecked is serveSnapshot with a check of the frozen store.
-func (n *Node) serveChecked(ctx context.Context, w io.Writer, check func(*boltStore, *contents) error) error {
+func (n *Node) serveChecked(ctx context.Context, w io.Writer, keepAlive func(), check func(*boltStore, *contents) error) error {
 	if err := n.ask(context.WithoutCancel(ctx), (*consensus.Core).Pin); err != nil { // or the pin could come without its Unpin
 		return err
 	}
@@ -61,7 +61,7 @@ func (n *Node) serveChecked(ctx context.Context, w io.Writer, check func(*boltSt
 		err = check(store, c)
 	}
 	if err == nil {
-		err = n.sendSnapshot(ctx, w, store, c)
+		err = n.sendSnapshot(ctx, w, keepAlive, store, c)
 	}
 	if cause := context.Cause(ctx); err != nil && cause != ctx.Err() { // guardCopy has ended it
 		return cause
@@ -95,11 +95,7 @@ func (n *Node) readContents(store *boltStore) (*contents, error) {
 	return c, nil
 }
 
-func (n *Node) sendSnapshot(ctx context.Context, w io.Writer, store *boltStore, c *contents) error {
-	keepAlive := func() {}
-	if stream, ok := w.(interface{ KeepAlive() }); ok {
-		keepAlive = stream.KeepAlive
-	}
+func (n *Node) sendSnapshot(ctx context.Context, w io.Writer, keepAlive func(), store *boltStore, c *contents) error {
 	file, size, err := store.db.Content(keepAlive)
 	if err != nil {
 		return err
@@ -155,7 +151,7 @@ func (n *Node) soundEntry(ctx context.Context, lg *log.Log, index uint64, parts 
 }
 
 // fetchEntry asks another member for parts of an entry. The request is the index, then offset and length of each part, as
-// varints. A member that has erased one of them refuses. An older program reads only the index, and sends the whole entry.
+// varints. A member that has erased one of them refuses.
 func (n *Node) fetchEntry(ctx context.Context, from, index uint64, parts []log.Part) (*raftpb.Entry, error) {
 	header, named := binary.AppendUvarint([]byte{streamEntry}, index), map[log.Part]bool{}
 	for _, p := range parts {
@@ -188,9 +184,6 @@ func (n *Node) serveEntry(header []byte, w io.Writer) error {
 
 func (n *Node) requestedEntry(request *bytes.Reader) (*raftpb.Entry, error) {
 	index, _ := binary.ReadUvarint(request)
-	if request.Len() == 0 { // an older program names no parts
-		return n.currentLog().ReadEntry(index)
-	}
 	var parts []log.Part
 	for request.Len() > 0 {
 		offset, errOffset := binary.ReadUvarint(request)

@@ -83,7 +83,7 @@ func TestCopiesHoldNoDeletedLines(t *testing.T) {
 		var backup bytes.Buffer
 		var snapshot aliveCounter
 		noError(t, n.Backup(t.Context(), &backup))
-		noError(t, n.serveSnapshot(t.Context(), &snapshot))
+		noError(t, n.serveSnapshot(t.Context(), &snapshot, snapshot.KeepAlive))
 		if snapshot.calls == 0 {
 			t.Error("the sender is silent while it looks for free pages")
 		}

@@ -14,3 +14,7 @@ func (s *State) Outdated() bool { return s.version < OldestVersion }
 
 // CountsPaper reports whether a cluster of the given version wrote the audit log lines that count paper.
 func CountsPaper(version uint32) bool { return version >= UsageVersion }
+
+// TimeIsEvidence reports whether clocks that are far behind the log's time are probably wrong. Before PaperVersion, a log stayed ahead
+// forever after one wrong clock.
+func (s *State) TimeIsEvidence() bool { return s.version >= PaperVersion }

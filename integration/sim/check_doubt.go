@@ -10,16 +10,14 @@ import (
 
 // attemptFacts is what the log says of one attempt.
 type attemptFacts struct {
-	device     uint64 // a tray that is removed and added again gets a new number
-	tray       *tray
-	round      int // how often the job had been started from its first unit
-	announced  int
-	remote     string
-	modern     bool   // it began in a cluster version with the rules R15 to R19
-	paperRules bool   // and with R27 to R30
-	reprints   int    // how often in a row in_doubt has sent its first unit again
-	epoch      string // of its device when it began
-	disturbed  bool   // its head has crashed in one of its units, or was rolled back
+	device    uint64 // a tray that is removed and added again gets a new number
+	tray      *tray
+	round     int // how often the job had been started from its first unit
+	announced int
+	remote    string
+	reprints  int    // how often in a row in_doubt has sent its first unit again
+	epoch     string // of its device when it began
+	disturbed bool   // its head has crashed in one of its units, or was rolled back
 	// The entry that ended it, and the units that were then recorded as out.
 	ended        uint64
 	recorded     int
@@ -71,7 +69,7 @@ func (h *committedLog) observeAttempts(r queue.Result) {
 			a.printer = d.Printer // it may have been renamed before anything was sent
 			continue
 		}
-		j, a := h.jobs[d.Work.Job], &attemptFacts{tray: h.w.trayAt(d.URI), device: id, modern: h.modern()}
+		j, a := h.jobs[d.Work.Job], &attemptFacts{tray: h.w.trayAt(d.URI), device: id}
 		a.number, a.printer, a.from, a.epoch = d.Work.Attempt, d.Printer, d.Work.Start, d.Epoch
 		a.counted = d.Class == queue.Counted
 		h.checkContinuation(d.Work.Job, j, a)

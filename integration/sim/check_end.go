@@ -95,10 +95,7 @@ func (w *World) outlast() {
 func (w *World) restless() (invariant int, text string) {
 	h := &w.committed
 	text = cmp.Or(w.clients.unanswered(), h.moving(), w.unsettledSite())
-	if text == "" && !h.modern() && w.defect.Kind == OneWayLinks { // the version must wait for a member that is not heard
-		return 0, ""
-	}
-	if text != "" || !h.modern() {
+	if text != "" || h.state.Outdated() {
 		return 14, "the healed cluster does not come to rest: " + cmp.Or(text, "its version is not raised")
 	}
 	jobs := slices.Collect(h.state.LiveJobs(0))

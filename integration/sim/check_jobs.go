@@ -96,9 +96,9 @@ type line struct {
 
 type doubtRange struct {
 	Copy, From, To, Last uint32
-	ID                   uint64 // 0 in the first cluster version
-	AtLeast              int    `json:"at_least"`
-	AtMost               int    `json:"at_most"`
+	ID                   uint64
+	AtLeast              int `json:"at_least"`
+	AtMost               int `json:"at_most"`
 }
 
 // repeats reports whether d is the same doubt as the earlier one. A plan may have changed its units since.
@@ -254,7 +254,7 @@ func (h *committedLog) observeLine(l line) {
 			a.forcedCancel = l.Force
 		}
 	case "release", "move":
-		j.mayStart, j.fromStart = true, j.fromStart || l.StartOver || l.Force && !l.Rest || !h.paperRules
+		j.mayStart, j.fromStart = true, j.fromStart || l.StartOver || l.Force && !l.Rest
 	case "resolve", "yield":
 		j.mayStart = true
 	case "plan":

@@ -31,10 +31,8 @@ type committedLog struct {
 	together      [][]attemptKey          // as doubts have named them
 	routes        routes
 	reconfigured  bool                   // the last entry has changed a printer
-	paperRules    bool                   // the last entry began in a version with the rules R27 to R30
 	lastBegun     map[uint64]*jobHistory // by device
 	members       memberHistory
-	raised        uint64   // the last entry that was applied in a version without rule R11
 	timeUnknownIn uint64   // the current term, if its leader does not know the time
 	pastCommits   []uint64 // the last index of each of the last three seconds
 
@@ -146,10 +144,6 @@ func (h *committedLog) apply(e entry) {
 	case raftpb.EntryConfChangeV2:
 		q.Data = h.changeConf(e)
 	}
-	if h.state.Version() < queue.WaitVersion {
-		h.raised = q.Index
-	}
-	h.paperRules = h.state.Version() >= queue.PaperVersion
 	before, sites := h.state.Term(), h.state.Sites()
 	r, err := h.state.Apply(q, h.view)
 	if err != nil {

@@ -7,7 +7,7 @@ import (
 	"printq/queue/queuepb"
 )
 
-// The invariants about printers that are off, empty or gone. They hold from queue.OutageVersion on.
+// The invariants about printers that are off, empty or gone.
 const (
 	endedInvariant   = 20 // R15
 	forceInvariant   = 21 // R16
@@ -16,8 +16,6 @@ const (
 	partsInvariant   = 24 // R19
 	releaseInvariant = 25
 )
-
-func (h *committedLog) modern() bool { return h.state.Version() >= queue.OutageVersion }
 
 // observeEnds notes the attempts that the last entry has ended, and what it has recorded of them.
 func (h *committedLog) observeEnds(before []queue.Drive) {
@@ -62,7 +60,7 @@ func (h *committedLog) observeEnd(old *queue.Drive, w *queue.Work) {
 // checkSends checks, at the last moment at which the driver can hold a unit back, that it has not been told of the
 // attempt's end (rule R15).
 func (s *simDriver) checkSends(w *queue.Work) {
-	if a := s.w.committed.attempts[attemptKey{w.Job, w.Attempt}]; a != nil && a.modern && a.ended != 0 && a.ended <= s.told {
+	if a := s.w.committed.attempts[attemptKey{w.Job, w.Attempt}]; a != nil && a.ended != 0 && a.ended <= s.told {
 		s.w.violated(endedInvariant, "member %d sends job %d attempt %d to device %d, although it knows that entry %d has ended it",
 			s.m.id, w.Job, w.Attempt, a.tray.number, a.ended)
 	}
@@ -81,7 +79,7 @@ func (w *World) checkRecorded() {
 	h := &w.committed
 	for _, s := range w.paper.sheets {
 		a := h.attempts[attemptKey{s.job, s.attempt}]
-		if a == nil || !a.modern || a.ended <= h.skippedEntries || s.unit <= a.recorded {
+		if a == nil || a.ended <= h.skippedEntries || s.unit <= a.recorded {
 			continue
 		}
 		if !h.doubts[s.job][s.unit] {

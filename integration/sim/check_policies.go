@@ -10,7 +10,7 @@ import (
 	"printq/queue"
 )
 
-// The invariants of the rules R25 and R27 to R30. They hold from queue.PaperVersion on.
+// The invariants of the rules R25 and R27 to R30.
 const (
 	triesInvariant    = 35
 	inTimeInvariant   = 36
@@ -87,7 +87,7 @@ func (h *committedLog) checkCount(l line, j *jobHistory) {
 	reached := func(x *attemptFacts) bool {
 		return h.w.plan.InDoubt == "reprint" && x.round == a.round && l.Printed <= x.announced
 	}
-	if h.w.successor == nil && a != nil && a.paperRules && a.announced > 0 && l.Printed > a.announced && !slices.ContainsFunc(j.facts, reached) {
+	if h.w.successor == nil && a != nil && a.announced > 0 && l.Printed > a.announced && !slices.ContainsFunc(j.facts, reached) {
 		h.w.violated(answerInvariant, "job %d is answered up to unit %d (%s), but only %d were announced", l.Job, l.Printed, l.Answer, a.announced)
 	}
 }
@@ -95,7 +95,7 @@ func (h *committedLog) checkCount(l line, j *jobHistory) {
 // checkInTime checks a line that lets the first paper of a job out.
 func (h *committedLog) checkInTime(l line) {
 	j := h.job(l.Job)
-	if !h.paperRules || j.GetTtl() == 0 || l.Type != "start" && (j.Reserved != 0 || !j.TtlRuns) {
+	if j.GetTtl() == 0 || l.Type != "start" && (j.Reserved != 0 || !j.TtlRuns) {
 		return
 	}
 	h.checkTrueAge(j.Id, time.Duration(j.Ttl))
@@ -107,8 +107,8 @@ func (h *committedLog) checkInTime(l line) {
 // checkContinuation checks where a new attempt begins. It is called before that is among the job's facts.
 func (h *committedLog) checkContinuation(id uint64, j *jobHistory, a *attemptFacts) {
 	job, asked := h.job(id), j.wishes
-	j.wishes, a.paperRules = wishes{}, h.paperRules
-	if len(j.facts) == 0 || !j.facts[len(j.facts)-1].paperRules {
+	j.wishes = wishes{}
+	if len(j.facts) == 0 {
 		return
 	}
 	h.checkAsked(id, j.facts[len(j.facts)-1], a, asked.answered)
@@ -148,7 +148,7 @@ func (h *committedLog) checkPolicy(job *queue.Job, before, a *attemptFacts, out 
 // checkGaveUp checks a job that is held in doubt although nobody has stopped it. Under reprint, that takes three tries.
 func (h *committedLog) checkGaveUp(job *queue.Job) {
 	doubt := job.GetInDoubt()
-	if doubt == nil || h.state.Version() < queue.OwnerVersion || h.w.plan.InDoubt != "reprint" || h.reconfigured {
+	if doubt == nil || h.w.plan.InDoubt != "reprint" || h.reconfigured {
 		return
 	}
 	if h.state.Settings(job.Printer).InDoubt == "reprint" && doubt.Tries < 3 && len(doubt.Together) == 0 {

@@ -22,8 +22,8 @@ type sale struct {
 }
 
 // withDrawer returns what makes a job ask for the cash drawer.
-func withDrawer(version uint32) *queuepb.Intake {
-	return &queuepb.Intake{Edition: queue.Edition(version), Options: []*queuepb.Option{{Name: ticket.CashDrawer, Value: "1"}}}
+func withDrawer() *queuepb.Intake {
+	return &queuepb.Intake{Edition: queue.Edition(queue.Version), Options: []*queuepb.Option{{Name: ticket.CashDrawer, Value: "1"}}}
 }
 
 func (h *committedLog) observeSale(l line, j *jobHistory) {
@@ -61,8 +61,6 @@ func (w *World) pulse(r request, unit int) {
 	switch s, age := &j.sale, w.now-j.submittedAt; {
 	case r.op.Work.Attempt > s.free:
 		w.violated(pulseInvariant, "job %d opens the drawer %s", id, s.barred)
-	case s.term != r.op.Token.Term && w.committed.state.Version() < queue.AdoptionVersion:
-		w.violated(pulseInvariant, "job %d opens the drawer after a failover", id)
 	case s.opened != 0 && s.opened != r.op.Token.Term:
 		w.violated(pulseInvariant, "job %d opens the drawer twice, under two leaders", id)
 	case s.opened != 0:

@@ -40,9 +40,6 @@ type following struct {
 	history      []queue.Line
 }
 
-// compares reports whether the run has a rollback, and all members compare their histories.
-func (w *World) compares() bool { return w.rolledBack() && w.plan.Old == 0 }
-
 // loadHistory reads the lines of the store. Those of a snapshot must continue the member's own.
 func (m *member) loadHistory() {
 	var lines []queue.Line
@@ -50,7 +47,7 @@ func (m *member) loadHistory() {
 		lines = append(lines, queue.Line{JSON: text})
 		return nil
 	})
-	if m.core != nil && m.w.compares() && forked(m.history, lines) {
+	if m.core != nil && m.w.rolledBack() && forked(m.history, lines) {
 		m.w.violated(rollbackInvariant, "a snapshot of another history replaces that of member %d", m.id)
 	}
 	m.history = lines
@@ -85,7 +82,7 @@ func (m *member) checkTakesPart(to *member, message *raftpb.Message) {
 		w.violated(rollbackInvariant, "member %d is quarantined, and sends %v", m.id, message.GetType())
 	}
 	answers := []raftpb.MessageType{raftpb.MsgAppResp, raftpb.MsgHeartbeatResp, raftpb.MsgVoteResp, raftpb.MsgPreVoteResp}
-	if !w.compares() || !to.up || message.GetReject() || !slices.Contains(answers, message.GetType()) {
+	if !w.rolledBack() || !to.up || message.GetReject() || !slices.Contains(answers, message.GetType()) {
 		return
 	}
 	hs, _, _ := m.log.InitialState()
@@ -151,7 +148,7 @@ func (m *member) refused(err error) {
 // checkNoSilence checks a healed cluster. Members that differ say so. If there is a majority that agrees, it has a
 // leader, and whoever differs from that one is quarantined with its documents.
 func (w *World) checkNoSilence() {
-	if !w.compares() {
+	if !w.rolledBack() {
 		return
 	}
 	running := slices.DeleteFunc(slices.Clone(w.members), func(m *member) bool { return !m.up })

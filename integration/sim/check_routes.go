@@ -46,7 +46,7 @@ func (h *committedLog) checkRoute(l line, j *jobHistory, began *queue.Job) {
 	if began.Reserved != 0 { // it goes on there, whatever its route is by now
 		allowed = began.Reserved == l.Device && !h.routes[at].Paused && !h.routes[l.Printer].Paused
 	}
-	if home := cmp.Or(h.routes[l.Printer].Settings.AliasOf, l.Printer); h.paperRules && at == home && at != h.routes.host(l.Printer) && began.Reserved != 0 {
+	if home := cmp.Or(h.routes[l.Printer].Settings.AliasOf, l.Printer); at == home && at != h.routes.host(l.Printer) && began.Reserved != 0 {
 		h.w.violated(9, "the rest of job %d begins at %s, which is redirected", l.Job, at)
 	}
 	if !allowed {
@@ -62,7 +62,7 @@ func (h *committedLog) checkRoute(l line, j *jobHistory, began *queue.Job) {
 		return
 	}
 	h.w.counts.add("job begins after its release at a printer")
-	if j.unreleased && h.modern() {
+	if j.unreleased {
 		h.w.violated(releaseInvariant, "job %d begins, and its owner has not released it since it was submitted, held or moved", l.Job)
 	}
 }

@@ -23,9 +23,6 @@ func (w *World) watchStalls() {
 	var look func()
 	look = func() {
 		w.after(time.Second, look)
-		if !h.modern() {
-			return
-		}
 		for j := range h.state.LiveJobs(0) {
 			if j.Device == 0 {
 				continue

@@ -43,7 +43,7 @@ func (p *paper) checkUnmixed(before, s sheet, others []uint64) {
 	p.w.counts.add("job goes on behind another")
 	readded := h.attempts[attemptKey{s.job, before.attempt}].device != h.attempts[attemptKey{s.job, s.attempt}].device
 	for _, other := range others {
-		if !slices.Contains(j.Inside, other) && !j.MoreInside && before.attempt > h.raised && !readded {
+		if !slices.Contains(j.Inside, other) && !j.MoreInside && !readded {
 			p.w.violated(16, "device %d: job %d lies inside job %d, which does not name it", s.tray, other, s.job)
 		}
 	}

@@ -11,7 +11,7 @@ import (
 
 // unsent reports whether the log's lines prove that nothing of the attempt was sent.
 func (a *attemptFacts) unsent() bool {
-	return a.modern && a.tray.plain != nil && a.announced == 0 && a.remote == ""
+	return a.tray.plain != nil && a.announced == 0 && a.remote == ""
 }
 
 // unsent reports whether that is so for all attempts of a job.
@@ -32,7 +32,7 @@ func (h *committedLog) unsentAt(d *queue.Drive, j *queue.Job) bool {
 func (h *committedLog) unasked(j *queue.Job) bool {
 	d := h.drive(j.Device)
 	return d != nil && d.Class == queue.Fenced && d.Work != nil && d.Work.Job == j.Id && h.down(d) && !d.Work.Stopping && d.Work.Printed == d.Work.Start &&
-		j.PrintedPiece == 0 && len(j.Attempts) == 1 && j.Reserved == 0 && h.attempts[attemptKey{j.Id, d.Work.Attempt}].modern
+		j.PrintedPiece == 0 && len(j.Attempts) == 1 && j.Reserved == 0
 }
 
 // begunByPolicy reports whether the job's attempt began in the entry in which the one before it ended in doubt. It may go on at its

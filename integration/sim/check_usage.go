@@ -13,7 +13,6 @@ const usageInvariant = 27
 
 // jobUsage is what the usage lines of a job add up to.
 type jobUsage struct {
-	complete        bool // the cluster counted paper from the job's first line on
 	ended           bool
 	confirmed, sent int
 	output          string         // of the last line
@@ -24,8 +23,6 @@ type jobUsage struct {
 func (h *committedLog) observeUsage(l line, j *jobHistory) {
 	u := &j.usage
 	switch l.Type {
-	case "submit", "create", "part", "reprint":
-		u.complete = h.state.Version() >= queue.UsageVersion
 	case "resolve":
 		if a := h.attempts[attemptKey{l.Job, j.latest}]; a != nil && a.answered == 0 {
 			a.answered = l.Printed
@@ -50,7 +47,7 @@ func (h *committedLog) observeUsage(l line, j *jobHistory) {
 // checkLastUsage checks that a job gets its last usage line in the entry that ends it.
 func (h *committedLog) checkLastUsage(id uint64) {
 	job, j := h.job(id), h.jobs[id]
-	if job != nil && j != nil && j.usage.complete && queue.JobState(job.State).Ended() != j.usage.ended {
+	if job != nil && j != nil && queue.JobState(job.State).Ended() != j.usage.ended {
 		h.w.violated(usageInvariant, "job %d is %v, and has its last usage line: %v", id, queue.JobState(job.State), j.usage.ended)
 	}
 }
@@ -61,9 +58,6 @@ func (w *World) checkUsage() {
 	h := &w.committed
 	for _, id := range slices.Sorted(maps.Keys(h.jobs)) {
 		j := h.jobs[id]
-		if !j.usage.complete {
-			continue
-		}
 		w.checkOutput(id, j)
 		if j.labels != nil {
 			w.checkLabels(id, j)
@@ -73,9 +67,7 @@ func (w *World) checkUsage() {
 		for _, a := range j.facts {
 			key := attemptKey{id, a.number}
 			units := w.paper.out[key]
-			if recorded += (a.recorded - a.from) * a.pagesPerUnit; !a.paperRules { // an answer counted as confirmed then
-				recorded += max(0, a.answered-a.recorded) * a.pagesPerUnit
-			}
+			recorded += (a.recorded - a.from) * a.pagesPerUnit
 			out += len(units) * a.pagesPerUnit
 			if a.tray.plain != nil && a.tray.plain.class == queue.Blind {
 				lost += max(0, w.paper.taken[key]-a.from-len(units)) * a.pagesPerUnit

@@ -12,13 +12,12 @@ const heldByUser = "job-hold-until-specified"
 
 // watchWaits looks every second at the jobs that have not ended.
 func (w *World) watchWaits() {
-	if h := &w.committed; h.modern() {
-		jobs := slices.Collect(h.state.LiveJobs(0))
-		for _, j := range jobs {
-			h.checkUnsent(j, jobs)
-			h.checkWaits(j)
-			h.checkOneAlarm(j)
-		}
+	h := &w.committed
+	jobs := slices.Collect(h.state.LiveJobs(0))
+	for _, j := range jobs {
+		h.checkUnsent(j, jobs)
+		h.checkWaits(j)
+		h.checkOneAlarm(j)
 	}
 	w.after(time.Second, w.watchWaits)
 }

@@ -28,10 +28,8 @@ func (w *World) clientStep(s Step) {
 		c.changeSettings(s.A % c.w.plan.Printers)
 		return
 	case ReplaceDevice, RemoveDevice, Redirect, ReleaseAt, SubmitParts:
-		if w.committed.modern() {
-			w.counts.add("client: " + s.Kind.String())
-			c.outageStep(s)
-		}
+		w.counts.add("client: " + s.Kind.String())
+		c.outageStep(s)
 		return
 	case Rename:
 		w.counts.add("client: " + s.Kind.String())

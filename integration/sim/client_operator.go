@@ -131,7 +131,7 @@ func (c *clients) resolve(j *queue.Job) *queuepb.Command {
 	}
 	if j.Reason != "in-doubt" {
 		cmd := action(Release, j.Id, "")
-		cmd.GetRelease().StartOver = (j.Id%3 == 0 && j.Restored == nil || queue.Finding(j.Restored.GetFinding()) == queue.PartlyPrinted) && c.w.committed.paperRules
+		cmd.GetRelease().StartOver = j.Id%3 == 0 && j.Restored == nil || queue.Finding(j.Restored.GetFinding()) == queue.PartlyPrinted
 		return cmd
 	}
 	if l := c.w.committed.labelsOf(j.Id); l != nil {

@@ -106,11 +106,11 @@ func (c *clients) rescue(j *queue.Job) {
 // act sends a command about a job. The printer is the target of a move.
 func (c *clients) act(k Kind, job uint64, printer string) {
 	cmd, m := action(k, job, printer), c.w.anyMember()
-	if m == nil || k.needsOutages() && !c.w.committed.modern() {
+	if m == nil {
 		return
 	}
 	if k == ForceMove {
-		cmd.GetMove().Rest = c.w.committed.paperRules && job%3 > 0
+		cmd.GetMove().Rest = job%3 > 0
 	}
 	if move := cmd.GetMove(); move != nil {
 		move.Ask = c.w.plan.asks

@@ -45,7 +45,7 @@ func (c *clients) settings(i int, name string) *queuepb.Command {
 	if name == followMe || name == p.Secure {
 		s.HoldForRelease = int64(holdForRelease)
 	}
-	if p.Renames && c.w.committed.state.Version() >= queue.UsageVersion {
+	if p.Renames {
 		c.followRename(i, cmd.GetSetPrinter())
 	}
 	return cmd

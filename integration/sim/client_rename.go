@@ -55,7 +55,7 @@ func (c *clients) runRename(i int, from, to string, wait time.Duration, runs int
 		again()
 		return
 	}
-	if w.committed.routes[to] == nil && w.committed.state.Version() >= queue.UsageVersion { // before, only the refusal is tried
+	if w.committed.routes[to] == nil {
 		cmd = c.twin(i, from, to)
 	}
 	m.propose(cmd, nil, func(_ node.Answer, err error) {

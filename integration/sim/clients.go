@@ -105,7 +105,7 @@ func (c *clients) newSubmission(n string, s Step) *submission {
 	} else if c.w.plan.drivers {
 		sub.ttl = time.Duration(16+s.C%20) * time.Second
 	}
-	if s.B/8%2 == 0 && sub.ttl == 0 && c.w.committed.state.Version() >= queue.ClientVersion {
+	if s.B/8%2 == 0 && sub.ttl == 0 {
 		sub.hold, sub.heldFor = sub.hold || s.C%7 == 1, time.Duration(1+s.B%2500)*time.Millisecond
 	}
 	sub.counted = s.B%3 == 0
@@ -113,7 +113,7 @@ func (c *clients) newSubmission(n string, s Step) *submission {
 		sub.intake = &queuepb.Intake{Edition: queue.Edition(queue.Version)}
 	}
 	if c.w.plan.tills {
-		sub.intake = withDrawer(c.w.plan.Version)
+		sub.intake = withDrawer()
 	}
 	if c.w.plan.Staplers && s.C%7 != 0 {
 		sub.intake = stapled(s)
@@ -182,7 +182,7 @@ func (c *clients) upload(m *member, sub *submission) {
 	}
 	n := sub.missingChunks[0]
 	chunk := &queuepb.Chunk{Upload: sub.upload, N: n}
-	if c.w.flood != nil || c.w.defect.Reserve { // other plans send what older programs do
+	if c.w.flood != nil || c.w.defect.Reserve {
 		chunk.Printer = sub.printer
 	}
 	m.propose(&queuepb.Command{Body: &queuepb.Command_Chunk{Chunk: chunk}}, sub.chunk(n),

@@ -29,7 +29,7 @@ func newRestarts(number int) restarts {
 func (p *plainPrinter) restart() {
 	r := &p.restarts
 	r.bootedAt = p.w.now
-	if r.savesEvery == 0 || p.w.committed.state.Version() < queue.OutageVersion {
+	if r.savesEvery == 0 {
 		return
 	}
 	r.bootedAt += p.w.between(2*device.BootTime, 3*device.BootTime)

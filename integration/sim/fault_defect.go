@@ -6,7 +6,6 @@ import (
 
 	"printq/node"
 	"printq/node/consensus"
-	"printq/queue"
 	"printq/queue/queuepb"
 )
 
@@ -81,10 +80,7 @@ func (c *clients) pin(lasts time.Duration, then func()) {
 		until = epoch.Add(c.w.now + lasts).UnixNano()
 	}
 	c.w.retryUntil(func(m *member, done func(bool)) {
-		pin := &queuepb.PinLeader{Until: until}
-		if c.w.committed.state.Version() >= queue.PaperVersion { // as the route does
-			pin.Now = epoch.Add(c.w.now).UnixNano()
-		}
+		pin := &queuepb.PinLeader{Until: until, Now: epoch.Add(c.w.now).UnixNano()}
 		m.propose(&queuepb.Command{Body: &queuepb.Command_PinLeader{PinLeader: pin}}, nil, func(_ node.Answer, err error) {
 			if done(err == nil); err == nil {
 				then()

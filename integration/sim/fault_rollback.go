@@ -59,7 +59,7 @@ func (w *World) injectRollback(s Step, m *member) bool {
 // injectFork lets two majorities accept jobs, one after the other. They have only the rolled-back member in common. The
 // minority that is left out each time is down or cut off; the first one includes m.
 func (w *World) injectFork(s Step, m *member) bool {
-	if !w.mayRollBack() || w.plan.Old != 0 {
+	if !w.mayRollBack() {
 		return false
 	}
 	n := len(w.members)

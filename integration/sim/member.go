@@ -90,7 +90,7 @@ const clusterID = "c1"
 
 // firstBatch is the store of a member of a new cluster.
 func firstBatch(p Plan) *consensus.Batch {
-	return consensus.FirstBatchAt(clusterID, founders(p.Members), p.Version)
+	return consensus.FirstBatch(clusterID, founders(p.Members), p.Version)
 }
 
 func founders(members int) (list []*queue.Member) {

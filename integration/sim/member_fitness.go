@@ -35,48 +35,42 @@ type symptoms struct {
 	slowLooks int // how many looks have found slow syncs
 }
 
-// A prober is the shell of a member that probes.
-type prober struct{ *member }
+// MissingFile implements consensus.Shell. No plan deletes the files of a running member.
+func (m *member) MissingFile() string { return "" }
 
-var _ consensus.Prober = prober{}
+// OpenFiles implements consensus.Shell. No plan limits them.
+func (m *member) OpenFiles() (limit uint64, exhausted bool) { return 0, false }
 
-func (m *member) shell() consensus.Shell {
-	if m.w.plan.Defect == nil {
-		return m
-	}
-	return prober{m}
-}
-
-// Probe implements consensus.Prober.
-func (p prober) Probe(targets []consensus.Target, done func([]*nodepb.Finding)) {
+// Probe implements consensus.Shell.
+func (m *member) Probe(targets []consensus.Target, done func([]*nodepb.Finding)) {
 	var found []*nodepb.Finding
-	takes := p.w.between(time.Millisecond, 20*time.Millisecond)
+	takes := m.w.between(time.Millisecond, 20*time.Millisecond)
 	for _, target := range targets {
 		f := &nodepb.Finding{Device: target.Device, Error: "no answer"}
-		switch t := p.w.trayAt(target.URI); {
+		switch t := m.w.trayAt(target.URI); {
 		case t.site != nil:
-			if p.driver.hub.tunnels[t.site.name] != nil {
+			if m.driver.hub.tunnels[t.site.name] != nil {
 				f.Result = nodepb.Finding_OPEN
 			}
-		case t.owner != 0 && t.owner != p.id:
-		case t.off || p.cutFrom(t):
+		case t.owner != 0 && t.owner != m.id:
+		case t.off || m.cutFrom(t):
 			takes = probeTimeout
 		case t.starting():
 			f.Result = nodepb.Finding_REFUSED
 		default:
 			f.Result = nodepb.Finding_OPEN
 		}
-		p.w.trace.logf(p.w.now, "m%d probes %s: %v", p.id, target.URI, f.Result)
+		m.w.trace.logf(m.w.now, "m%d probes %s: %v", m.id, target.URI, f.Result)
 		found = append(found, f)
 	}
-	p.inLoop(takes, func() error { done(found); return nil })
+	m.inLoop(takes, func() error { done(found); return nil })
 }
 
-// SelfTest implements consensus.Prober.
-func (p prober) SelfTest(done func(passed bool)) {
-	p.inLoop(p.w.between(10*time.Millisecond, 3*time.Second), func() error {
-		p.symptoms.unmade = p.has(NoPages) || p.has(NoRenderer)
-		done(!p.symptoms.unmade && !p.has(HangingReads))
+// SelfTest implements consensus.Shell.
+func (m *member) SelfTest(done func(passed bool)) {
+	m.inLoop(m.w.between(10*time.Millisecond, 3*time.Second), func() error {
+		m.symptoms.unmade = m.has(NoPages) || m.has(NoRenderer)
+		done(!m.symptoms.unmade && !m.has(HangingReads))
 		return nil
 	})
 }

@@ -69,7 +69,7 @@ func (l *memberLog) SetBase(b log.Base) error {
 	return l.Log.SetBase(b)
 }
 
-// RetainPart is what the core calls in the place of Retain.
+// RetainPart implements consensus.Log.
 func (l *memberLog) RetainPart(index uint64, p log.Part) {
 	if !l.m.w.mutant.NoRetain {
 		l.Log.RetainPart(index, p)

@@ -136,7 +136,7 @@ func (m *member) start() {
 		m.core, err = consensus.New(consensus.Config{
 			ID: m.id, Seed: m.w.coreSeed, RetainEntries: retainEntries, CheckpointEvery: 100, BatchTicks: 4,
 			Quarantine: m.w.mutant.quarantine(m),
-		}, m.log, m.store, m.shell(), m.driver)
+		}, m.log, m.store, m, m.driver)
 		return err
 	})
 	if err != nil {

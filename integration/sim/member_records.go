@@ -3,8 +3,6 @@ package sim
 import (
 	"maps"
 
-	"google.golang.org/protobuf/proto"
-
 	"printq/node/consensus"
 	"printq/node/nodepb"
 )
@@ -45,13 +43,4 @@ func (m *member) keepQuarantine() error {
 	}
 	m.records.quarantine, m.linesKept = why, len(m.history)
 	return nil
-}
-
-// asOld takes out of a frame what the program of an old member neither sends nor understands.
-func (w *World) asOld(from, to uint64, f consensus.Frame) consensus.Frame {
-	if s, ok := f.Message.(*nodepb.Status); ok && (from == w.plan.Old || to == w.plan.Old) {
-		s = proto.CloneOf(s)
-		s.History, f.Message = nil, s
-	}
-	return f
 }

@@ -20,7 +20,7 @@ func (m *member) Send(to uint64, f consensus.Frame) bool {
 	if message, ok := f.Message.(*raftpb.Message); ok {
 		m.checkTakesPart(m.w.members[to-1], message)
 	}
-	return m.w.network.send(m, m.w.members[to-1], m.w.asOld(m.id, to, f), m.writeTime)
+	return m.w.network.send(m, m.w.members[to-1], f, m.writeTime)
 }
 
 // Write implements consensus.Shell. Production writes state.db in a goroutine beside the loop.

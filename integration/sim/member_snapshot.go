@@ -116,7 +116,7 @@ func (m *member) AbortFetch() {
 }
 
 func (m *member) fetchFailed() {
-	m.inLoop(0, func() error { m.core.FetchFailed(); return nil })
+	m.inLoop(0, func() error { m.core.FetchFailed(errors.New("the stream has ended")); return nil })
 }
 
 // beginSnapshot pins the entries that the snapshot needs, and copies the store.

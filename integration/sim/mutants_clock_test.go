@@ -80,8 +80,8 @@ var clockBugs = []sourceBug{
 	},
 	{
 		name: "log-stays-ahead",
-		old:  `(returned || c.lead.time.confirmed`,
-		new:  `(returned && !PLANTED || c.lead.time.confirmed`,
+		old:  `if returned || c.lead.time.confirmed`,
+		new:  `if returned && !PLANTED || c.lead.time.confirmed`,
 		plan: clockPlan, text: "ahead",
 	},
 	{

@@ -274,8 +274,8 @@ var clusterBugs = []sourceBug{
 	},
 	{
 		name:  "new-leader-not-questioned",
-		old:   `m.GetTerm() > p.led && !p.old {`,
-		new:   `m.GetTerm() > p.led && !p.old && !PLANTED {`,
+		old:   `m.GetTerm() > p.led {`,
+		new:   `m.GetTerm() > p.led && !PLANTED {`,
 		focus: []Kind{Fork},
 		text:  "another history",
 	},

@@ -20,7 +20,7 @@ type Plan struct {
 	Devices []DeviceKind `json:",omitempty"`
 	// Staplers makes spoolers and blind devices staple, and most jobs ask for it. It needs the newest Version.
 	Staplers bool `json:",omitempty"`
-	// Labels makes the counted printers label printers. It needs queue.ConfirmVersion from the start.
+	// Labels makes the counted printers label printers. It needs the newest Version.
 	Labels bool `json:",omitempty"`
 	// Lasers makes the blind printers PJL lasers without a counter. It needs the newest Version.
 	Lasers bool `json:",omitempty"`
@@ -69,12 +69,10 @@ type Plan struct {
 	FloodsMemory bool `json:",omitempty"`
 	// InDoubt is the printers' in-doubt policy; empty means the default.
 	InDoubt string
-	// Version is the cluster version at the start; 0 means the first, which the leader soon raises.
+	// Version is the cluster version at the start; 0 means the first, which the leader raises before it serves clients.
 	Version uint32 `json:",omitempty"`
-	// Old is a member that does not compare histories, like the programs before rule R14; 0: none.
-	Old    uint64 `json:",omitempty"`
-	Length time.Duration
-	Steps  []Step
+	Length  time.Duration
+	Steps   []Step
 	// Dropped holds the indices of steps that are left out.
 	Dropped map[int]bool
 	// Transcript asks for the text of the run.
@@ -268,9 +266,6 @@ func PlanOf(seed uint64, focus ...Kind) Plan {
 	}
 	if r := rand.New(rand.NewPCG(seed, 0xbac)); r.IntN(6) == 0 {
 		p.Steps = append(p.Steps, Step{At: 5*time.Second + time.Duration(r.Int64N(int64(p.Length-10*time.Second))), Kind: RestoreDisks})
-	}
-	if r := rand.New(rand.NewPCG(seed, 0x01d)); r.IntN(6) == 0 {
-		p.Old = 1 + r.Uint64N(3)
 	}
 	p.addOutages(focus)
 	p.addRenames(focus)

@@ -20,7 +20,7 @@ func (p *Plan) addSites(focus []Kind) {
 	p.Sites, p.Pool = 1+r.IntN(3), p.Pool || r.IntN(2) == 0
 	p.AbsentAfter = []time.Duration{time.Minute, 8 * time.Second, 4 * time.Second}[r.IntN(3)]
 	if p.Version == queue.Version && r.IntN(6) == 0 {
-		p.Version = queue.SiteVersion - 1
+		p.Version = queue.OldestVersion
 	}
 	kinds := make([]DeviceKind, p.Printers+1)
 	for i := range kinds {

@@ -21,13 +21,6 @@ func tillPlan(seed uint64) Plan {
 	return p
 }
 
-// olderTillPlan is a tillPlan that begins in the last cluster version in which a change of leader rules the pulse out.
-func olderTillPlan(seed uint64) Plan {
-	p := tillPlan(seed)
-	p.Version = queue.DailyVersion
-	return p
-}
-
 func TestTills(t *testing.T) {
 	testsize.SkipQuick(t, "it simulates many plans")
 	if ranApart(t) {
@@ -49,13 +42,6 @@ func TestTills(t *testing.T) {
 
 // pulseBugs break rule R38.
 var pulseBugs = []sourceBug{
-	{
-		name: "pulse-after-a-failover",
-		old:  `tokenOf(j.Attempts[0].Token).Term != s.term:`,
-		new:  `tokenOf(j.Attempts[0].Token).Term != s.term && !PLANTED:`,
-		plan: olderTillPlan,
-		text: "opens the drawer after a failover",
-	},
 	{
 		name: "pulse-of-the-previous-leader-is-forgotten",
 		old:  `return d.Intended > 0 || m.Mark.GetAttempt() == d.Attempt`,

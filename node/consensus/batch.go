@@ -172,12 +172,7 @@ func (v view) Get(bucket queue.Bucket, key []byte) ([]byte, error) {
 
 // FirstBatch returns the first batch of every member of a new cluster, in which all founders are voters. No entry holds this first
 // configuration, so the log starts as if it had been compacted up to index 1.
-func FirstBatch(cluster string, founders []*queue.Member) *Batch {
-	return FirstBatchAt(cluster, founders, 0)
-}
-
-// FirstBatchAt is FirstBatch for a cluster that begins with the given cluster version; 0 means the first.
-func FirstBatchAt(cluster string, founders []*queue.Member, version uint32) *Batch {
+func FirstBatch(cluster string, founders []*queue.Member, version uint32) *Batch {
 	state, conf := queue.NewAt(cluster, version), &raftpb.ConfState{}
 	state.Found(founders)
 	for _, m := range founders {

@@ -3,8 +3,6 @@ package consensus
 import (
 	"slices"
 	"time"
-
-	"printq/queue"
 )
 
 // This file determines the members' time, which is the time on which a majority of the members' clocks agree (R31).
@@ -155,8 +153,7 @@ func (c *Core) judgeClocks() {
 	if k.judged {
 		c.noteJump(before, largeJump, largeJump)
 	} else {
-		// Before PaperVersion, a log stayed ahead forever after one wrong clock. Such a log is no evidence that the clocks are wrong now.
-		k.jumpedAt, k.beganBehind = c.now.Steady, k.stored.Sub(c.membersTime()) > largeJump && c.queue.Version() >= queue.PaperVersion
+		k.jumpedAt, k.beganBehind = c.now.Steady, k.stored.Sub(c.membersTime()) > largeJump && c.queue.TimeIsEvidence()
 		c.noteJump(k.stored, shortRest, longRest)
 	}
 	k.judged = true

@@ -3,7 +3,6 @@ package consensus
 import (
 	"time"
 
-	"printq/queue"
 	"printq/queue/queuepb"
 )
 
@@ -11,8 +10,7 @@ import (
 
 // jumpUnlogged reports whether the members' time has jumped forward, and this leader must still log that jump.
 func (c *Core) jumpUnlogged() bool {
-	return c.queue.Version() >= queue.PaperVersion && c.lead.time.jumpEnds != c.clock.jumpedAt+probation &&
-		c.membersTime().Sub(c.settledTime()) >= largeJump
+	return c.lead.time.jumpEnds != c.clock.jumpedAt+probation && c.membersTime().Sub(c.settledTime()) >= largeJump
 }
 
 // logJump proposes an entry that records the jump, and reports whether raft accepted the proposal.

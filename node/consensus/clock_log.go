@@ -105,7 +105,7 @@ func (c *Core) mayStamp() bool {
 		c.judgeClocks()
 	}
 	doubt := c.timeDoubt()
-	doubts := doubt > 0 && c.queue.Version() >= queue.PaperVersion
+	doubts := doubt > 0
 	switch {
 	case !k.current, t.settingBack:
 		return false
@@ -165,7 +165,7 @@ func (c *Core) setLogBack() {
 	if returned {
 		m.Since = from.Wall.UnixNano()
 	}
-	if c.queue.Version() >= queue.PaperVersion && (returned || c.lead.time.confirmed || m.By < int64(largeJump)) {
+	if returned || c.lead.time.confirmed || m.By < int64(largeJump) {
 		c.lead.time.settingBack = c.decideFirst(&queuepb.Command{Body: &queuepb.Command_SetClockBack{SetClockBack: m}})
 	}
 }

@@ -11,14 +11,11 @@ import (
 // now. Such a member therefore quarantines itself (R35). It still writes applied entries to its open store, so that a backup taken
 // from it has every acknowledged job.
 
-// A fileChecker is a Shell that can check the member's files. MissingFile returns the path of a missing or replaced file, or "".
-type fileChecker interface{ MissingFile() string }
-
 // DataLost checks this member's files, quarantines the member if one is missing, and reports whether the member is quarantined for
 // that reason. A shell must not save such a quarantine for the next run, because the files may be back by then.
 func (c *Core) DataLost() bool {
-	if s, ok := c.shell.(fileChecker); ok && c.quarantine == "" {
-		if path := s.MissingFile(); path != "" {
+	if c.quarantine == "" {
+		if path := c.shell.MissingFile(); path != "" {
 			c.dataLost = true
 			c.enterQuarantine(fmt.Sprintf("this member accepts and prints nothing, because %s was deleted, moved or replaced", path))
 			c.sendStatus()

@@ -5,29 +5,13 @@ import (
 	"printq/queue"
 )
 
-// A partLog is a Log that can keep a part of an entry and erase the rest, as package log does. Other Logs keep whole entries.
-type partLog interface {
-	RetainPart(index uint64, p log.Part)
-	ReleasePart(index uint64, p log.Part)
-}
-
-var _ partLog = (*log.Log)(nil)
-
 func (c *Core) retain(x queue.Extent) {
-	if l, ok := c.log.(partLog); ok {
-		l.RetainPart(x.Index, log.Part{Offset: x.Offset, Length: x.Length})
-	} else {
-		c.log.Retain(x.Index, int64(x.Length))
-	}
+	c.log.RetainPart(x.Index, log.Part{Offset: x.Offset, Length: x.Length})
 }
 
 func (c *Core) release(x queue.Extent) {
 	c.space.released += int64(x.Length)
-	if l, ok := c.log.(partLog); ok {
-		l.ReleasePart(x.Index, log.Part{Offset: x.Offset, Length: x.Length})
-	} else {
-		c.log.Release(x.Index, int64(x.Length))
-	}
+	c.log.ReleasePart(x.Index, log.Part{Offset: x.Offset, Length: x.Length})
 }
 
 // released lists the documents that a durable batch has released, together with that batch's applied index.

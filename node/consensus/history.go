@@ -27,9 +27,8 @@ import (
 
 // A comparison is what this member knows about another member's history. It applies to that member's current run.
 type comparison struct {
-	// theirs is the history in the other member's last status. It is nil if no status has arrived, or if old is set.
+	// theirs is the history in the other member's last status. It is nil if no status has arrived.
 	theirs *nodepb.History
-	old    bool // it runs a release that does not compare histories, and is trusted
 
 	question  uint64
 	committed uint64 // this member's commit index when it last called Core.question
@@ -68,7 +67,7 @@ func (c *Core) historyFor(id uint64) *nodepb.History {
 func (c *Core) compare(from uint64, s *nodepb.Status) {
 	p, h := c.peer(from), s.GetHistory()
 	restarted := p.theirs != nil && p.theirs.GetSession() != h.GetSession()
-	p.theirs, p.old = h, h == nil
+	p.theirs = h
 	if restarted { // it may have restarted with a different disk
 		p.compared = 0
 		p.confirmed = 0
@@ -77,7 +76,7 @@ func (c *Core) compare(from uint64, s *nodepb.Status) {
 		c.question(from)
 	}
 	c.compareLines(p)
-	if p.old || h.GetAnswers() != p.question {
+	if h.GetAnswers() != p.question {
 		return
 	}
 	p.answered = true
@@ -121,19 +120,14 @@ type lineHead struct {
 	Hash  string `json:"hash"`
 }
 
-// A lineStore is a Store that can return up to limit audit log lines, from seq on.
-type lineStore interface {
-	Lines(seq uint64, limit int) ([]queue.Line, error)
-}
-
 // readLineHead reads an audit log line from the batches that are not written yet, or from the store.
 func (c *Core) readLineHead(seq uint64) (head lineHead, ok bool) {
 	l, ok := findLine(c.batch.lines, seq)
 	if w := c.batch.writing; !ok && w != nil {
 		l, ok = findLine(w.Lines, seq)
 	}
-	if store, can := c.store.(lineStore); !ok && can {
-		stored, err := store.Lines(seq, 1)
+	if !ok {
+		stored, err := c.store.Lines(seq, 1)
 		if err != nil {
 			c.logger.Warn("cannot read a log line to compare it with another member's", "seq", seq, "error", err)
 		}
@@ -176,12 +170,12 @@ func (c *Core) ask(id uint64) {
 func (c *Core) hold(from uint64, m *raftpb.Message) bool {
 	p := c.peer(from)
 	leads := m.GetType() == raftpb.MsgApp || m.GetType() == raftpb.MsgHeartbeat || m.GetType() == raftpb.MsgSnap
-	if leads && m.GetTerm() >= c.term && m.GetTerm() > p.led && !p.old {
+	if leads && m.GetTerm() >= c.term && m.GetTerm() > p.led {
 		p.led = m.GetTerm()
 		c.question(from)
 	}
 	switch {
-	case p.old, m.GetType() == raftpb.MsgSnap: // see mayReplace
+	case m.GetType() == raftpb.MsgSnap: // see mayReplace
 		return false
 	case c.leader == c.id && m.GetTerm() <= c.term && !leads: // the follower has already compared with this leader
 		return false
@@ -214,5 +208,5 @@ func (c *Core) passHeld(from uint64) error {
 // mayReplace reports whether a leader's snapshot may replace this member's state.
 func (c *Core) mayReplace(leader uint64) bool {
 	p := c.peer(leader)
-	return !c.apart(leader) && (p.old || p.answered && p.confirmed >= c.committed())
+	return !c.apart(leader) && p.answered && p.confirmed >= c.committed()
 }

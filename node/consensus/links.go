@@ -96,7 +96,7 @@ func (c *Core) arrives(from, to uint64) bool {
 	if h := c.healthOf(to); h != nil {
 		return slices.Contains(h.GetReceives(), from)
 	}
-	theirs := c.peer(to).theirs // an older program reports only its leader
+	theirs := c.peer(to).theirs // without recent Health, only its leader is known
 	return from != c.leader || !c.receives(to) || theirs == nil || theirs.GetLeader() != 0
 }
 

@@ -12,11 +12,6 @@ const (
 	exhaustedTicks = 30 * statusTicks
 )
 
-// A fileCounter is a Shell that knows how many files its process may open, and whether nearly all of them are in use.
-type fileCounter interface {
-	OpenFiles() (limit uint64, exhausted bool)
-}
-
 type openFiles struct {
 	limit       uint64 // 0: not known
 	tooFewUntil uint64 // the tick until which the limit counts as too low for the printers
@@ -26,11 +21,7 @@ type openFiles struct {
 // that case, handing leadership to a member with the same limit would not help. It is called once a second, and when a shortage begins
 // or ends.
 func (c *Core) watchFiles() {
-	counter, ok := c.shell.(fileCounter)
-	if !ok {
-		return
-	}
-	limit, exhausted := counter.OpenFiles()
+	limit, exhausted := c.shell.OpenFiles()
 	c.files.limit = limit
 	if exhausted && limit < filesPerDevice*uint64(len(c.devices())) {
 		c.files.tooFewUntil = c.ticks + exhaustedTicks

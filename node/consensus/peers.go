@@ -88,9 +88,6 @@ func (c *Core) sendStatusTo(id uint64) {
 	s := c.status()
 	s.History = c.historyFor(id)
 	c.introduceMembers(id, s)
-	if c.leader == c.id && c.peer(id).version < queue.PaperVersion && s.Health.Shortage >= nodepb.Health_PAGES {
-		s.Health.Shortage = nodepb.Health_NONE // an older program would mistake this shortage for a full disk, and refuse documents
-	}
 	c.shell.Send(id, Frame{Kind: frameStatus, Urgent: true, Message: s})
 }
 

@@ -5,15 +5,6 @@ import (
 	"printq/queue"
 )
 
-// A Prober is a Shell that can test whether its member could do a leader's work. No method blocks. Each method calls done exactly
-// once, after it has returned, from the goroutine that calls the core.
-type Prober interface {
-	// Probe tests whether devices can be reached from this member, without sending them data.
-	Probe(targets []Target, done func([]*nodepb.Finding))
-	// SelfTest tests whether documents can be read, and pages rendered and stored. The shell also reports a failure as a shortage.
-	SelfTest(done func(passed bool))
-}
-
 // A Target is a device to probe.
 type Target struct {
 	Device uint64
@@ -28,8 +19,7 @@ func busy(d queue.Drive) bool { return d.Oldest() != nil && d.Reason != queue.Of
 // an earlier probe is unfinished. Devices are named by id, so that no member can make another dial an address that is not in its own
 // log.
 func (c *Core) probe(running *bool, devices []uint64, done func([]*nodepb.Finding)) {
-	prober, ok := c.shell.(Prober)
-	if !ok || *running {
+	if *running {
 		return
 	}
 	var targets []Target
@@ -39,7 +29,7 @@ func (c *Core) probe(running *bool, devices []uint64, done func([]*nodepb.Findin
 		}
 	}
 	*running = true
-	prober.Probe(targets, func(found []*nodepb.Finding) {
+	c.shell.Probe(targets, func(found []*nodepb.Finding) {
 		*running = false
 		done(found)
 	})
@@ -77,15 +67,12 @@ func showsOnlyAtWork(s nodepb.Health_Shortage) bool {
 // testSelf is called at every tick. It runs the self-test while the leader has a shortage that calls for it.
 func (c *Core) testSelf() {
 	t := &c.selfTest
-	prober, ok := c.shell.(Prober)
 	switch {
-	case !ok:
-		t.passed = true
 	case c.leader == 0 || !showsOnlyAtWork(c.shortageOf(c.leader)) || showsOnlyAtWork(c.shortage()):
 		t.passed = false
 	case !t.passed && !t.running && c.ticks >= t.next:
 		t.running = true
-		prober.SelfTest(func(passed bool) {
+		c.shell.SelfTest(func(passed bool) {
 			*t = selfTest{passed: passed, next: c.ticks + recheckTicks}
 			c.sendStatus()
 		})

@@ -52,7 +52,7 @@ type survey struct {
 // watchDevices is called once a second. On a leader, it starts a survey when devices are due, and ends a step that has timed out.
 func (c *Core) watchDevices() {
 	c.recheckUnreached()
-	if _, probes := c.shell.(Prober); !probes || !c.decides() || len(c.conf.GetVoters()) < 2 {
+	if !c.decides() || len(c.conf.GetVoters()) < 2 {
 		return
 	}
 	s := &c.lead.survey
@@ -127,7 +127,7 @@ func (c *Core) endStep() {
 // not reach them either, and each step would wait for its timeout.
 func (c *Core) surveyed() []uint64 {
 	return append(filter(c.conf.GetVoters(), func(id uint64) bool {
-		return id != c.id && c.linked(c.id, id) && c.passesEntries(id) && c.peer(id).version >= queue.PaperVersion
+		return id != c.id && c.linked(c.id, id) && c.passesEntries(id)
 	}), c.id)
 }
 
@@ -291,9 +291,5 @@ func (c *Core) reachMore(members, devices []uint64) []uint64 {
 // noWorse reports whether a member is either fit, or has a shortage that is no worse than this leader's unreachable printer.
 func (c *Core) noWorse(id uint64) bool {
 	theirs := c.shortageOf(id)
-	if theirs == nodepb.Health_NONE || relative(theirs) || theirs == c.shortage() {
-		return true
-	}
-	// A member before OwnerVersion does not keep leadership for the sake of its own devices, and would hand it back at once.
-	return c.onlyRations(id) && (c.peer(id).version >= queue.OwnerVersion || !c.queue.DrivesAlone(id))
+	return theirs == nodepb.Health_NONE || relative(theirs) || theirs == c.shortage() || c.onlyRations(id)
 }

@@ -11,7 +11,7 @@ import (
 	"printq/queue/queuepb"
 )
 
-// probing makes a member a Prober.
+// probing is the state of a member's probes.
 type probing struct {
 	misses   func(uri string) bool // nil: none
 	failTest func()                // what a self-test does instead of passing

@@ -3,8 +3,6 @@ package consensus
 import (
 	"fmt"
 	"time"
-
-	"printq/queue"
 )
 
 // behindTime is how long a member may be out of contact with the cluster before LeftBehind returns an error. It allows for three
@@ -37,9 +35,7 @@ func (c *Core) upToDate() bool {
 	if c.leader == 0 || c.leader == c.id || !c.receives(c.leader) || c.ticks-c.peer(c.leader).heardAt > linkTicks {
 		return false
 	}
-	// The leader must confirm in its Health that it leads, unless its program may be too old for that. A new connection alone does not
-	// show it.
-	if h := c.healthOf(c.leader); h.GetLeader() != c.leader && (h != nil || c.peer(c.leader).version >= queue.PaperVersion) {
+	if c.healthOf(c.leader).GetLeader() != c.leader { // a new connection alone does not show that it leads
 		return false
 	}
 	if c.applied.Term != c.term { // a leader that has committed nothing in its term may not know all that is committed

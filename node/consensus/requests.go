@@ -83,9 +83,7 @@ func (c *Core) Propose(cmd *queuepb.Command, payload []byte, done func(Answer, e
 	cmd.Floor = q.floor
 	cmd.Member = c.id
 	cmd.Payload = uint32(len(payload))
-	if c.queue.Version() >= queue.PaperVersion {
-		cmd.Earliest = c.applied.Index + 1
-	}
+	cmd.Earliest = c.applied.Index + 1
 	r.command = queue.Encode(cmd)
 	if err := c.admit(r); err != nil {
 		done(Answer{}, err)

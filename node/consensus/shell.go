@@ -6,6 +6,7 @@ import (
 	"go.etcd.io/raft/v3/raftpb"
 
 	"printq/log"
+	"printq/node/nodepb"
 	"printq/queue"
 )
 
@@ -20,8 +21,9 @@ type Log interface {
 	Sync() error
 	Mark() error
 	SetBase(b log.Base) error
-	Retain(index uint64, bytes int64)
-	Release(index uint64, bytes int64)
+	RetainPart(index uint64, p log.Part)
+	ReleasePart(index uint64, p log.Part)
+	Seal() error
 }
 
 // Store holds the queue's records, together with the log position that they reflect.
@@ -32,6 +34,8 @@ type Store interface {
 	// Each calls fn for every record of a bucket, in the order of the keys. Key and value are valid only during the
 	// call.
 	Each(bucket queue.Bucket, fn func(key, value []byte) error) error
+	// Lines returns up to limit audit log lines, from seq on.
+	Lines(seq uint64, limit int) ([]queue.Line, error)
 }
 
 // A Head describes the state of a store. The store holds the effect of every entry up to Applied, and Conf is raft's configuration at
@@ -62,6 +66,8 @@ type Shell interface {
 	Write(b *Batch)
 	// Fetch starts to fetch the snapshot that a leader has announced. The shell reports the result with Core.Fetched or Core.FetchFailed.
 	Fetch(m *raftpb.Message)
+	// AbortFetch makes the fetch under way fail early.
+	AbortFetch()
 	// Install atomically replaces this member's log and store by the fetched snapshot and the hard state. The core uses the returned
 	// log and store from then on.
 	Install(meta *raftpb.SnapshotMetadata, hs *raftpb.HardState) (Log, Store, error)
@@ -82,6 +88,16 @@ type Shell interface {
 	// Members is called with the records of all members whenever they may have changed. The shell must accept connections only from
 	// members that belong to the cluster (queue.Belongs), each with its own key. It tells a member that has left why it is refused.
 	Members(members []*queue.Member)
+	// MissingFile returns the path of one of the member's files that is missing or was replaced, or "".
+	MissingFile() string
+	// OpenFiles returns how many files the process may open, or 0 if that is unknown, and whether nearly all of them are in use.
+	OpenFiles() (limit uint64, exhausted bool)
+	// Probe tests whether devices can be reached from this member, without sending them data. It calls done exactly once, after it has
+	// returned, from the goroutine that calls the core.
+	Probe(targets []Target, done func([]*nodepb.Finding))
+	// SelfTest tests whether documents can be read, and pages rendered and stored. It calls done as Probe does. The shell also reports
+	// a failure as a shortage.
+	SelfTest(done func(passed bool))
 }
 
 // Driver drives the printers. No method blocks.

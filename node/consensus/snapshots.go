@@ -1,7 +1,6 @@
 package consensus
 
 import (
-	"errors"
 	"maps"
 	"slices"
 	"strings"
@@ -40,9 +39,6 @@ type snapshots struct {
 // snapshotTicks is how long a leader waits for the result of a snapshot: ten minutes.
 const snapshotTicks = 12_000
 
-// A fetchAborter is a Shell that can make the fetch under way fail early.
-type fetchAborter interface{ AbortFetch() }
-
 // snapshotAnnounced starts to fetch the snapshot that m announces. It reports a failure instead if the sender has not compared
 // histories yet, or if another leader's snapshot is still being fetched. The sender then announces a snapshot again later.
 func (c *Core) snapshotAnnounced(m *raftpb.Message) {
@@ -54,8 +50,8 @@ func (c *Core) snapshotAnnounced(m *raftpb.Message) {
 		c.snapshots.fetching, c.snapshots.retryFrom = m, 0
 		c.shell.Fetch(m)
 	case c.snapshots.fetching.GetFrom() != m.GetFrom():
-		if s, ok := c.shell.(fetchAborter); ok && m.GetTerm() > c.snapshots.fetching.GetTerm() {
-			s.AbortFetch() // raft would ignore the old leader's snapshot, and that leader may be unable to send it
+		if m.GetTerm() > c.snapshots.fetching.GetTerm() {
+			c.shell.AbortFetch() // raft would ignore the old leader's snapshot, and that leader may be unable to send it
 		}
 		c.reportSnapshot(m.GetFrom(), false)
 	}
@@ -103,12 +99,10 @@ func (c *Core) processAll() error {
 	return nil
 }
 
-// FetchFailed tells the core that the announced snapshot could not be fetched. The leader will announce another one.
-func (c *Core) FetchFailed() { c.FetchFailedWith(errors.New("see its log")) }
-
-// FetchFailedWith is like FetchFailed, but gives the cause. The first failure is retried at once, because it may only mean that the
-// leader has changed. Further failures raise an alarm, and delay the next attempt by a time that doubles from 1 to 32 seconds.
-func (c *Core) FetchFailedWith(cause error) {
+// FetchFailed tells the core that the announced snapshot could not be fetched. The leader will announce another one. The first failure
+// is retried at once, because it may only mean that the leader has changed. Further failures raise an alarm, and delay the next attempt
+// by a time that doubles from 1 to 32 seconds.
+func (c *Core) FetchFailed(cause error) {
 	s := &c.snapshots
 	if s.fetching == nil {
 		return

@@ -173,7 +173,8 @@ func (c *Core) roomToAccept(id uint64) room {
 
 func (c *Core) ownRoom() room { return c.roomToAccept(c.id) }
 
-// roomToStore returns a member's room for documents that other members accept. An older program reports only whether its disk is low.
+// roomToStore returns a member's room for documents that other members accept. Until that member has measured its disk, this is its
+// room for its own clients.
 func (c *Core) roomToStore(id uint64) room {
 	if d := c.diskOf(id); d != nil {
 		return c.roomOn(d, ampleBytes)
@@ -225,11 +226,9 @@ func ofMajority(bytes []int64, voters int) int64 {
 	return bytes[max(0, len(bytes)-voters/2-1)]
 }
 
-// storesEntries reports whether another member is receiving entries, and has recently reported its disk space. For a program before
-// PaperVersion, which does not report the space, any recent report is enough.
+// storesEntries reports whether another member is receiving entries, and has recently reported its disk space.
 func (c *Core) storesEntries(id uint64) bool {
-	told := c.diskOf(id) != nil || c.healthOf(id) != nil && c.peer(id).version < queue.PaperVersion
-	return told && c.receives(id) && !c.apart(id) && c.shortageOf(id) != nodepb.Health_STARVED
+	return c.diskOf(id) != nil && c.receives(id) && !c.apart(id) && c.shortageOf(id) != nodepb.Health_STARVED
 }
 
 // clusterRoom returns the room that decides whether the leader accepts documents: the smaller of its own and a majority's.

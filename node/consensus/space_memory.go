@@ -5,7 +5,6 @@ import (
 
 	"google.golang.org/protobuf/proto"
 
-	"printq/queue"
 	"printq/queue/queuepb"
 )
 
@@ -94,16 +93,4 @@ func memoryFor(cmd *queuepb.Command) int64 {
 		return 0
 	}
 	return jobMemory + 2*int64(proto.Size(cmd))
-}
-
-// checkMemoryForOldLeader rations memory for this member's clients if the leader's program is too old to do so.
-func (c *Core) checkMemoryForOldLeader(cmd *queuepb.Command) error {
-	if c.leader == 0 || c.leader == c.id || c.peer(c.leader).version >= queue.OwnerVersion {
-		return nil
-	}
-	if why := c.ration(memory, cmd, c.demandOf(cmd, 0), c.roomAfterRequests(memory)); why != "" {
-		c.counts.Refused++
-		return c.lowOn(memory, why)
-	}
-	return nil
 }

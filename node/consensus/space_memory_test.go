@@ -139,16 +139,3 @@ func TestEveryFloodStaysInTheBudget(t *testing.T) {
 		})
 	}
 }
-
-func TestFollowerRationsMemoryForAnOldLeader(t *testing.T) {
-	w, leader, follower, _ := three(t)
-	leader.addPaused("p")
-	w.burst(leader, "p", 700, 1)
-	w.run(statusTicks)
-	follower.core.SetMemory(testBudget)
-	follower.core.peer(leader.id).version = queue.PaperVersion
-	doc := []byte("d")
-	if c := follower.propose(submit("p", "", doc), doc); !errors.Is(c.err, ErrLowMemory) {
-		t.Errorf("got %v", c.err)
-	}
-}

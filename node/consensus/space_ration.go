@@ -121,7 +121,7 @@ func (c *Core) ration(res resource, cmd *queuepb.Command, d demand, r room) stri
 	case r.shared < bytes:
 		return "no document is accepted; " + c.remedy(res)
 	case uploaded: // the document is on the disks already
-	case large && (d.printer == "" || c.queue.Version() < queue.PaperVersion): // no printer could be charged for it
+	case large && d.printer == "": // no printer could be charged for it
 		return fmt.Sprintf("only documents below %d KiB are accepted; %s", queue.MaxInline>>10, c.remedy(res))
 	case c.overShare(res, x, r.share()) && !c.usedKey(cmd.GetBy(), key):
 		return "this printer has used up its share; " + c.describeUse(res, x)
@@ -174,9 +174,6 @@ func (c *Core) checkOwnRoom(cmd *queuepb.Command, payload int) error {
 	if isRaw(cmd) {
 		return c.checkRawRoom(cmd, payload)
 	}
-	if err := c.checkMemoryForOldLeader(cmd); err != nil {
-		return err
-	}
 	if !c.alarms.lowDisk || !bringsDocument(cmd) {
 		return nil
 	}
@@ -197,7 +194,7 @@ func (c *Core) grant(cmd *queuepb.Command, payload int) *roomError {
 	if _, again := c.space.granted.requests[id]; again || d.bytes == (amounts{}) {
 		return nil
 	}
-	checked := isRaw(cmd) && c.queue.Version() >= queue.PaperVersion // the receiving member has run checkRawRoom
+	checked := isRaw(cmd) // the receiving member has run checkRawRoom
 	for res := range resources {
 		if !c.measured(res) {
 			continue

@@ -16,11 +16,6 @@ type reclaiming struct {
 	sealed      uint64 // the log's last index when that segment was sealed
 }
 
-// A sealer is a Log that frees space by segments, as package log does.
-type sealer interface{ Seal() error }
-
-var _ sealer = (*log.Log)(nil)
-
 // WantsSpace reports whether any member has been short of disk space lately.
 func (c *Core) WantsSpace() bool { return c.ticks < c.space.wantedUntil }
 
@@ -32,8 +27,8 @@ func (c *Core) reclaimSpace() error {
 	if c.tight(diskSpace) || slices.ContainsFunc(c.Others(), func(id uint64) bool { return c.healthOf(id).GetTight() || c.roomToStore(id).any < 0 }) {
 		s.wantedUntil = c.ticks + recoveryTicks
 	}
-	if l, ok := c.log.(sealer); ok && c.WantsSpace() && s.released > min(s.disk.Low, ampleBytes)/64 {
-		if err := l.Seal(); log.NoDescriptors(err) {
+	if c.WantsSpace() && s.released > min(s.disk.Low, ampleBytes)/64 {
+		if err := c.log.Seal(); log.NoDescriptors(err) {
 			return nil
 		} else if err != nil {
 			return fmt.Errorf("write to the log: %w", err)

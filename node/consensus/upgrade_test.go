@@ -109,6 +109,7 @@ func TestOutdatedMemberServesNobody(t *testing.T) {
 	}
 	w.until("it has applied an entry of its term", func() bool { return m.core.leader == m.id && m.core.applied.Term == m.core.term })
 	m.core.Decide(&queuepb.Command{Term: m.core.term, Body: &queuepb.Command_Checkpoint{Checkpoint: &queuepb.Checkpoint{}}})
+	w.work()
 	w.run(statusTicks)
 
 	if last, _ := m.log.LastIndex(); last != m.core.applied.Index+1 || m.driver.reigns != 0 {

@@ -79,7 +79,7 @@ func newWorldAt(t *testing.T, size int, version uint32) *world {
 	for _, f := range founders {
 		id := f.Id
 		m := &member{w: w, id: id, disk: logtest.New(), store: newMemStore()}
-		if err := m.store.Commit(FirstBatchAt("c1", founders, version)); err != nil {
+		if err := m.store.Commit(FirstBatch("c1", founders, version)); err != nil {
 			t.Fatal(err)
 		}
 		w.members[id] = m
@@ -129,6 +129,7 @@ func (m *member) Write(b *Batch)            { m.write = b }
 func (m *member) Fetch(msg *raftpb.Message) { m.fetch = msg }
 func (m *member) Staged()                   { m.staged = nil }
 func (m *member) Members(l []*queue.Member) { m.known = l }
+func (m *member) MissingFile() string       { return "" }
 func (m *member) Loaded(uint64)             {}
 func (m *member) Access(*queue.Access)      {}
 func (m *member) Leader(lead, _ uint64)     { m.lead = lead }
@@ -180,11 +181,11 @@ func (m *member) takeSnapshot() error {
 	leader := m.w.members[m.fetch.GetFrom()]
 	if m.fetchError != nil {
 		m.fetch = nil
-		m.core.FetchFailedWith(m.fetchError)
+		m.core.FetchFailed(m.fetchError)
 		return nil
 	}
 	if leader.core == nil || m.w.cut(leader.id, m.id) {
-		m.core.FetchFailed()
+		m.core.FetchFailed(errors.New("cut off"))
 		return nil
 	}
 	m.staged, m.fresh = leader.store.clone(), logtest.New()

@@ -21,7 +21,7 @@ import (
 //	9
 //
 // A data chunk without data says that the writer is still working. It also asks the reader for a byte now and then, which says the
-// same of the reader. No other stream may get such a byte: before 0.16, a writer took it for the end of the connection.
+// same of the reader.
 const (
 	chunkHead = 9
 	chunkSize = 256 << 10 // what a writer gathers

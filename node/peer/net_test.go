@@ -124,6 +124,7 @@ func (r *recorder) Receive(from uint64, kind byte, body []byte) {
 	}
 	r.note(&r.frames, fmt.Sprintf("%d %c %s", from, kind, bodyOf(body)))
 }
+func (r *recorder) Arriving(uint64)     {}
 func (r *recorder) Connected(id uint64) { r.note(&r.events, fmt.Sprintf("connected %d", id)) }
 func (r *recorder) Disconnected(id uint64, reset bool) {
 	r.note(&r.events, fmt.Sprintf("disconnected %d reset=%v", id, reset))
@@ -131,8 +132,14 @@ func (r *recorder) Disconnected(id uint64, reset bool) {
 
 func (r *recorder) Removed(why string) { r.note(&r.events, "removed: "+why) }
 
-func (r *recorder) ServeStream(ctx context.Context, from uint64, header []byte, w io.Writer) error {
-	return r.stream(ctx, header, w)
+// An aliveWriter is what a recorder's stream writes to.
+type aliveWriter struct {
+	io.Writer
+	keepAlive func()
+}
+
+func (r *recorder) ServeStream(ctx context.Context, from uint64, header []byte, w io.Writer, keepAlive func()) error {
+	return r.stream(ctx, header, aliveWriter{w, keepAlive})
 }
 
 func (r *recorder) ServeProbe(ctx context.Context) ([]byte, error) { return r.probe(ctx) }

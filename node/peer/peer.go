@@ -42,19 +42,21 @@ var ErrStopped = errors.New("peer transport is stopped")
 var ErrNoAddress = errors.New("no address for member")
 
 // Handler takes what other members send. The methods are called from the transport's goroutines.
-// If it also has a method Arriving(from uint64), that is called a few times a second while bytes of bulk frames arrive.
 type Handler interface {
 	// Receive takes a frame. The body is valid only during the call. If the member is behind, Receive blocks, and with it
 	// the connection that the frame came by.
 	Receive(from uint64, kind byte, body []byte)
+	// Arriving is called a few times a second while bytes of bulk frames arrive.
+	Arriving(from uint64)
 	// Connected and Disconnected tell of a member's urgent connection. reset is true if it ended without a goodbye and
 	// this member did not end it, as happens when the process at the other end dies.
 	Connected(id uint64)
 	Disconnected(id uint64, reset bool)
 	// Removed tells that another member refuses this one, because it was removed from the cluster. It may be called again.
 	Removed(why string)
-	// ServeStream writes the stream that the header names. Its error is sent to the other side as text.
-	ServeStream(ctx context.Context, from uint64, header []byte, w io.Writer) error
+	// ServeStream writes the stream that the header names. Its error is sent to the other side as text. keepAlive tells the
+	// reader that the stream is still being prepared.
+	ServeStream(ctx context.Context, from uint64, header []byte, w io.Writer, keepAlive func()) error
 	// ServeProbe answers a probe, also before there is a cluster.
 	ServeProbe(ctx context.Context) ([]byte, error)
 }

@@ -55,8 +55,8 @@ const arrivalInterval = 250 * time.Millisecond
 // watched returns a reader that tells the handler when bytes arrive on a bulk connection. On a slow link a frame may take
 // minutes, and only this tells it from a link that drops large packets.
 func (t *Transport) watched(conn io.Reader, from uint64, p purpose) io.Reader {
-	if h, ok := t.handler.(interface{ Arriving(from uint64) }); ok && p == bulk {
-		return &arrivalReader{Reader: conn, tell: func() { h.Arriving(from) }}
+	if p == bulk {
+		return &arrivalReader{Reader: conn, tell: func() { t.handler.Arriving(from) }}
 	}
 	return conn
 }

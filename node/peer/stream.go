@@ -164,11 +164,13 @@ func (t *Transport) serveStream(conn *secureConn, from uint64, header []byte) {
 		return
 	}
 	defer func() { <-places }()
-	t.answer(conn, func(ctx context.Context, w io.Writer) error { return t.handler.ServeStream(ctx, from, header, w) })
+	t.answer(conn, func(ctx context.Context, w *chunkWriter) error {
+		return t.handler.ServeStream(ctx, from, header, w, w.KeepAlive)
+	})
 }
 
 func (t *Transport) serveProbe(conn *secureConn) {
-	t.answer(conn, func(ctx context.Context, w io.Writer) error {
+	t.answer(conn, func(ctx context.Context, w *chunkWriter) error {
 		bytes, err := t.handler.ServeProbe(ctx)
 		if err != nil {
 			return err
@@ -187,7 +189,7 @@ func (t *Transport) serveProbe(conn *secureConn) {
 
 // answer sends what a function writes. The function's context ends when the other side closes the connection, or Run
 // ends.
-func (t *Transport) answer(conn net.Conn, produce func(context.Context, io.Writer) error) {
+func (t *Transport) answer(conn net.Conn, produce func(context.Context, *chunkWriter) error) {
 	if err := t.welcome(conn); err != nil {
 		return
 	}

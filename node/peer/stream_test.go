@@ -213,12 +213,12 @@ func TestBusyStream(t *testing.T) {
 		{"the reader pauses", time.Second, 9 * time.Minute, len(content) - 1, ""},
 		{"the reader pauses before the end", time.Second, 9 * time.Minute, 1, ""},
 		{"the reader hangs", time.Second, 11 * time.Minute, len(content) - 1, "member 1 read nothing for 11m"},
-		{"an old writer", 0, 41 * time.Second, len(content) - 1, "member 1 read nothing for 41s"},
+		{"the writer does not keep the stream alive", 0, 41 * time.Second, len(content) - 1, "member 1 read nothing for 41s"},
 	} {
 		serve := func(_ *Options, r *recorder) {
 			r.stream = func(_ context.Context, _ []byte, w io.Writer) error {
 				for range c.preparing / time.Second {
-					w.(interface{ KeepAlive() }).KeepAlive()
+					w.(aliveWriter).keepAlive()
 					time.Sleep(time.Second)
 				}
 				_, err := w.Write(content)

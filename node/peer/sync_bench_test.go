@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"context"
 	"crypto/sha256"
+	"errors"
 	"fmt"
 	"log/slog"
 	"net"
@@ -142,3 +143,8 @@ type idleDriver struct{}
 func (idleDriver) Lead(context.Context, uint64, []queue.Drive) {}
 func (idleDriver) Changed([]queue.Drive)                       {}
 func (idleDriver) Finish(context.Context) error                { return nil }
+func (idleDriver) WindDown(context.Context) error              { return nil }
+func (idleDriver) RunEmpty(context.Context) error              { return nil }
+func (idleDriver) Steps() uint64                               { return uint64(time.Now().UnixNano()) }
+func (idleDriver) Probe(context.Context, string, bool) error   { return errors.ErrUnsupported }
+func (idleDriver) SelfTest(context.Context) bool               { return true }
