@@ -33,9 +33,8 @@ type Scanner struct {
 
 	size       int64 // of all data so far
 	last       lastPrint
-	deselected bool  // ESC = has turned the printer off
-	cutEnd     int64 // where the last cut ends
-	oddCuts    bool  // the printer may cut more or less often than the field cuts says
+	deselected bool // ESC = has turned the printer off
+	oddCuts    bool // the printer may cut more or less often than the field cuts says
 }
 
 // Write never fails.
@@ -94,6 +93,7 @@ func (s *Scanner) begin(p []byte) bool {
 	s.unknown = s.unknown || !known
 	c := string(p[:min(n, header)])
 	s.image = isRaster(c)
+	unprinted := s.last.buffered || s.last.pageMode // content that a later feed may print
 	s.last.command(c, s.size-int64(len(p))+n)
 	switch c[:2] {
 	case "\x1b=": // after an unknown command, these bytes may be part of an image
@@ -103,8 +103,7 @@ func (s *Scanner) begin(p []byte) bool {
 			s.cuts++
 		}
 		postponed := strings.HasPrefix(c, "\x1dVa") || strings.HasPrefix(c, "\x1dVb") // it cuts when later paper has passed
-		s.oddCuts = s.oddCuts || !s.inked || s.inLine || postponed
-		s.cutEnd = s.size - int64(len(p)) + n
+		s.oddCuts = s.oddCuts || !s.inked || s.inLine || unprinted || postponed
 		s.inked, s.inLine = false, false
 	case "\x1bd", "\x1be", "\x1bJ", "\x1bK", "\x1b\f", "\x1b@":
 		s.inLine, s.lines = false, s.lines+1
@@ -164,9 +163,9 @@ func (s *Scanner) Receipts() int {
 }
 
 // Rise returns by how much the document raises the printer's count of cuts. It returns 0 unless that count shows that all of the
-// document has printed: every command must be known, and the last command that prints must be a cut.
+// document has printed: every command must be known, and only blank feeds may follow the last cut.
 func (s *Scanner) Rise() int {
-	if _, ok := s.Tail(); !ok || s.oddCuts || s.last.end != s.cutEnd {
+	if _, ok := s.Tail(); !ok || s.oddCuts || s.inked {
 		return 0
 	}
 	return s.cuts
