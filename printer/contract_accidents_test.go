@@ -3,7 +3,9 @@ package printer
 import (
 	"flag"
 	"fmt"
+	"io"
 	"maps"
+	"net"
 	"os"
 	"slices"
 	"strings"
@@ -23,6 +25,7 @@ const (
 	accidentsFile   = "testdata/accidents.txt"
 	accidentsHeader = `# The result of one mishap during three jobs, which have the sheets 1-12, 13 and 14-15. Nobody resolves a doubt.
 # At the receipt printers epson and star, they have 1, 2-12 and 13-15, because the first job tests the counter.
+# A till that is shared or late has 1, 2 and 3-15. Another computer prints sheet 99 at a shared till.
 # Each line has: printer/mishap/moment/route: the paper; each job; the alarms. A spoiled sheet is "!".
 # An accident has several lines if the scheduling of goroutines decides between them.
 # After an intended change: PRINTQ_FULL=1 go test ./printer -run TestAccidents -update
@@ -43,6 +46,9 @@ var accidentTills = map[string]struct {
 	"epson": {emulator.EpsonTMT88V, "status=escpos&dpi=180&count=on", language.ESCPOS, "\x1b@sheet%d\n\x1dVB\x00"},
 	"star":  {emulator.StarMCPrint3, "status=star&speaks=starprnt&dpi=203", language.StarPRNT, "\x1b@sheet%d\n\x1bd3"},
 }
+
+// unsoundTills are accidentTills with a suffix that says why their counter must not be trusted.
+var unsoundTills = []string{"epson-late", "epson-shared", "star-shared"}
 
 // accidentMoments says how many sheets are out when the mishap begins.
 var accidentMoments = map[string]int{"first": 0, "midway": 4, "last": 11}
@@ -102,6 +108,16 @@ func allAccidents() (all []accident) {
 			}
 		}
 	}
+	for _, printer := range unsoundTills {
+		for _, moment := range []string{"midway", "last"} {
+			for _, way := range []string{direct, behindHead, atShop} {
+				all = append(all, accident{printer, "handover", moment, way, false}, accident{printer, "failover", moment, way, false})
+				if way != direct {
+					all = append(all, accident{printer, "agent killed", moment, way, false})
+				}
+			}
+		}
+	}
 	slices.SortFunc(all, func(a, b accident) int { return strings.Compare(a.String(), b.String()) })
 	return all
 }
@@ -109,13 +125,20 @@ func allAccidents() (all []accident) {
 // run returns the accident's result. The odd durations keep the mishap from coinciding with a timer of the driver or printer.
 func (a accident) run(t *testing.T) (result string) {
 	p, ok := contractPrinters[a.printer]
-	till, isTill := accidentTills[a.printer]
+	name, flaw, _ := strings.Cut(a.printer, "-")
+	till, isTill := accidentTills[name]
 	jobs := [shiftJobs][2]int{{1, 12}, {13, 13}, {14, 15}}
 	if isTill {
 		p.model, jobs = till.model, [shiftJobs][2]int{{1, 1}, {2, 12}, {13, 15}}
 	} else if !ok {
 		p.model, p.options = deepLaser(a.printer, false), withPJL
 		p.model.Mechanics.PathTime = 5 * time.Second
+	}
+	if flaw != "" { // the counter is wrong before the second job, and right before the third
+		jobs = [shiftJobs][2]int{{1, 1}, {2, 2}, {3, 15}}
+	}
+	if flaw == "late" {
+		p.model.CounterLag = 150 * time.Millisecond
 	}
 	p.model.PageTime = max(p.model.PageTime, 300*time.Millisecond) + 7013*time.Microsecond
 	if a.tls {
@@ -125,7 +148,11 @@ func (a accident) run(t *testing.T) (result string) {
 	way.connectTo(t, p.model, func(x *route) {
 		s := &shift{route: x}
 		x.printer("q", spareURI)
-		for _, sheets := range jobs {
+		for i, sheets := range jobs {
+			if i == 1 && flaw == "shared" {
+				time.Sleep(time.Minute)
+				x.printFromOtherHost(fmt.Sprintf(till.receipt, 99), name == "star")
+			}
 			time.Sleep(10100 * time.Microsecond)
 			if isTill {
 				x.submitReceipts(till.format, till.receipt, sheets[0], sheets[1])
@@ -135,7 +162,7 @@ func (a accident) run(t *testing.T) (result string) {
 		}
 		x.awaitSheets(accidentMoments[a.moment])
 		time.Sleep(173337 * time.Microsecond)
-		all := append(s.accidentMishaps(a.printer), s.zebraMishaps()...)
+		all := append(s.accidentMishaps(name), s.zebraMishaps()...)
 		m := all[slices.IndexFunc(all, func(m mishap) bool { return m.name == a.mishap })]
 		m.begin()
 		time.Sleep(20011111 * time.Microsecond)
@@ -144,6 +171,32 @@ func (a accident) run(t *testing.T) (result string) {
 		result = s.result()
 	})
 	return result
+}
+
+// ownQuery is the ESC GS ETX 1 with which the library receiptline ends each receipt for a Star.
+const ownQuery = "\x1b\x1d\x03\x01\x00\x00"
+
+// printFromOtherHost prints a ticket on a connection of its own. The ticket raises the counter of an Epson or a Star by one.
+func (x *zebraRig) printFromOtherHost(ticket string, atStar bool) {
+	if atStar {
+		ticket += ownQuery
+	}
+	here, there := net.Pipe()
+	defer here.Close()
+	x.conns <- there
+	go io.Copy(io.Discard, here)
+	pages := len(x.zebra.Pages())
+	if _, err := io.WriteString(here, ticket); err != nil {
+		x.t.Fatal(err)
+	}
+	for len(x.zebra.Pages()) == pages {
+		time.Sleep(10 * time.Millisecond)
+	}
+}
+
+// distrustsCounter reports whether the description of a receipt printer says that its counter is not used.
+func (x *route) distrustsCounter() bool {
+	return strings.Contains(x.drive().About, "does not trust its counter")
 }
 
 func (x *route) submitReceipts(format, receipt string, first, last int) {
@@ -162,6 +215,9 @@ func (s *shift) result() string {
 	}
 	for id := uint64(1); id <= shiftJobs; id++ {
 		parts = append(parts, describeJob(s.jobRecord(id)))
+	}
+	if s.distrustsCounter() {
+		parts = append(parts, "counter distrusted")
 	}
 	s.mu.Lock()
 	defer s.mu.Unlock()

@@ -116,14 +116,20 @@ func TestContractReceiptIsCounted(t *testing.T) {
 	}
 }
 
+// moveCounter sets a Star's counter while no driver knows its value, and prints a receipt.
+func (s *station) moveCounter(to byte) {
+	s.zebra.SetCounter(to)
+	s.crash(time.Second)
+	s.order(1, false)
+	s.finishJobs()
+}
+
 // A Star's counter has one byte, and zero is also its value after a restart.
 func TestContractReceiptAroundZero(t *testing.T) {
 	t.Parallel()
 	for _, first := range []byte{246, 247, 248, 249} {
 		atTill(t, "star", direct, queue.Version, nil, func(s *station) {
-			s.zebra.SetCounter(first)
-			s.order(1, false) // this reading withdraws the trust, and the next one restores it
-			s.finishJobs()
+			s.moveCounter(first)
 			for range 6 {
 				s.during(1)
 				s.crash(20 * time.Millisecond)
@@ -133,9 +139,6 @@ func TestContractReceiptAroundZero(t *testing.T) {
 	}
 }
 
-// ownQuery is the ESC GS ETX 1 with which the library receiptline ends each receipt for a Star.
-const ownQuery = "\x1b\x1d\x03\x01\x00\x00"
-
 func TestContractReceiptRaisesCounterItself(t *testing.T) {
 	t.Parallel()
 	for _, queries := range []int{1, 3} {
@@ -144,9 +147,7 @@ func TestContractReceiptRaisesCounterItself(t *testing.T) {
 			for first := byte(240); first < 245; first++ { // the receipts reach the end of the counter from every distance
 				t.Run(fmt.Sprintf("%d queries/%s/from %d", queries, way, first), func(t *testing.T) {
 					atTill(t, "star", way, queue.Version, change, func(s *station) {
-						s.zebra.SetCounter(first)
-						s.order(1, false) // this reading withdraws the trust, and the next one restores it
-						s.finishJobs()
+						s.moveCounter(first)
 						for range 5 {
 							s.during(1)
 							s.crash(20 * time.Millisecond)
@@ -228,18 +229,17 @@ func TestContractReceiptCountIsNotUsed(t *testing.T) {
 		printer string
 		change  func(*defaultPrinter)
 	}{
-		"without count=on":     {"receipts", func(p *defaultPrinter) { p.uri = strings.TrimSuffix(p.uri, "&count=on") }},
-		"query is ignored":     {"receipts", func(p *defaultPrinter) { p.model.Thermal.NoCount = true }},
-		"cut comes first":      {"receipts", sheet(escpos.Cut + "sheet%d\n" + escpos.Cut)},
-		"feed follows the cut": {"receipts", sheet("sheet%d\n" + escpos.Cut + "\n")},
-		"unknown command":      {"receipts", sheet("\x1b@\x1b\x7f\nsheet%d\n" + escpos.Cut)},
-		"counts too often":     {"star", sheet(strings.Repeat(ownQuery, 4) + "sheet%d\n\x1bd3")},
-		"counts, and unknown":  {"star", sheet(ownQuery + "\x1b\x7f\nsheet%d\n\x1bd3")},
-		"clears the counter":   {"star", sheet("\x1b\x1d\x03\x02\x00\x00sheet%d\n\x1bd3")},
+		"without count=on":    {"receipts", func(p *defaultPrinter) { p.uri = strings.TrimSuffix(p.uri, "&count=on") }},
+		"query is ignored":    {"receipts", func(p *defaultPrinter) { p.model.Thermal.NoCount = true }},
+		"cut comes first":     {"receipts", sheet(escpos.Cut + "sheet%d\n" + escpos.Cut)},
+		"no cut at the end":   {"receipts", sheet("\x1b@sheet%d\n")},
+		"unknown command":     {"receipts", sheet("\x1b@\x1b\x7f\nsheet%d\n" + escpos.Cut)},
+		"counts too often":    {"star", sheet(strings.Repeat(ownQuery, 4) + "sheet%d\n\x1bd3")},
+		"counts, and unknown": {"star", sheet(ownQuery + "\x1b\x7f\nsheet%d\n\x1bd3")},
+		"clears the counter":  {"star", sheet("\x1b\x1d\x03\x02\x00\x00sheet%d\n\x1bd3")},
 	} {
 		t.Run(name, func(t *testing.T) { atTill(t, c.printer, direct, queue.Version, c.change, inDoubt) })
 	}
-	t.Run("old cluster version", func(t *testing.T) { atTill(t, "receipts", direct, queue.DailyVersion, nil, inDoubt) })
 	t.Run("wrong reading", func(t *testing.T) {
 		atTill(t, "receipts", direct, queue.Version, nil, func(s *station) {
 			s.zebra.AddCuts(1)

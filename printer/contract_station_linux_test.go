@@ -11,6 +11,7 @@ import (
 	"slices"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"syscall"
 	"testing"
 	"testing/synctest"
@@ -87,6 +88,7 @@ type station struct {
 	renderer   *render.Renderer // nil unless the jobs are rendered
 	wiFi       *stalls          // nil: a cable
 	line       *line            // of the leader
+	agentLine  *line
 	stopDriver func()
 
 	ordered, printed []uint64 // sheets, numbered as in a shift
@@ -100,10 +102,12 @@ type line struct {
 	port *zebraRig
 	idle *os.File
 	wiFi *stalls
+	torn atomic.Bool // the line has stopped delivering
 
 	mu    sync.Mutex // guards what follows
 	down  bool
 	tear  string // see tearAfter
+	kept  int    // how many bytes of tear are delivered
 	conns []net.Conn
 }
 
@@ -144,7 +148,14 @@ func (l *line) dial(context.Context, reach.Ports, string, time.Duration) (net.Co
 func (l *line) tearAfter(text string) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	l.tear = text
+	l.tear, l.kept = text, len(text)
+}
+
+// tearBefore is like tearAfter, but does not deliver the text either.
+func (l *line) tearBefore(text string) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	l.tear, l.kept = text, 0
 }
 
 type tearingConn struct {
@@ -154,13 +165,14 @@ type tearingConn struct {
 
 func (c tearingConn) Write(p []byte) (int, error) {
 	c.line.mu.Lock()
-	tear := c.line.tear
+	tear, kept := c.line.tear, c.line.kept
 	c.line.mu.Unlock()
 	at := bytes.Index(p, []byte(tear))
 	if tear == "" || at < 0 {
 		return c.Conn.Write(p)
 	}
-	n, _ := c.Conn.Write(p[:at+len(tear)])
+	n, _ := c.Conn.Write(p[:at+kept])
+	c.line.torn.Store(true)
 	time.Sleep(5 * time.Second) // the test kills the sender meanwhile
 	return n, net.ErrClosed
 }
@@ -298,7 +310,8 @@ func (s *station) restartLeader() {
 }
 
 func (s *station) startHead() {
-	d, err := s.newLine().open(s.printer.uri)
+	s.agentLine = s.newLine()
+	d, err := s.agentLine.open(s.printer.uri)
 	if err != nil {
 		s.t.Fatal(err)
 	}

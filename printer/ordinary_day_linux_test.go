@@ -266,6 +266,9 @@ func (d *day) finishEvent() map[string][]string {
 	if d.drawer {
 		d.checkDrawers(jobs)
 	}
+	if d.distrustsCounter() {
+		d.t.Errorf("the printer is described as %q", d.drive().About)
+	}
 	found["question"], d.questions = d.questions, nil
 	if alarm := d.alarm.Swap(nil); alarm != nil {
 		found["alarm"] = []string{*alarm}

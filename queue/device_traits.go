@@ -33,7 +33,8 @@ const (
 	CountsPrinted
 	// CountsFeeds means that the label count has risen without a label from printq, for example because somebody fed a blank label.
 	CountsFeeds
-	// CountDistrusted means that the printer is driven without its label count, which is missing or wrong.
+	// CountDistrusted means that the printer is driven without its counter of labels or receipts, which is missing or wrong.
+	// Only "printq printer adopt" or a new URI removes this trait.
 	CountDistrusted
 	// PagesAddUp means that the printer has reported each page of a window, and that its counter included all those pages without
 	// delay.
@@ -42,6 +43,9 @@ const (
 	// does not rely on that query until the printer answers it.
 	AnswersInOrder
 	NeverAnswered
+	// ReceiptsLastAddedUp is what release 0.16 sets instead of ReceiptsAddUp. That release forgets a wrong reading at the next right
+	// one, so a driver that finds this trait tests the counter again.
+	ReceiptsLastAddedUp
 	// ReceiptsAddUp means that a receipt printer's counter has risen by the expected number between two connections, and that no
 	// reading has been wrong since.
 	ReceiptsAddUp

@@ -12,7 +12,10 @@ import (
 // This file is for a caller that holds the device and talks to the printer itself.
 
 // Dial opens a connection for reading and writing, whatever the URI says. The caller closes it.
-func (d *Device) Dial(ctx context.Context) (io.ReadWriteCloser, error) { return d.p.Direct(ctx) }
+func (d *Device) Dial(ctx context.Context) (io.ReadWriteCloser, error) {
+	d.p.Disturbed.Store(true)
+	return d.p.Direct(ctx)
+}
 
 // Languages returns the printer's languages as Open has found them, with the names of the option speaks. The list includes "pjl" if
 // the printer answers PJL.

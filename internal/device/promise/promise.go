@@ -54,6 +54,10 @@ const UncountedLabels = "a label printer that answers ~HS: a label is out when t
 const CountDistrusted = "printq does not trust its label count, which is missing or did not match the labels, so it works as with window=auto: " +
 	"printq printer check tests the count, and printq printer adopt tries it again"
 
+// ReceiptCountDistrusted ends the description of a receipt printer whose counter was once too high or late.
+const ReceiptCountDistrusted = "printq does not trust its counter, which was too high or late, so a failover leaves the current receipt in doubt: " +
+	"if no other computer prints there, printq printer adopt tries the counter again"
+
 // NeverAnswered ends the description of a Star printer that is driven as with confirm=off. It must not change either.
 const NeverAnswered = "it has never answered ESC GS ETX, so its jobs are only sent; printq confirms them as soon as it does"
 

@@ -22,14 +22,18 @@ import (
 //
 // The counter is read in the exchange before each job, and compared with what the last job should have left. The manuals are the only
 // source for these counters, so a counter is used only while those comparisons succeed (queue.ReceiptsAddUp).
+//
+// A counter that was once too high or late gets queue.CountDistrusted, and is not read again. Later comparisons would prove nothing:
+// another host prints only now and then, and in a busy queue a late counter is always behind by the same number.
 
 // A tally is what the driver knows about the counter from one connection to the next.
 type tally struct {
-	count   uint64 // what the counter should show once everything that was sent has printed
-	known   bool   // count is valid
-	printed bool   // a confirmed receipt has raised count since the last reading
-	silent  bool   // an Epson has ignored GS g 2 under this claim
-	stopped bool   // the printer has stopped since it was last ready for a job
+	count   uint64    // what the counter should show once everything that was sent has printed
+	known   bool      // count is valid
+	ended   time.Time // when the last window ended; zero if there was none since the last reading
+	printed bool      // a confirmed receipt has raised count since the last reading
+	silent  bool      // an Epson has ignored GS g 2 under this claim
+	stopped bool      // the printer has stopped since it was last ready for a job
 }
 
 // add raises the expected count. A Star's counter has one byte.
@@ -42,7 +46,22 @@ func (t *tally) add(d *Driver, n int) {
 
 // hasCounter reports whether the counter may be read. It is of no use at a port that can hide a restart of an Epson.
 func (p *receiptPrinter) hasCounter() bool {
-	return p.confirms() && (p.d.Dialect == dialect.Star || p.d.CountCuts && !p.d.tally.silent && !p.needsNotice())
+	if !p.confirms() || p.d.Has(queue.CountDistrusted) {
+		return false
+	}
+	return p.d.Dialect == dialect.Star || p.d.CountCuts && !p.d.tally.silent && !p.needsNotice()
+}
+
+// distrust stops using the counter until the printer is adopted.
+func (d *Driver) distrust() { d.Traits = d.Traits&^queue.ReceiptsAddUp | queue.CountDistrusted }
+
+// restartExplains reports whether a wrong reading before a job may be the result of a restart. A restart sets a Star's counter to
+// zero, and askNewID raises it to 1. An Epson may lose its last counts, but only if it has had the time to restart.
+func (d *Driver) restartExplains(reading uint64) bool {
+	if d.Dialect == dialect.Star {
+		return reading == 1
+	}
+	return reading < d.tally.count && time.Since(d.tally.ended) >= device.BootTime
 }
 
 // cutsQuery returns GS g 2 if that is to be asked. It must be the end of an exchange: Epson forbids further data before the answer.
@@ -77,10 +96,12 @@ func (p *receiptPrinter) testCount(ctx context.Context) error {
 	} else if err != nil {
 		return err
 	}
-	switch {
-	case !t.known:
-	case p.reading != t.count:
+	switch disturbed := d.Disturbed.Swap(false); {
+	case !t.known, disturbed && p.reading != t.count:
+	case p.reading != t.count && d.restartExplains(p.reading):
 		d.Traits &^= queue.ReceiptsAddUp
+	case p.reading != t.count:
+		d.distrust()
 	case t.printed:
 		d.Traits |= queue.ReceiptsAddUp
 	}
@@ -137,6 +158,7 @@ func (p *receiptPrinter) End(s *send.Window, err error) send.Ending {
 	t := &p.d.tally
 	t.known = t.known && err == nil
 	t.printed = t.printed || s.Out() > s.From
+	t.ended = time.Now()
 	return send.Ending{Counter: p.nextCount()}
 }
 
@@ -144,11 +166,11 @@ func (p *receiptPrinter) End(s *send.Window, err error) send.Ending {
 // unusual, and the receipt is then in doubt.
 func (p *receiptPrinter) recount(ctx context.Context, o device.Opening, state *device.State) error {
 	state.MayHaveRestarted = time.Since(o.Since) >= device.BootTime
-	if state.MayHaveRestarted || p.d.tally.stopped || !p.hasCounter() {
+	if state.MayHaveRestarted || p.d.tally.stopped || !p.hasCounter() || !p.d.Has(queue.ReceiptsAddUp) {
 		return nil
 	}
 	before, due := o.Batch.Counter, o.Batch.Counter+uint64(o.Batch.Labels)
-	err := p.awaitCount(ctx, before, due)
+	late, err := p.awaitCount(ctx, before, due)
 	if err == nil {
 		err = p.Exchange(ctx, p.Ask(), p.Answered)
 	}
@@ -157,33 +179,47 @@ func (p *receiptPrinter) recount(ctx context.Context, o device.Opening, state *d
 	} else if err != nil {
 		return p.Explain(err)
 	}
-	if p.reading != before && p.reading != due {
+	unraised := p.d.Dialect == dialect.Star && p.reading+star.MaxRise > math.MaxUint8 // the queries of raises may not have arrived
+	switch {
+	case p.d.tally.stopped:
+		return p.Trouble()
+	case late, p.reading > due && !unraised:
+		p.d.distrust()
+	case p.reading != before && p.reading != due:
 		p.d.Traits &^= queue.ReceiptsAddUp
 	}
-	state.Counts, state.Counter = !p.d.tally.stopped, p.reading
+	state.Counts, state.Counter = p.d.Has(queue.ReceiptsAddUp), p.reading
 	return p.Trouble()
 }
 
-// awaitCount waits for the paper, and then reads the counter. A printer may count a moment later, so a count from before up to due is
-// read again for as long as the option probe says.
-func (p *receiptPrinter) awaitCount(ctx context.Context, before, due uint64) error {
+// awaitCount waits for the paper, and then reads the counter. A count from before up to due is read again for as long as the option
+// probe says. If it changes, the counter is late: the new count may be that of an earlier receipt.
+func (p *receiptPrinter) awaitCount(ctx context.Context, before, due uint64) (late bool, err error) {
 	// A Star answers in order only after the old connection's query, which waits for the paper. A new query of that kind would count.
 	p.inOrder = false
-	err := p.awaitAnswer(ctx, string(p.firstQuery()), func() bool { return p.inOrder })
+	err = p.awaitAnswer(ctx, string(p.firstQuery()), func() bool { return p.inOrder })
 	if err == nil && p.d.Dialect != dialect.Star {
 		p.id = p.commands.NewID()
 		err = p.awaitAnswer(ctx, p.commands.Flush+p.commands.AskProcessed(p.id), func() bool { return p.id == "" })
 	}
-	for began := time.Now(); err == nil; {
-		p.inOrder = false
-		query := cmp.Or(p.cutsQuery(), p.commands.AskInOrder)
-		err = p.Exchange(ctx, []byte(query), func() bool { return p.hasCuts || p.inOrder && p.d.Dialect == dialect.Star })
-		if err != nil || p.reading < before || p.reading >= due || time.Since(began) > p.d.Probe {
-			break
-		}
-		err = wait.Sleep(ctx, send.SettleInterval)
+	if err == nil {
+		err = p.readCount(ctx)
 	}
-	return err
+	first, began := p.reading, time.Now()
+	short := before <= first && first < due
+	for err == nil && short && p.reading == first && time.Since(began) <= p.d.Probe {
+		if err = wait.Sleep(ctx, send.SettleInterval); err == nil {
+			err = p.readCount(ctx)
+		}
+	}
+	return p.reading > first, err
+}
+
+// readCount reads the counter with a query that does not raise it.
+func (p *receiptPrinter) readCount(ctx context.Context) error {
+	p.inOrder = false
+	query := cmp.Or(p.cutsQuery(), p.commands.AskInOrder)
+	return p.Exchange(ctx, []byte(query), func() bool { return p.hasCuts || p.inOrder && p.d.Dialect == dialect.Star })
 }
 
 // awaitAnswer sends a query that the printer answers behind the old receipt. While it waits, it asks whether the printer has stopped.
