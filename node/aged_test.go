@@ -189,7 +189,7 @@ func (a *aging) print(printers []string, jobs int, from, to time.Time) {
 // expire removes what a leader would have removed by now.
 func (a *aging) expire() {
 	const limit = 1000
-	for m := a.state.Due(a.now, limit); m != nil; m = a.state.Due(a.now, limit) {
+	for m := a.state.Due(a.now, a.now, 0, limit); m != nil; m = a.state.Due(a.now, a.now, 0, limit) {
 		seq := a.state.Seq()
 		a.apply(&queuepb.Command{Body: &queuepb.Command_Expire{Expire: m}})
 		if a.state.Seq() == seq {

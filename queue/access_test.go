@@ -92,11 +92,11 @@ func TestAccessTokenExpires(t *testing.T) {
 	c := addToken("a", "ann", "submit")
 	c.GetAddToken().Expires = w.now.Add(time.Hour).UnixNano()
 	w.must(c)
-	if due := w.Due(w.now.Add(59*time.Minute), 10); len(due.GetTokens()) != 0 {
+	if due := w.dueAt(w.now.Add(59*time.Minute), 10); len(due.GetTokens()) != 0 {
 		t.Errorf("due too early: %v", due)
 	}
 	// A leader whose clock is ahead must not end it either.
-	early := w.Due(w.now.Add(time.Hour), 10)
+	early := w.dueAt(w.now.Add(time.Hour), 10)
 	w.entry(w.tag(&queuepb.Command{Body: &queuepb.Command_Expire{Expire: early}}))
 	if w.Access().Token(hashOf("a")) == nil {
 		t.Error("the token ended an hour early")

@@ -21,7 +21,7 @@ func TestJumpSparesJobsThatWaitForTheirOwners(t *testing.T) {
 	if err := release(); err == nil || refusalOf(err).Code != "release-late" {
 		t.Errorf("a release after its time: %v", err)
 	}
-	if due := w.DueAfterJump(w.now, before, time.Second, 10); due != nil {
+	if due := w.Due(w.now, before, time.Second, 10); due != nil {
 		t.Errorf("due after a jump: %v", due)
 	}
 	w.setBack(48 * time.Hour)
@@ -47,12 +47,12 @@ func TestWhatEndedInTheFutureIsKeptAsLongAsUsual(t *testing.T) {
 	loaded, err := Load(w.store.each)
 	must(t, err)
 	for _, s := range []*State{w.State, loaded} {
-		if due := s.Due(w.now, 10); len(due.GetKeys())+len(due.GetFinished()) > 0 {
+		if due := s.dueAt(w.now, 10); len(due.GetKeys())+len(due.GetFinished()) > 0 {
 			t.Errorf("due at once: %v", due)
 		}
 	}
 	w.now = w.now.Add(max(KeyRetain, DefaultRetain) + time.Minute)
-	w.entry(w.tag(&queuepb.Command{Body: &queuepb.Command_Expire{Expire: w.Due(w.now, 10)}}))
+	w.entry(w.tag(&queuepb.Command{Body: &queuepb.Command_Expire{Expire: w.dueAt(w.now, 10)}}))
 	if w.HasJob(id) || w.keys > 0 {
 		t.Errorf("the job is kept: %v; keys: %d", w.HasJob(id), w.keys)
 	}

@@ -5,8 +5,6 @@ import (
 	"net/netip"
 	"net/url"
 	"path"
-	"slices"
-	"strconv"
 	"strings"
 
 	"printq/internal/device/winpath"
@@ -111,50 +109,6 @@ func canonicalHost(host string) string {
 	return ip.String()
 }
 
-// devicesVersion returns the lowest cluster version at which all members can drive the devices, or 0 if any version will do. Apply
-// accepts every scheme and option, so a request must be checked against this version before it is proposed.
-func devicesVersion(uris []string) (version uint32) {
-	for _, uri := range uris {
-		scheme, rest, _ := strings.Cut(uri, ":")
-		address, query, _ := strings.Cut(rest, "?")
-		options, _ := url.ParseQuery(query)                                    // a malformed query is refused where devices are opened
-		relative := !strings.HasPrefix(strings.TrimPrefix(address, "//"), "/") // older members accept only absolute paths
-		switch {
-		case options.Has("count") && strings.EqualFold(lastOption(query, "status"), "escpos"), options.Has("length"):
-			version = max(version, AdoptionVersion)
-		case lastOption(query, "render") == "always", options.Has("tls"):
-			version = max(version, DailyVersion)
-		case options.Has("jobs"), options.Has("rewrite"), options.Has("waiteof"), namesLanguage(options, ownerLanguages),
-			options.Has("site") && winpath.OfURI(uri) != "" && relative:
-			version = max(version, OwnerVersion)
-		case strings.EqualFold(lastOption(query, "images"), "columns"), strings.EqualFold(lastOption(query, "pjl"), "listed"), slidesLabels(query),
-			options.Has("jpeg"), options.Has("streams"):
-			version = max(version, PaperVersion)
-		case options.Has("window") && slices.Contains([]string{"ipp", "ipps", "http", "https"}, strings.ToLower(scheme)):
-			version = max(version, PaperVersion)
-		case options.Has("site"):
-			version = max(version, SiteVersion)
-		case options.Has("confirm"), options.Has("count"), slices.ContainsFunc(options["status"], isNewStatus):
-			version = max(version, ConfirmVersion)
-		case strings.EqualFold(scheme, "lpd") && (options.Has("reserve") || hasUnusualQueue(address)):
-			version = max(version, SessionVersion)
-		case options.Has("images"):
-			version = max(version, ClientVersion)
-		case slices.Contains([]string{"http", "https", "lpd"}, strings.ToLower(scheme)) || options.Has("poll") || options.Has("snmp"):
-			version = max(version, FleetVersion)
-		}
-	}
-	return version
-}
-
-func isNewStatus(language string) bool { return !strings.EqualFold(language, "zpl") }
-
-// hasUnusualQueue reports whether //HOST/QUEUE names a queue that is empty or has spaces.
-func hasUnusualQueue(address string) bool {
-	u, err := url.Parse(address)
-	return err == nil && u.Path != "" && (strings.Trim(u.Path, "/") == "" || strings.Contains(u.Path, " "))
-}
-
 // addressOf parses a device's URI. Of the query, only member=N and site=NAME become part of the address. addressOf does not check that
 // the scheme is supported.
 func addressOf(uri string) (address, error) {
@@ -225,11 +179,4 @@ func isScheme(s string) bool {
 		}
 	}
 	return s != ""
-}
-
-// slidesLabels reports whether a query asks for a sliding window of labels, which members before PaperVersion refuse.
-func slidesLabels(query string) bool {
-	window := lastOption(query, "window")
-	size, _ := strconv.Atoi(window)
-	return strings.EqualFold(window, "auto") || size > 1 && strings.EqualFold(lastOption(query, "count"), "on")
 }

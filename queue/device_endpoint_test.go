@@ -37,26 +37,6 @@ func TestSpellingsOfADevice(t *testing.T) {
 	}
 }
 
-func TestNewDevicesNeedTheirVersion(t *testing.T) {
-	for uri, want := range map[string]uint32{
-		"socket://h?status=zpl": 0, "ipp://h/poll": 0,
-		"LPD://h/q": FleetVersion, "http://h/p": FleetVersion, "https://h/p": FleetVersion,
-		"socket://h?poll=off": FleetVersion, "socket://h?snmp=1161": FleetVersion,
-		"socket://h?status=escpos&images=Columns&site=s": PaperVersion, "lpd://h/q?images=columns": PaperVersion, "socket://h?pjl=listed": PaperVersion,
-		"ipp://h?jpeg=off": PaperVersion, "socket://h?streams=on": PaperVersion,
-		"socket://h?images=plain": ClientVersion, "lpd://h/q?images=plain": ClientVersion,
-		"lpd://h/q?reserve=any&images=plain": SessionVersion, "lpd://h/Front%20Desk": SessionVersion, "lpd://h/a b": SessionVersion,
-		"lpd://h/": SessionVersion, "LPD://h/%2F?speaks=pcl": SessionVersion, "lpd://h/q/": FleetVersion,
-	} {
-		if got := VersionOf(setPrinter("p", &queuepb.PrinterSettings{Devices: []string{"tray:/a", uri}})); got != want {
-			t.Errorf("%s needs version %d, want %d", uri, got, want)
-		}
-		if got := devicesVersion([]string{uri, "lpd://h/other"}); got != max(want, FleetVersion) {
-			t.Errorf("a pool with %s needs version %d", uri, got)
-		}
-	}
-}
-
 func TestEncodedAndNumericSpellings(t *testing.T) {
 	for _, c := range []struct {
 		a, b string

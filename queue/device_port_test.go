@@ -35,17 +35,14 @@ func TestWindowsPortBelongsToOnePrinter(t *testing.T) {
 			t.Errorf("%+v: the reasons are %q and %q", c, w.Drive(1).Reason, w.Drive(2).Reason)
 		}
 	}
-	if v := VersionOf(withDevices("p", "file:COM3?site=a")); v != OwnerVersion {
-		t.Errorf("a COM port needs version %d", v)
-	}
 }
 
 // Release 0.13 accepted these paths. The endpoint names the agent's record of printed pages, and is part of the device's identity.
 func TestLinuxPathThatLooksLikeAWindowsPort(t *testing.T) {
 	for _, file := range []string{"file:/COM3", "file:/com3", "file:/usb/04b8-0202"} {
 		endpoint, _, _ := DeviceEndpoint(file + "?site=a")
-		if v := VersionOf(withDevices("p", file+"?site=a")); endpoint != "@a "+file || v >= OwnerVersion {
-			t.Errorf("%s has the endpoint %q, and needs version %d", file, endpoint, v)
+		if endpoint != "@a "+file {
+			t.Errorf("%s has the endpoint %q", file, endpoint)
 		}
 	}
 }

@@ -10,22 +10,19 @@ import (
 	"printq/queue/queuepb"
 )
 
-// Due returns the Expire command that the leader should propose at the given time, or nil if nothing has expired. limit caps the number
+// Due returns the Expire command that the leader should propose at the time now, or nil if nothing has expired. limit caps the number
 // of jobs, documents, keys, tokens and similar items of each kind. Uploads, sessions, subscriptions and devices are not capped.
-func (s *State) Due(now time.Time, limit int) *queuepb.Expire {
-	return s.DueAfterJump(now, now, 0, limit)
-}
-
-// DueAfterJump is like Due, but allows for a jump of the members' clocks (R31). The parameter settled is what the time would be without
-// the jump, and calm is the time that has passed since the jump. Times to live and timed holds end according to the parameter now, but
-// nothing is deleted only because the jump has made it look old.
-func (s *State) DueAfterJump(now, settled time.Time, calm time.Duration, limit int) *queuepb.Expire {
+//
+// If the members' clocks have jumped (R31), settled is what the time would be without the jump, and calm is the time that has passed
+// since the jump. Times to live and timed holds end according to the parameter now, but nothing is deleted only because the jump has
+// made it look old.
+func (s *State) Due(now, settled time.Time, calm time.Duration, limit int) *queuepb.Expire {
 	at, sure := now.UnixNano(), settled.UnixNano()
 	over := func(start, lasts int64) bool { return sure-start >= lasts || min(at-start, int64(calm)) >= lasts }
 	m := &queuepb.Expire{}
 	due := func(j *job) bool { // also check the log's time, which may be later: a job that has expired by that time blocks devices (R28)
 		left, _, _ := lifetime(&j.Job)
-		return len(m.Ttl) < limit && (at-j.Submitted.GetTime() >= left || s.version >= PaperVersion && s.elapsed(j.Submitted.GetTime(), left))
+		return len(m.Ttl) < limit && (at-j.Submitted.GetTime() >= left || s.elapsed(j.Submitted.GetTime(), left))
 	}
 	s.deadlines.walk(len(s.deadlines.list), due, func(j *job) {
 		left, _, reason := lifetime(&j.Job)

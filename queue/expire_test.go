@@ -11,7 +11,7 @@ import (
 // expire applies what is due.
 func (w *world) expire(t *testing.T) Result {
 	t.Helper()
-	due := w.Due(w.now, 1000)
+	due := w.dueAt(w.now, 1000)
 	if due == nil {
 		t.Fatal("nothing is due")
 	}
@@ -24,7 +24,7 @@ func TestExpire(t *testing.T) {
 	c := submit("p", 1, 1)
 	c.GetSubmit().Hold = true
 	held := w.send(c)
-	if w.Due(w.now.Add(time.Hour-1), 10) != nil {
+	if w.dueAt(w.now.Add(time.Hour-1), 10) != nil {
 		t.Fatal("due too early")
 	}
 	early := &queuepb.Expire{Ttl: []uint64{waits}}
@@ -49,7 +49,7 @@ func TestExpire(t *testing.T) {
 	if len(r.Release) != 3 || !w.job(waits).DocumentGone {
 		t.Errorf("released %v", r.Release)
 	}
-	if due := w.Due(w.now, 10); due != nil {
+	if due := w.dueAt(w.now, 10); due != nil {
 		t.Errorf("still due: %v", due)
 	}
 	if _, err := w.ask(reprintJob(waits, 0)); !errors.Is(err, ErrDocumentGone) {
@@ -71,3 +71,6 @@ func TestExpire(t *testing.T) {
 		}
 	}
 }
+
+// dueAt is Due for clocks that have not jumped.
+func (s *State) dueAt(now time.Time, limit int) *queuepb.Expire { return s.Due(now, now, 0, limit) }

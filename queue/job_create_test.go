@@ -173,8 +173,8 @@ func TestOpenJobKey(t *testing.T) {
 	w.now = w.now.Add(DefaultRetain)
 	w.expire(t)
 	w.drain()
-	if w.Due(w.now, 10) != nil {
-		t.Errorf("still due: %v", w.Due(w.now, 10))
+	if w.dueAt(w.now, 10) != nil {
+		t.Errorf("still due: %v", w.dueAt(w.now, 10))
 	}
 }
 
@@ -221,7 +221,7 @@ func TestOpenJobEnds(t *testing.T) {
 	w.must(cancelJob(canceled))
 	w.is(canceled, Canceled, reasonCanceled)
 	w.now = w.now.Add(OpenIdle - 1)
-	if due := w.Due(w.now, 10); due != nil {
+	if due := w.dueAt(w.now, 10); due != nil {
 		t.Fatalf("due too early: %v", due)
 	}
 	early := &queuepb.Expire{Open: []uint64{left}, Ttl: []uint64{left}}
@@ -233,7 +233,7 @@ func TestOpenJobEnds(t *testing.T) {
 	w.packed([]byte("x"), chunk)
 	w.drain()
 	w.now = w.now.Add(OpenIdle - 1)
-	if due := w.Due(w.now, 10); due != nil {
+	if due := w.dueAt(w.now, 10); due != nil {
 		t.Fatalf("due though its document is on the way: %v", due)
 	}
 	w.now = w.now.Add(1)
@@ -243,7 +243,7 @@ func TestOpenJobEnds(t *testing.T) {
 		t.Errorf("attach to an aborted job: %+v", out)
 	}
 	w.drain()
-	if due := w.Due(w.now.Add(DefaultKeep), 10); len(due.GetDocuments()) != 0 {
+	if due := w.dueAt(w.now.Add(DefaultKeep), 10); len(due.GetDocuments()) != 0 {
 		t.Errorf("missing documents are due: %v", due)
 	}
 }

@@ -31,8 +31,8 @@ func retime(id uint64, at time.Time) *queuepb.Command {
 func (w *world) until(at time.Time) {
 	w.Helper()
 	w.drain()
-	if w.now = at; w.Due(at, 1000) != nil {
-		w.entry(w.tag(&queuepb.Command{Body: &queuepb.Command_Expire{Expire: w.Due(at, 1000)}}))
+	if w.now = at; w.dueAt(at, 1000) != nil {
+		w.entry(w.tag(&queuepb.Command{Body: &queuepb.Command_Expire{Expire: w.dueAt(at, 1000)}}))
 	}
 	check(w, w.State)
 }

@@ -95,7 +95,7 @@ func TestJobOutlivesItsDocument(t *testing.T) {
 		id := w.submit("p", 1, 1)
 		w.done(1, 1, false, "")
 		due := func(after time.Duration) bool {
-			return w.Due(time.Unix(0, w.job(id).Ended).Add(after), 9).GetFinished() != nil
+			return w.dueAt(time.Unix(0, w.job(id).Ended).Add(after), 9).GetFinished() != nil
 		}
 		if due(want-time.Second) || !due(want) || w.Settings("p").Retention != want {
 			t.Errorf("in version %d the job is not deleted after %v", version, want)

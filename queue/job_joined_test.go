@@ -313,7 +313,7 @@ func TestNothingComesBetweenDocuments(t *testing.T) {
 	w.output(1, a, b)
 	w.says(urgent, fmt.Sprintf("waiting for the next document of job %d", a))
 	w.now = w.now.Add(PartWait - 1)
-	if due := w.Due(w.now, 10); due != nil {
+	if due := w.dueAt(w.now, 10); due != nil {
 		t.Errorf("due before its time: %v", due)
 	}
 	w.output(1, w.addDocument(a, true), urgent, x)
@@ -470,7 +470,7 @@ func TestDocumentsExpireAsOne(t *testing.T) {
 			w.must(resumeP())
 			w.must(pauseP())
 			w.printsOne(1)
-			if due := w.Due(w.now.Add(time.Minute), 10); due != nil {
+			if due := w.dueAt(w.now.Add(time.Minute), 10); due != nil {
 				w.Errorf("due: %v", due)
 			}
 		},

@@ -115,17 +115,6 @@ func (x endedIndex) atPrinters(pattern string) (u idUnion) {
 	return u
 }
 
-// JobIDs yields the job ids that are less than the parameter before, newest first, each with a flag that says whether the job has
-// ended. It always yields all live jobs. If ended is true, it also yields the ended jobs that were sent to printer or printed there; an
-// empty printer matches all. The iterator reads no records, and is valid only until the next Apply.
-func (s *State) JobIDs(before uint64, ended bool, printer string) iter.Seq2[uint64, bool] {
-	var past idUnion
-	if ended {
-		past = idUnion{s.ended.ids.byPrinter[printer]}
-	}
-	return s.jobIDs(before, []idUnion{past})
-}
-
 // An EndedJob is the summary of a job that has ended.
 type EndedJob struct {
 	ID    uint64
@@ -143,10 +132,13 @@ func (s *State) LastEnded(printer string) EndedJob {
 	return EndedJob{ID: f.id, State: JobState(f.state), Ended: timeOf(f.ended)}
 }
 
-// CandidateIDs is like JobIDs, but has more filters for ended jobs. An ended job must match printer, which may be a pattern, have user
-// as its User, Owner or OwnerName, and be in one of the states. An empty argument matches all jobs.
-// The filters may let other ended jobs through, so the caller must check each record.
-func (s *State) CandidateIDs(before uint64, printer, user string, states []JobState) iter.Seq2[uint64, bool] {
+// JobIDs yields the job ids that are less than the parameter before, newest first, each with a flag that says whether the job has
+// ended. The iterator reads no records, and is valid only until the next Apply.
+//
+// It yields all live jobs. An ended job must have been sent to printer or printed there, have user as its User, Owner or OwnerName, and
+// be in one of the states. printer may be a pattern, and an empty argument matches all jobs. The filters may let other ended jobs
+// through, so the caller must check each record.
+func (s *State) JobIDs(before uint64, printer, user string, states []JobState) iter.Seq2[uint64, bool] {
 	x := s.ended.ids
 	sets := []idUnion{x.atPrinters(printer)}
 	if user != "" {

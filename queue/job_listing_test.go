@@ -27,13 +27,10 @@ func TestEndedIndex(t *testing.T) {
 		before, printer := random.Uint64N(220), pick("", "*", "a", "a*", "b", "c", "c*", "many*", "many1*")
 		user := pick("", "ann", "bob", "eve", "p-1", "nobody")
 		states := [][]JobState{nil, {Held}, {Aborted}, {Pending, Canceled, Completed, Canceled}}[random.IntN(4)]
-		var want, atPrinter []uint64
+		var want []uint64
 		for _, j := range slices.Backward(jobs) {
 			if j == nil || j.Id >= before {
 				continue
-			}
-			if printer == "" || printer == j.Printer || printer == j.PrintsAt {
-				atPrinter = append(atPrinter, j.Id)
 			}
 			hasPrinter := printer == "" || Matches(printer, j.Printer) || Matches(printer, j.PrintsAt)
 			hasUser := user == "" || slices.Contains([]string{j.User, j.Owner, j.OwnerName}, user)
@@ -42,7 +39,7 @@ func TestEndedIndex(t *testing.T) {
 			}
 		}
 		var got []uint64
-		for id := range s.CandidateIDs(before, printer, user, states) {
+		for id := range s.JobIDs(before, printer, user, states) {
 			got = append(got, id)
 		}
 		if printer == "many*" { // it may match too many printers to narrow the search
@@ -50,13 +47,6 @@ func TestEndedIndex(t *testing.T) {
 		}
 		if !slices.Equal(got, want) {
 			t.Fatalf("before %d, printer %q, user %q, states %v: got %v, want %v", before, printer, user, states, got, want)
-		}
-		got = nil
-		for id := range s.JobIDs(before, true, printer) {
-			got = append(got, id)
-		}
-		if !slices.Equal(got, atPrinter) {
-			t.Fatalf("before %d, printer %q: got %v, want %v", before, printer, got, atPrinter)
 		}
 	}
 	for _, j := range jobs {

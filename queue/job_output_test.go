@@ -99,17 +99,6 @@ func TestOutputAfterDoubt(t *testing.T) {
 	}
 }
 
-func TestConfirmingDevicesNeedTheirVersion(t *testing.T) {
-	for query, want := range map[string]uint32{
-		"status=zpl": 0, "status=ZPL": 0, "status=escpos": ConfirmVersion, "status=tspl&images=plain": ConfirmVersion,
-		"status=zpl&count=on": ConfirmVersion, "status=escpos&confirm=off": ConfirmVersion, "status=zpl&status=escpos": ConfirmVersion,
-	} {
-		if got := VersionOf(setPrinter("p", &queuepb.PrinterSettings{Devices: []string{"socket://h?" + query}})); got != want {
-			t.Errorf("%s needs version %d, want %d", query, got, want)
-		}
-	}
-}
-
 // A printer that has taken a label without its end has nothing left to print, although the label never comes out.
 func TestUnfinishedDocumentIsOnlySent(t *testing.T) {
 	w := printingWith(t, Version, "socket://h", Counted, FeedbackUnknown)

@@ -122,7 +122,7 @@ func TestEveryWayInHoldsForRelease(t *testing.T) {
 			w := releasing(t)
 			id := arrive(w)
 			w.waitsForOwner(id)
-			if w.Due(w.now.Add(time.Hour-1), 10) != nil {
+			if w.dueAt(w.now.Add(time.Hour-1), 10) != nil {
 				t.Error("it is due too early")
 			}
 			w.now = w.now.Add(time.Hour)
@@ -256,7 +256,7 @@ func TestReleaseAndTime(t *testing.T) {
 	if got := w.OldestWaiting(); !got.Equal(w.now) {
 		t.Errorf("it waits for the printer since %v, and was released at %v", got, w.now)
 	}
-	if due := w.Due(w.now.Add(30*time.Minute), 10); len(due.GetTtl()) > 0 {
+	if due := w.dueAt(w.now.Add(30*time.Minute), 10); len(due.GetTtl()) > 0 {
 		t.Errorf("a job that was released in time is due: %v", due)
 	}
 	w.refusesWith("hold-for-release", holding("all", MaxHoldForRelease+1))

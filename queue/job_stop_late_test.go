@@ -29,29 +29,12 @@ func TestLateStop(t *testing.T) {
 	}
 }
 
-func TestJobLimitNeedsItsVersion(t *testing.T) {
-	if got := devicesVersion([]string{"socket://a?window=auto&jobs=1"}); got != OwnerVersion {
-		t.Errorf("version %d", got)
-	}
-}
-
 func TestTLSPortIsThePlainPrinter(t *testing.T) {
 	const secure = "socket://a:9143?tls=on&pin=any&status=zpl&count=on"
 	at, _ := addressOf(secure)
 	for uri, want := range map[string]bool{"socket://a": true, "socket://A:9100/": true, "socket://a:9101": false, "socket://b": false, "socket://a?site=s": false} {
 		if other, _ := addressOf(uri); at.overlaps(other, DailyVersion) != want {
 			t.Errorf("%s is the same printer: want %v", uri, want)
-		}
-	}
-	if got := devicesVersion([]string{secure}); got != DailyVersion {
-		t.Errorf("version %d", got)
-	}
-}
-
-func TestRenderAlwaysNeedsItsVersion(t *testing.T) {
-	for uri, want := range map[string]uint32{"ipp://a?jobs=1&render=always": DailyVersion, "ipp://a?render=first": 0} {
-		if got := devicesVersion([]string{uri}); got != want {
-			t.Errorf("%s: version %d, want %d", uri, got, want)
 		}
 	}
 }
@@ -77,16 +60,4 @@ func TestAdviceAfterAHoldAtAPausedPrinter(t *testing.T) {
 	}
 	p.must(p.ending(5, &queuepb.Done{Stopped: true}))
 	p.has(1, "[] 1") // the unresolved job blocks no other
-}
-
-func TestCountOfCutsNeedsItsVersion(t *testing.T) {
-	for uri, want := range map[string]uint32{
-		"socket://a?status=zpl&length=6in":  AdoptionVersion,
-		"socket://a?status=escpos&count=on": AdoptionVersion, "socket://a:9143?count=off&status=ESCPOS&tls=on": AdoptionVersion,
-		"socket://a?status=zpl&count=on": ConfirmVersion,
-	} {
-		if got := devicesVersion([]string{uri}); got != want {
-			t.Errorf("%s: version %d, want %d", uri, got, want)
-		}
-	}
 }

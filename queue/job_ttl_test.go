@@ -64,7 +64,7 @@ func TestExpiredBacklog(t *testing.T) {
 		t.Fatalf("one entry has changed %d jobs", len(r.Jobs))
 	}
 	for range backlog / 500 { // by a leader whose clock is behind the log
-		if due := w.Due(dawn, 500); due != nil {
+		if due := w.dueAt(dawn, 500); due != nil {
 			w.entry(w.tag(&queuepb.Command{Body: &queuepb.Command_Expire{Expire: due}}))
 		}
 	}

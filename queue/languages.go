@@ -31,9 +31,6 @@ func isReceiptFormat(format string, version uint32) bool {
 	return format == formatReceipt || version >= OwnerVersion && (format == formatStar || format == formatStarPRNT)
 }
 
-// ownerLanguages are the spellings of the languages and dialects that need OwnerVersion.
-var ownerLanguages = []string{"star", "starraster", "starprnt", "ql", "brotherql"}
-
 // namesLanguage reports whether the URI option speaks or status lists one of the names. It ignores case and separators such as "-".
 func namesLanguage(options url.Values, names []string) bool {
 	typed := strings.ToLower(strings.Join(slices.Concat(options["speaks"], options["status"]), ","))

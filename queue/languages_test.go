@@ -37,13 +37,6 @@ func TestLanguagesAgreeWithTheTable(t *testing.T) {
 		if isLabelFormat(l.Format, Edition(PaperVersion)) {
 			t.Errorf("older members do not count %s as labels", l.Title)
 		}
-		for _, name := range append([]string{l.Keyword, l.Title}, l.Typed...) {
-			for _, option := range []string{"speaks=" + name, "speaks=zpl," + name, "status=" + l.Keyword} {
-				if devicesVersion([]string{uri.WithAll("socket://h?site=a", option)}) <= SiteVersion {
-					t.Errorf("older members do not know %s: give it a cluster version in devicesVersion", option)
-				}
-			}
-		}
 	}
 }
 

@@ -124,7 +124,7 @@ func saga(w *world) {
 	stale.Term = 1
 	w.entry(stale)
 	w.now = w.now.Add(24 * time.Hour)
-	w.entry(w.tag(&queuepb.Command{Body: &queuepb.Command_Expire{Expire: w.Due(w.now, 100)}}))
+	w.entry(w.tag(&queuepb.Command{Body: &queuepb.Command_Expire{Expire: w.dueAt(w.now, 100)}}))
 	w.must(cancelJob(held + 1)) // the reprint
 	w.must(&queuepb.Command{Body: &queuepb.Command_RemovePrinter{RemovePrinter: &queuepb.RemovePrinter{Name: "q", Cause: cause}}})
 	w.entry(w.tag(&queuepb.Command{Body: &queuepb.Command_Checkpoint{Checkpoint: &queuepb.Checkpoint{}}}))
@@ -177,7 +177,7 @@ func clericalSaga(w *world) {
 	accessSaga(w, b)
 	memberSaga(w)
 	w.now = w.now.Add(time.Hour)
-	w.entry(w.tag(&queuepb.Command{Body: &queuepb.Command_Expire{Expire: w.Due(w.now, 100)}}))
+	w.entry(w.tag(&queuepb.Command{Body: &queuepb.Command_Expire{Expire: w.dueAt(w.now, 100)}}))
 	w.entry(w.tag(&queuepb.Command{Body: &queuepb.Command_Checkpoint{Checkpoint: &queuepb.Checkpoint{}}}))
 }
 

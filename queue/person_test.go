@@ -42,7 +42,7 @@ func withPeople(t *testing.T) *world {
 }
 
 func (w *world) expireDue() {
-	w.entry(w.tag(&queuepb.Command{Body: &queuepb.Command_Expire{Expire: w.Due(w.now, 10)}}))
+	w.entry(w.tag(&queuepb.Command{Body: &queuepb.Command_Expire{Expire: w.dueAt(w.now, 10)}}))
 }
 
 // TestGoldenV6People fixes the lines of people and groups, and with them the ids. The checkpoint covers their records.
@@ -121,7 +121,7 @@ func TestPeopleExpire(t *testing.T) {
 	w.must(blockPerson(PersonID("ldap", "blocked"), false))
 	check := func(want ...string) {
 		t.Helper()
-		if w.Due(w.now, 10) != nil {
+		if w.dueAt(w.now, 10) != nil {
 			w.expireDue()
 		}
 		w.drain()

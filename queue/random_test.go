@@ -153,7 +153,7 @@ func (g *gibberish) command() *queuepb.Command {
 	case 16:
 		return &queuepb.Command{Body: &queuepb.Command_Closed{Closed: &queuepb.Closed{Device: device, Token: d.Token.message(), Attempt: d.Closing}}}
 	case 17:
-		if due := w.Due(w.now, 100); due != nil {
+		if due := w.dueAt(w.now, 100); due != nil {
 			return &queuepb.Command{Body: &queuepb.Command_Expire{Expire: due}}
 		}
 		return &queuepb.Command{Body: &queuepb.Command_Checkpoint{Checkpoint: &queuepb.Checkpoint{}}}

@@ -168,7 +168,7 @@ func (t *transition) restoreDevice(d *device, all *queuepb.Recall) {
 
 // restoreJob holds a job that has not ended. A job that was in doubt stays in doubt, and the doubt now extends to the job's end.
 func (t *transition) restoreJob(j *job, trays []*device) {
-	if t.version >= PaperVersion && j.state() == Held && !j.inDoubt() {
+	if j.state() == Held && !j.inDoubt() {
 		j.keepProgress()
 	}
 	restored := t.knownOf(j)
@@ -198,7 +198,7 @@ func (t *transition) restoreJob(j *job, trays []*device) {
 	t.begin("job-restored", j.Printer, j.Id)
 	t.str("state", j.state().String())
 	t.str("reason", j.Reason)
-	if j.inDoubt() || stopping == stopCancel && t.version >= OutageVersion {
+	if j.inDoubt() || stopping == stopCancel {
 		t.writeDoubt(j)
 	}
 	t.end()

@@ -234,7 +234,7 @@ func TestWalkOverGaps(t *testing.T) {
 		w.now = w.now.Add(2 * DefaultRetain)
 		for range 2 { // the document, then the record
 			w.store.write(w.Drain())
-			w.entry(w.tag(&queuepb.Command{Body: &queuepb.Command_Expire{Expire: w.Due(w.now, 100)}}))
+			w.entry(w.tag(&queuepb.Command{Body: &queuepb.Command_Expire{Expire: w.dueAt(w.now, 100)}}))
 		}
 	}
 }

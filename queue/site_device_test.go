@@ -47,9 +47,6 @@ func TestSiteIsPartOfAddress(t *testing.T) {
 	if _, err := w.ask(withDevices("p", "socket://192.168.1.50?site=b")); codeOf(err) != "device-busy" {
 		t.Errorf("a device changes its site while it prints: %v", err)
 	}
-	if v := VersionOf(withDevices("p", till+"&count=on")); v != SiteVersion {
-		t.Errorf("a device at a site needs version %d", v)
-	}
 }
 
 func TestSiteCountsFromItsVersion(t *testing.T) {
@@ -172,7 +169,7 @@ func TestPoolOverSites(t *testing.T) {
 func TestJobEndsWhileSiteIsAway(t *testing.T) {
 	expire := func(w *world) *queuepb.Command {
 		w.now = w.now.Add(2 * time.Hour)
-		return w.tag(&queuepb.Command{Body: &queuepb.Command_Expire{Expire: w.Due(w.now, 10)}})
+		return w.tag(&queuepb.Command{Body: &queuepb.Command_Expire{Expire: w.dueAt(w.now, 10)}})
 	}
 	for _, c := range []struct {
 		end    func(*world) *queuepb.Command

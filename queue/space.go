@@ -86,9 +86,6 @@ const abandonedAfter = time.Minute
 // Dispensable returns what the leader should propose to drop if space is short: the documents of at most limit canceled jobs, and
 // abandoned uploads. It returns nil if there is nothing.
 func (s *State) Dispensable(now time.Time, limit int) *queuepb.Expire {
-	if s.version < PaperVersion {
-		return nil
-	}
 	m := &queuepb.Expire{ForSpace: true, Documents: appendDue(nil, &s.ended.canceled, limit, func(*finished) bool { return true })}
 	for _, u := range s.idleUploads(func(start, _ int64) bool { return now.UnixNano()-start >= int64(abandonedAfter) }) {
 		m.Uploads = append(m.Uploads, u.Id)

@@ -97,7 +97,7 @@ func TestSubscribe(t *testing.T) {
 	w.done(1, 1, false, "")
 	w.drain()
 	w.now = w.now.Add(EventLife - 1)
-	if due := w.Due(w.now, 10); due != nil {
+	if due := w.dueAt(w.now, 10); due != nil {
 		t.Fatalf("due too early: %v", due)
 	}
 	w.now = w.now.Add(1)

@@ -51,7 +51,7 @@ func (p *play) run(d *datadriven.TestData) {
 			fmt.Fprintf(&p.out, "%d %s %s %s: %s\n", j.Id, j.Printer, JobState(j.State), j.Reason, p.Waits(j.Id))
 		}
 	case "due":
-		fmt.Fprintln(&p.out, strings.Join(strings.Fields(fmt.Sprint(p.Due(p.now, 100))), " "))
+		fmt.Fprintln(&p.out, strings.Join(strings.Fields(fmt.Sprint(p.dueAt(p.now, 100))), " "))
 	default:
 		c := p.command(d)
 		p.show(p.packed(make([]byte, c.Payload), c))
@@ -184,7 +184,7 @@ func (p *play) command(d *datadriven.TestData) *queuepb.Command {
 	case "closed":
 		return decision(&queuepb.Command{Body: &queuepb.Command_Closed{Closed: &queuepb.Closed{Device: device, Token: token.message(), Attempt: drive.Closing}}})
 	case "expire":
-		return decision(&queuepb.Command{Body: &queuepb.Command_Expire{Expire: p.Due(p.now, 100)}})
+		return decision(&queuepb.Command{Body: &queuepb.Command_Expire{Expire: p.dueAt(p.now, 100)}})
 	default:
 		p.Fatalf("%s: no such command", d.Cmd)
 	}

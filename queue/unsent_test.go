@@ -23,7 +23,7 @@ func (w *world) outlives() {
 	w.expireDue()
 	check(w, w.State)
 	w.drain()
-	if due := w.Due(w.now, 10); len(due.GetTtl()) > 0 {
+	if due := w.dueAt(w.now, 10); len(due.GetTtl()) > 0 {
 		w.Errorf("still due: %v", due.Ttl)
 	}
 }

@@ -19,6 +19,10 @@ import (
 //  3. Apply does what the cluster version says, however new the program is. A command, field or keyword that is newer
 //     than the cluster is unknown to every member.
 //
+// Apply is also the migration of old data. A stopped member's log usually has entries that its store lacks, and those entries mean
+// something only under the rules of their own version. So the checks of old versions in Apply must stay, and the golden files and
+// TestReplayV1 test them. Code that Apply cannot reach assumes OldestVersion.
+//
 // Any change to the behavior of Apply, or to a limit, needs a new version. The code checks State.Version, and keeps the old rule
 // beside the new rule. A new command or field must also be listed in the map since, and a new value of a setting in the map keywords.
 // TestSchema fails until they are listed.
@@ -304,11 +308,8 @@ func clearNewer(m protoreflect.Message, version uint32) {
 
 // VersionOf returns the cluster version that the fields of a command need; 0 if every version knows them.
 func VersionOf(c *queuepb.Command) (version uint32) {
-	eachField(c.ProtoReflect(), func(m protoreflect.Message, f protoreflect.FieldDescriptor) {
+	eachField(c.ProtoReflect(), func(_ protoreflect.Message, f protoreflect.FieldDescriptor) {
 		version = max(version, since[f.FullName()])
-		if s, ok := m.Interface().(*queuepb.PrinterSettings); ok && f.Name() == "devices" {
-			version = max(version, devicesVersion(s.Devices))
-		}
 	})
 	return version
 }

@@ -103,7 +103,7 @@ func (s *State) whileHeld(j *job) wait {
 		return wait{cause: waitOwner}
 	case j.Restored != nil:
 		return wait{cause: waitRestored}
-	case slices.Contains(startOverFailures, j.Reason) && j.Printed > 0 && s.version >= PaperVersion:
+	case slices.Contains(startOverFailures, j.Reason) && j.Printed > 0:
 		return wait{cause: waitMidway}
 	case slices.Contains(permanentFailures, j.Reason):
 		return wait{cause: waitUnprintable}
@@ -165,7 +165,7 @@ func (s *State) mayForce(j *job) bool {
 	if d == nil || !d.down() || d.connecting() {
 		return false
 	}
-	return j.Stopping != notStopping || s.version >= OutageVersion && (d.job != j || !s.unsent(d)) && (d.silent() || j.printer.host() != d.printer)
+	return j.Stopping != notStopping || (d.job != j || !s.unsent(d)) && (d.silent() || j.printer.host() != d.printer)
 }
 
 // beforeCheck says why a check of the device has not begun.

@@ -190,11 +190,8 @@ func (s *State) sentence(j *job, w wait) (sentence, next string) {
 func (s *State) heldSentence(j *job) (sentence, next string) {
 	const cause = "held by a user: "
 	release := fmt.Sprintf(runRelease, j.Id)
-	switch {
-	case j.piecesOut() > 0 && s.version >= PaperVersion:
+	if j.piecesOut() > 0 {
 		return advise(cause, release+" "+s.releaseEffect(j), "")
-	case j.Printed > j.Start:
-		return advise(cause, fmt.Sprintf("run "+runResolve+" --printed %d to print the rest", j.Id, j.Printed), "; "+release+" prints it again from "+j.restart())
 	}
 	return advise(cause, "run "+release, "")
 }
@@ -206,7 +203,7 @@ func (s *State) releaseSentence(j *job) (sentence, next string) {
 		at = "PRINTER"
 	}
 	alternative := fmt.Sprintf(", or run "+runReleaseAt, j.Id, at)
-	if j.piecesOut() > 0 && s.version >= PaperVersion {
+	if j.piecesOut() > 0 {
 		alternative += ", which " + s.releaseEffect(j)
 	}
 	return advise("waiting for its owner until "+stamp(Expires(&j.Job).UnixNano())+": ", "scan the sign at the printer", alternative)
@@ -377,21 +374,13 @@ func (j *job) forceCommand() string {
 // releaseEffect says what the release of a held job prints.
 func (s *State) releaseEffect(j *job) string {
 	switch {
-	case s.version < PaperVersion || j.piecesOut() == 0:
-		return "prints it from " + j.restart()
+	case j.piecesOut() == 0:
+		return "prints it from the beginning"
 	case j.attempt().GetOnlySent():
 		return "continues after what was sent, or with --start-over prints all of it again; the printer confirms nothing, so if some of that " +
 			"is missing, use printq job resolve instead"
 	}
 	return "continues after what is out, or with --start-over prints all of it again"
-}
-
-// restart says where the job's next attempt begins.
-func (j *job) restart() string {
-	if j.Start == 0 {
-		return "the beginning"
-	}
-	return "where it was last continued"
 }
 
 // noDeviceAdvice returns the parts of the message for a job whose host p has no device.

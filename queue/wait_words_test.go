@@ -127,15 +127,16 @@ func TestNoPageNamesOptions(t *testing.T) {
 	}
 }
 
-// A release starts over, so a job that was held while it printed says how to print only the rest.
+// A job that an old release has held while it printed continues after the upgrade, as its explanation says.
 func TestHeldJobSaysHowToContinue(t *testing.T) {
 	w := setUpAt(t, firstVersion, nil)
 	id := w.submit("p", 4, 1)
 	w.printed(1, 1)
 	w.must(holdJob(id))
 	w.done(1, 2, true, "")
-	w.waitsSays(id, "held by a user: run printq job resolve 1 --printed 2 to print the rest; printq job release 1 prints it again from the beginning")
-	w.must(resolveJob(id, 2, 0))
+	w.raise(OldestVersion)
+	w.waitsSays(id, "held by a user: printq job release 1 continues after what is out")
+	w.must(releaseJob(id))
 	if got := w.Drive(1).Work.Printed; got != 2 {
 		t.Errorf("it continues after page %d, want 2", got)
 	}

@@ -83,7 +83,7 @@ func (c *Core) expire() {
 	if !c.decides() || !c.clock.current || c.lead.time.settingBack || c.lead.expiring > c.applied.Index {
 		return
 	}
-	due := c.queue.DueAfterJump(time.Unix(0, c.timestamp()), c.settledTime(), c.now.Steady-c.clock.jumpedAt, expireLimit)
+	due := c.queue.Due(time.Unix(0, c.timestamp()), c.settledTime(), c.now.Steady-c.clock.jumpedAt, expireLimit)
 	c.lead.expireAgain = max(len(due.GetTtl()), len(due.GetFinished()), len(due.GetDocuments()), len(due.GetKeys())) >= expireLimit
 	if c.WantsSpace() {
 		if early := c.queue.Dispensable(c.settledTime(), expireLimit); early != nil {
