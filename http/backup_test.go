@@ -21,6 +21,10 @@ type snapshotFunc func(io.Writer) error
 
 func (f snapshotFunc) Backup(_ context.Context, w io.Writer) error { return f(w) }
 func (f snapshotFunc) BackupBytes() int64                          { return 5 }
+func (f snapshotFunc) BackupReserve() int64                        { return 0 }
+func (f snapshotFunc) CheckLines(context.Context) error            { return nil }
+
+func (f snapshotFunc) BackupWithDamagedLog(_ context.Context, w io.Writer) error { return f(w) }
 
 func withSnapshot(text string, then func() error) func(*Options) {
 	return func(o *Options) {

@@ -15,7 +15,7 @@ func TestProviderGroupsAreNotMissing(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	gate, err := access.New(access.Options{Node: v.node, Member: v.node, Insecure: true, Directory: d})
+	gate, err := access.New(access.Options{Node: v.node, Insecure: true, Directory: d})
 	if err != nil {
 		t.Fatal(err)
 	}

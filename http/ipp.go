@@ -6,8 +6,14 @@ import (
 	"strings"
 
 	"printq/http/internal/call"
+	"printq/http/internal/wire"
 	"printq/internal/wait/turn"
 )
+
+// IPP answers IPP requests, as an ipp.Handler does.
+type IPP interface {
+	ServeIPP(w nethttp.ResponseWriter, r *nethttp.Request, client wire.Client)
+}
 
 // isIPP reports whether r is an IPP request, which the content type identifies on any path (RFC 8010 §3.4.1). Below
 // /v1, such a body is a document.
@@ -18,7 +24,7 @@ func isIPP(r *nethttp.Request) bool {
 
 func (s *Server) serveIPP(w *call.Response, r *nethttp.Request) error {
 	r.Body = ippBody{s.member.OpenBody(w, r), r.Body, turn.From(r.Context())}
-	s.options.IPP.ServeHTTP(w, r)
+	s.options.IPP.ServeIPP(w, r, w.Client())
 	return nil
 }
 

@@ -7,12 +7,17 @@ import (
 
 	"printq/http/api"
 	"printq/http/nodetest"
+	"printq/internal/preview/sketch"
 	"printq/printer/document"
 	"printq/printer/render/failure"
 )
 
 // A fakeAlbum draws page 1, and fails with its value at others.
 type fakeAlbum struct{ failure.Code }
+
+func (f fakeAlbum) Sketch(context.Context, document.Stored, sketch.Request) ([]byte, error) {
+	return nil, f.Code
+}
 
 func (f fakeAlbum) Page(_ context.Context, d document.Stored, _ string, page, _ int) ([]byte, error) {
 	content := make([]byte, d.Size-2)

@@ -5,9 +5,7 @@ import (
 	"crypto/tls"
 	"errors"
 	"fmt"
-	"io"
 	"log/slog"
-	nethttp "net/http"
 	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
@@ -15,11 +13,12 @@ import (
 	"printq/http/access"
 	"printq/http/admission"
 	"printq/http/api"
+	"printq/http/internal/cluster"
+	"printq/http/internal/jobs"
 	"printq/internal/directory/oidc"
 	"printq/internal/preview"
 	"printq/internal/sitehub"
 	"printq/node"
-	"printq/printer/document"
 	"printq/queue"
 	"printq/queue/queuepb"
 )
@@ -88,13 +87,13 @@ type Options struct {
 	Insecure bool
 
 	// Pictures draws pages of documents. Default: nothing can be drawn.
-	Pictures Pictures
+	Pictures jobs.Pictures
 	// Preview renders a sheet of a job that was not submitted, as printer.Preview does. Default: there are no previews.
 	Preview func(context.Context, preview.Request) (*preview.Result, error)
 	// TempDir holds documents during their previews. It is made when it is needed. Default: that of the system.
 	TempDir string
 	// Backups supplies what backups hold. Default: there are none.
-	Backups Backups
+	Backups cluster.Backups
 	// Notifier checks and tests the targets of notifications. Default: there are none.
 	Notifier Notifier
 	// OpenID lets browsers sign in at an OpenID provider. Default: there is none.
@@ -102,7 +101,7 @@ type Options struct {
 	// Tunnels serves GET /v1/tunnel. Default: it is answered with 404.
 	Tunnels Tunnels
 	// IPP handles requests of type application/ipp. Default: they are answered with 404.
-	IPP nethttp.Handler
+	IPP IPP
 	// IPPPort is the port that the console offers for print queues. Default: the port of the console.
 	IPPPort int
 	// Choices returns what print dialogs offer for a printer, as in [api.Printer]. Default: nothing.
@@ -168,19 +167,6 @@ type OpenID struct {
 	Name string
 	// Origin is where the provider sends browsers back to, as [ParseOrigin] returns it. Empty: where each sign-in began.
 	Origin string
-}
-
-// Pictures draws pages of documents, as a picture.Album does.
-type Pictures interface {
-	Page(ctx context.Context, d document.Stored, layout string, page, width int) (png []byte, err error)
-}
-
-// Backups is the part of a [node.Node] that backups are made of.
-type Backups interface {
-	// Backup writes the state and the live documents.
-	Backup(ctx context.Context, w io.Writer) error
-	// BackupBytes returns about how many bytes that is.
-	BackupBytes() int64
 }
 
 // A Notifier knows the targets of notifications. [notify.Notifier] describes the methods.

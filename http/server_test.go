@@ -28,7 +28,13 @@ const (
 	callbackPath = "/v1/sign-in/callback"
 )
 
-func newServer(t testing.TB, n Node, change ...func(*Options)) *Server {
+// A testNode serves both a Server and its access.Gate.
+type testNode interface {
+	Node
+	access.Node
+}
+
+func newServer(t testing.TB, n testNode, change ...func(*Options)) *Server {
 	t.Helper()
 	o := Options{Node: n, Member: 2, Insecure: true, Version: "test", Logger: slog.New(slog.DiscardHandler)}
 	for _, c := range change {

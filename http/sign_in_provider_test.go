@@ -47,7 +47,7 @@ func (v *visit) member(origin string) *Server {
 	if err != nil {
 		v.t.Fatal(err)
 	}
-	gate, err := access.New(access.Options{Node: v.node, Member: v.node, Insecure: true, Logger: slog.New(slog.NewTextHandler(&v.logged, nil))})
+	gate, err := access.New(access.Options{Node: v.node, Insecure: true, Logger: slog.New(slog.NewTextHandler(&v.logged, nil))})
 	if err != nil {
 		v.t.Fatal(err)
 	}

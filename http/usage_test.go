@@ -116,7 +116,7 @@ func TestUsagePeriods(t *testing.T) {
 }
 
 func TestUsageWhereNothingIsCounted(t *testing.T) {
-	for name, n := range map[string]Node{"an old cluster": nodetest.NewAt(queue.UsageVersion - 1), "another Node": struct{ Node }{nodetest.New()}} {
+	for name, n := range map[string]testNode{"an old cluster": nodetest.NewAt(queue.UsageVersion - 1)} {
 		if u := decodeAs[api.Usage](t, ask(newServer(t, n), "GET", "/v1/usage", "")); u.Complete || !u.CoveredFrom.IsZero() || !slices.Equal(u.Gaps, []api.UsageGap{{Reason: "upgrade"}}) {
 			t.Errorf("%s: %+v", name, u)
 		}

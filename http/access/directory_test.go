@@ -86,6 +86,10 @@ func (d *fakeDirectory) Lookup(ctx context.Context, subject string) (directory.A
 	return a, err
 }
 
+func (d *fakeDirectory) FindBy(context.Context, string, string) (directory.Account, error) {
+	return directory.Account{}, directory.ErrNoAccount
+}
+
 func (d *fakeDirectory) Ping(ctx context.Context) (err error) {
 	var hangs bool
 	if d.change(func() { hangs, err = d.hangs, d.err }); hangs {

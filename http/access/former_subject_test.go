@@ -33,7 +33,7 @@ func TestRecordedPersonKeepsFormerSubject(t *testing.T) {
 
 func TestNewSubjectsWaitForAllMembers(t *testing.T) {
 	n := nodetest.NewAt(queue.SessionVersion - 1)
-	gate, err := access.New(access.Options{Node: n, Member: n})
+	gate, err := access.New(access.Options{Node: n})
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -19,12 +19,17 @@ import (
 	"printq/node"
 	"printq/node/authority"
 	"printq/queue"
+	"printq/queue/queuepb"
 )
 
 // A Node is the member behind a Gate.
 type Node interface {
 	// Access returns who may do what, as of what is applied on this member.
 	Access() *queue.Access
+	// FormerToken returns the access token with this hash although it has expired, or nil.
+	FormerToken(hash [32]byte) *queue.AccessToken
+	// Propose records the people who sign in, and the sessions that end.
+	Propose(ctx context.Context, cmd *queuepb.Command, payload []byte) (node.Answer, error)
 	Barrier(ctx context.Context) (node.Position, error)
 	Job(id uint64) (*node.JobStatus, error)
 	// Authority returns the cluster's certificate authority, or waits until this member has it.
@@ -40,8 +45,6 @@ type Options struct {
 	Insecure bool
 	// Directory checks the passwords of people. nil: a password can only be an access token.
 	Directory directory.Directory
-	// Member records the people who sign in, and the sessions that end. It defaults to Node, if that is a Member.
-	Member Member
 	// Sessions limits how long sessions last.
 	Sessions SessionLimits
 	// Logger defaults to slog.Default().
@@ -57,7 +60,6 @@ type Gate struct {
 	failures      *failures
 	wrongCodes    *throttle
 	logger        *slog.Logger
-	member        Member
 	limits        SessionLimits
 	directory     directory.Directory // nil: none
 	*heard                            // nil without a directory
@@ -83,9 +85,6 @@ func New(o Options) (*Gate, error) {
 		return nil, err
 	}
 	o.Sessions.Time = cmp.Or(o.Sessions.Time, SessionTime)
-	if o.Member == nil {
-		o.Member, _ = o.Node.(Member)
-	}
 	logger := cmp.Or(o.Logger, slog.Default())
 	var hashes [][32]byte
 	if o.Secret != "" {
@@ -95,7 +94,7 @@ func New(o Options) (*Gate, error) {
 	}
 	g := &Gate{
 		node: o.Node, administrator: &hashes, insecure: o.Insecure, failures: newFailures(logger), logger: logger,
-		member: o.Member, directory: o.Directory, limits: o.Sessions, wrongCodes: newThrottle(),
+		directory: o.Directory, limits: o.Sessions, wrongCodes: newThrottle(),
 	}
 	if g.directory != nil {
 		g.heard = &heard{throttle: newThrottle(), salt: NewToken()}
@@ -227,10 +226,8 @@ func (g *Gate) signIn(r *nethttp.Request, c *Caller, text string) error {
 
 // expiredToken returns the name of a token if it has expired. known is nil if the queue does not have it, or no longer.
 func (g *Gate) expiredToken(hash [32]byte, known *queue.AccessToken) string {
-	if n, ok := g.node.(interface {
-		FormerToken([32]byte) *queue.AccessToken
-	}); ok && known == nil {
-		known = n.FormerToken(hash)
+	if known == nil {
+		known = g.node.FormerToken(hash)
 	}
 	if known.GetExpires() == 0 || known.GetExpires() > time.Now().UnixNano() {
 		return ""

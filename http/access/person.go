@@ -95,12 +95,9 @@ func (g *Gate) Record(ctx context.Context, a *queuepb.Account) error {
 	if unchanged && time.Since(time.Unix(0, known.Updated)) < renewAfter {
 		return nil
 	}
-	if g.member == nil {
-		return errors.New("access: people cannot sign in without the option Member")
-	}
 	ctx, cancel := context.WithTimeout(ctx, recordTimeout)
 	defer cancel()
-	_, err := g.member.Propose(ctx, &queuepb.Command{Body: &queuepb.Command_SetPerson{SetPerson: &queuepb.SetPerson{Account: a}}}, nil)
+	_, err := g.node.Propose(ctx, &queuepb.Command{Body: &queuepb.Command_SetPerson{SetPerson: &queuepb.SetPerson{Account: a}}}, nil)
 	if err != nil && !unchanged { // a renewal can wait
 		return fmt.Errorf("record who signs in: %w", cmp.Or(noQuorum(err), err))
 	}

@@ -60,10 +60,7 @@ func (g *Gate) end(ctx context.Context, c *Caller, s session) error {
 
 // propose commits a command that only members may make.
 func (g *Gate) propose(ctx context.Context, cmd *queuepb.Command) error {
-	if g.member == nil {
-		return errors.New("access: sessions cannot be recorded without the option Member")
-	}
-	_, err := g.member.Propose(ctx, cmd, nil)
+	_, err := g.node.Propose(ctx, cmd, nil)
 	return err
 }
 

@@ -15,6 +15,7 @@ import (
 	"printq/http/access"
 	"printq/http/ipp"
 	"printq/http/nodetest"
+	"printq/internal/preview/sketch"
 	"printq/node"
 	"printq/printer/document"
 	"printq/queue"
@@ -60,7 +61,7 @@ func newWorld(t testing.TB) *world {
 	w.grant("it", "admin")
 	logger := slog.New(slog.NewTextHandler(&w.logged, nil))
 	var err error
-	if w.gate, err = access.New(access.Options{Node: n, Member: n, Directory: w.directory, Secret: clusterSecret, Logger: logger}); err != nil {
+	if w.gate, err = access.New(access.Options{Node: n, Directory: w.directory, Secret: clusterSecret, Logger: logger}); err != nil {
 		t.Fatal(err)
 	}
 	printing, err := ipp.New(ipp.Options{Node: n, Access: w.gate, Logger: logger})
@@ -88,6 +89,10 @@ type copies struct{}
 
 func (copies) Page(_ context.Context, d document.Stored, _ string, _, _ int) ([]byte, error) {
 	return io.ReadAll(io.NewSectionReader(d.File, 0, d.Size))
+}
+
+func (c copies) Sketch(ctx context.Context, d document.Stored, _ sketch.Request) ([]byte, error) {
+	return c.Page(ctx, d, "", 1, 0)
 }
 
 func (w *world) addToken(name string, roles ...string) {

@@ -30,12 +30,6 @@ type Advertiser struct {
 	index     uint64
 }
 
-// A changeTracker is a Node that knows which printers have changed, as node.Node does.
-type changeTracker interface {
-	Applied() node.Position
-	ChangedPrinters(index uint64) (list []node.PrinterStatus, all bool, err error)
-}
-
 // New opens the socket. Run starts to advertise.
 func New(o Options) (*Advertiser, error) {
 	if err := o.fill(); err != nil {
@@ -129,11 +123,7 @@ func (a *Advertiser) update() {
 
 // changedPrinters returns the printers that may have changed since the last call, and whether those are all printers.
 func (a *Advertiser) changedPrinters() (list []node.PrinterStatus, all bool, err error) {
-	n, tracks := a.options.Node.(changeTracker)
-	if !tracks {
-		list, err = a.options.Node.Printers()
-		return list, true, err
-	}
+	n := a.options.Node
 	index := n.Applied().Index // read first, so that no change is missed
 	if list, all, err = n.ChangedPrinters(a.index); err == nil {
 		a.index = index

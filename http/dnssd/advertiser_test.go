@@ -37,13 +37,15 @@ func (m *member) Cluster() node.ClusterStatus {
 	return node.ClusterStatus{ID: m.id, Leader: m.leader}
 }
 
-func (m *member) Printers() (list []node.PrinterStatus, err error) {
+func (m *member) Applied() node.Position { return node.Position{} }
+
+func (m *member) ChangedPrinters(uint64) (list []node.PrinterStatus, all bool, err error) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	for _, name := range m.printers {
 		list = append(list, node.PrinterStatus{Printer: &queue.Printer{Name: name}})
 	}
-	return list, nil
+	return list, true, nil
 }
 
 func (m *member) elect(leader uint64) {

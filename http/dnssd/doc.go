@@ -41,8 +41,9 @@ import (
 
 // A Node is the member whose printers are advertised.
 type Node interface {
-	// Printers returns the printers sorted by name.
-	Printers() ([]node.PrinterStatus, error)
+	Applied() node.Position
+	// ChangedPrinters returns the printers that an entry after index may have changed, and whether those are all printers.
+	ChangedPrinters(index uint64) (list []node.PrinterStatus, all bool, err error)
 	Cluster() node.ClusterStatus
 }
 

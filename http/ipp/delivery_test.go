@@ -26,11 +26,13 @@ type idleConnection struct {
 	arrives time.Time
 }
 
-func (c *idleConnection) Hangup() func() httpwire.Hangup {
-	return func() httpwire.Hangup {
-		reset := c.reset && c.left.Err() != nil || c.resets && c.flushed
-		return httpwire.Hangup{Reset: reset, InTransit: c.flushed && (reset || time.Now().Before(c.arrives))}
-	}
+func (c *idleConnection) hangup() httpwire.Hangup {
+	reset := c.reset && c.left.Err() != nil || c.resets && c.flushed
+	return httpwire.Hangup{Reset: reset, InTransit: c.flushed && (reset || time.Now().Before(c.arrives))}
+}
+
+func (c *idleConnection) serve(h *Handler, r *nethttp.Request) {
+	h.ServeIPP(c, r, httpwire.Client{Hangup: c.hangup})
 }
 
 func (c *idleConnection) FlushError() error {
@@ -79,7 +81,7 @@ func TestRepeatOrRetry(t *testing.T) {
 							t.Fatal(err)
 						}
 						w.ResponseRecorder = httptest.NewRecorder()
-						h.ServeHTTP(w, httptest.NewRequest(nethttp.MethodPost, "/", strings.NewReader(string(raw)+"label")))
+						w.serve(h, httptest.NewRequest(nethttp.MethodPost, "/", strings.NewReader(string(raw)+"label")))
 					}
 					sendOver(&idleConnection{broken: c.broken, resets: c.reset, arrives: time.Now().Add(c.transit)})
 					if time.Sleep(c.pause); c.elsewhere {

@@ -11,7 +11,6 @@ import (
 	nethttp "net/http"
 	"slices"
 	"strings"
-	"sync"
 	"sync/atomic"
 	"time"
 
@@ -40,6 +39,8 @@ type Node interface {
 
 	// Barrier returns when everything committed before the call is applied here.
 	Barrier(ctx context.Context) (node.Position, error)
+	Applied() node.Position
+	Access() *queue.Access
 	Job(id uint64) (*node.JobStatus, error)
 	// Jobs returns the newest jobs first.
 	Jobs(f node.JobFilter) ([]*node.JobStatus, error)
@@ -147,8 +148,13 @@ type guardedNode struct {
 
 type unguarded struct{ Node }
 
-// ServeHTTP implements [nethttp.Handler].
+// ServeHTTP implements [nethttp.Handler], for a server that knows nothing about its connections.
 func (h *Handler) ServeHTTP(w nethttp.ResponseWriter, r *nethttp.Request) {
+	h.ServeIPP(w, r, httpwire.Client{})
+}
+
+// ServeIPP answers a request of the client.
+func (h *Handler) ServeIPP(w nethttp.ResponseWriter, r *nethttp.Request, client httpwire.Client) {
 	from := newSender(r)
 	q, err := readRequest(from)
 	q.sender = from
@@ -158,15 +164,8 @@ func (h *Handler) ServeHTTP(w nethttp.ResponseWriter, r *nethttp.Request) {
 	}
 	q.base = baseOf(r)
 	q.forwardedHost, _, _ = strings.Cut(r.Header.Get("X-Forwarded-Host"), ",")
-	if w, ok := w.(interface{ Hangup() func() httpwire.Hangup }); ok {
-		from.state = w.Hangup()
-	}
-	if w, ok := w.(interface{ Connection() *sync.Map }); ok {
-		q.connection = w.Connection()
-	}
-	if w, ok := w.(interface{ Refused() error }); ok && err == nil {
-		err = w.Refused()
-	}
+	from.state, q.connection = client.Hangup, client.Values
+	err = cmp.Or(err, client.Refused)
 	a, err := h.serveWatched(r, q, err)
 	if err == nil {
 		from.untrack()

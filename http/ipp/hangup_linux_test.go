@@ -39,14 +39,6 @@ func (*pausedNode) Waiting(_, _ string, _ time.Time) func() { return func() {} }
 
 func (n *pausedNode) Track(_, _ string) func(error) { return func(error) { n.alarms++ } }
 
-type wireResponse struct {
-	nethttp.ResponseWriter
-	conn *wire.Conn
-}
-
-func (w wireResponse) Unwrap() nethttp.ResponseWriter { return w.ResponseWriter }
-func (w wireResponse) Hangup() func() wire.Hangup     { return w.conn.Hangup }
-
 // A client announces a document with "Expect: 100-continue", and never reads the result.
 func TestWriteAndClose(t *testing.T) {
 	const small, large = 20_000, 200_000
@@ -77,7 +69,7 @@ func TestWriteAndClose(t *testing.T) {
 			must(err)
 			server := &nethttp.Server{ConnContext: wire.WithConn, Handler: nethttp.HandlerFunc(func(w nethttp.ResponseWriter, r *nethttp.Request) {
 				defer close(served)
-				h.ServeHTTP(wireResponse{w, wire.From(r.Context())}, r)
+				h.ServeIPP(w, r, wire.Client{Hangup: wire.From(r.Context()).Hangup})
 			})}
 			defer server.Close()
 			go func() { _ = server.Serve(&wire.Listener{Listener: l, Limiter: admission.NewLimiter(0)}) }()

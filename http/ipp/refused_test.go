@@ -7,14 +7,10 @@ import (
 
 	"github.com/OpenPrinting/goipp"
 
+	httpwire "printq/http/internal/wire"
 	"printq/http/nodetest"
 	"printq/node"
 )
-
-// A refusing writer belongs to a request for which the server has no room.
-type refusing struct{ nethttp.ResponseWriter }
-
-func (refusing) Refused() error { return fmt.Errorf("planted: %w", node.ErrFull) }
 
 // TestRefused: a busy server answers in IPP, with the status after which clients try again.
 func TestRefused(t *testing.T) {
@@ -23,7 +19,9 @@ func TestRefused(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	busy := nethttp.HandlerFunc(func(w nethttp.ResponseWriter, r *nethttp.Request) { h.ServeHTTP(refusing{w}, r) })
+	busy := nethttp.HandlerFunc(func(w nethttp.ResponseWriter, r *nethttp.Request) {
+		h.ServeIPP(w, r, httpwire.Client{Refused: fmt.Errorf("planted: %w", node.ErrFull)})
+	})
 	wantStatus(t, send(t, busy, goipp.OpPrintJob, "office", "x"), goipp.StatusErrorBusy)
 	if len(jobs(n)) > 0 {
 		t.Error("it printed nevertheless")

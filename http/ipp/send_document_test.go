@@ -61,15 +61,11 @@ func TestUnknownOutcome(t *testing.T) {
 	wantStatus(t, send(t, handler(t, n), goipp.OpPrintJob, "office", "x"), goipp.StatusErrorInternal)
 }
 
-// A connection is a response recorder that also has the methods by which package http tells requests of one connection, and
-// responses that were read.
+// A connection records the responses to the requests of one client connection.
 type connection struct {
 	*httptest.ResponseRecorder
 	kept sync.Map
 }
-
-func (c *connection) Connection() *sync.Map          { return &c.kept }
-func (c *connection) Hangup() func() httpwire.Hangup { return new(idleConnection).Hangup() }
 
 func (c *connection) send(t *testing.T, h *Handler, op goipp.Op, document string, attrs ...goipp.Attribute) *goipp.Message {
 	t.Helper()
@@ -78,7 +74,7 @@ func (c *connection) send(t *testing.T, h *Handler, op goipp.Op, document string
 		t.Fatal(err)
 	}
 	c.ResponseRecorder = httptest.NewRecorder()
-	h.ServeHTTP(c, httptest.NewRequest(nethttp.MethodPost, "/", strings.NewReader(string(raw)+document)))
+	h.ServeIPP(c, httptest.NewRequest(nethttp.MethodPost, "/", strings.NewReader(string(raw)+document)), httpwire.Client{Hangup: new(idleConnection).hangup, Values: &c.kept})
 	var m goipp.Message
 	if err := m.Decode(c.Body); err != nil {
 		t.Fatal(err)

@@ -26,7 +26,7 @@ func TestCloseAfterPauseInsideRead(t *testing.T) {
 			}()
 			ctx, leave := context.WithCancel(t.Context())
 			s := newSender(httptest.NewRequestWithContext(ctx, nethttp.MethodPost, "/", body))
-			s.state, s.watched = new(idleConnection).Hangup(), true
+			s.state, s.watched = new(idleConnection).hangup, true
 			_, err := io.ReadAll(s)
 			leave()
 			if got := s.departure(); got != want || err != nil {

@@ -61,7 +61,8 @@ func TestWaitingJobIsOnRecord(t *testing.T) {
 				during := make(chan int32, 1)
 				time.AfterFunc(time.Second, func() { during <- n.waiting.Load() })
 				r := httptest.NewRequestWithContext(ctx, nethttp.MethodPost, "/", strings.NewReader(string(raw)+"label"))
-				h.ServeHTTP(&idleConnection{ResponseRecorder: httptest.NewRecorder()}, r)
+				conn := &idleConnection{ResponseRecorder: httptest.NewRecorder()}
+				conn.serve(h, r)
 				if got, after := <-during, n.waiting.Load(); got != want || after != 0 {
 					t.Errorf("the client waits %v of %v: %d jobs on record and then %d, want %d and 0", waits, outage, got, after, want)
 				}
@@ -107,7 +108,8 @@ func TestClientLeavesBeforeResponse(t *testing.T) {
 					ctx, leave := context.WithCancelCause(t.Context())
 					time.AfterFunc(c.waits, func() { leave(c.cause) })
 					r := httptest.NewRequestWithContext(ctx, nethttp.MethodPost, "/", strings.NewReader(string(raw)+"label"))
-					h.ServeHTTP(&idleConnection{ResponseRecorder: httptest.NewRecorder(), reset: c.reset, left: ctx}, r)
+					conn := &idleConnection{ResponseRecorder: httptest.NewRecorder(), reset: c.reset, left: ctx}
+					conn.serve(h, r)
 				}
 				prints := 0
 				for _, j := range jobs(n.Node) {
@@ -147,7 +149,8 @@ func TestIdenticalJobCommitsFirst(t *testing.T) {
 					ctx, leave := context.WithTimeout(t.Context(), waits)
 					defer leave()
 					r := httptest.NewRequestWithContext(ctx, nethttp.MethodPost, "/", strings.NewReader(string(raw)+"label"))
-					h.ServeHTTP(&idleConnection{ResponseRecorder: httptest.NewRecorder(), reset: reset, left: ctx}, r)
+					conn := &idleConnection{ResponseRecorder: httptest.NewRecorder(), reset: reset, left: ctx}
+					conn.serve(h, r)
 				}
 				other := handler(t, n)
 				go func() { _ = other.Run(t.Context()) }()

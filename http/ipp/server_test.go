@@ -19,9 +19,9 @@ import (
 	"printq/queue/queuepb"
 )
 
-// A member implements as much of http.Node as a Print-Job needs.
+// A member keeps only the document and the job of a Print-Job.
 type member struct {
-	http.Node
+	*nodetest.Node
 	document bytes.Buffer
 	job      *queue.Job
 }
@@ -56,7 +56,7 @@ func (m *member) Propose(_ context.Context, cmd *queuepb.Command, _ []byte) (nod
 
 // A Print-Job as libcups sends it, chunked and after a 100-continue, reaches the node through package http.
 func TestPrintJobThroughHTTPServer(t *testing.T) {
-	m := new(member)
+	m := &member{Node: nodetest.New()}
 	h, err := ipp.New(ipp.Options{Node: m, Access: nodetest.Open(m)})
 	if err != nil {
 		t.Fatal(err)

@@ -7,6 +7,7 @@ import (
 
 	"printq/http/internal/unstored"
 	"printq/http/internal/wire"
+	"printq/http/tcpserver"
 	"printq/internal/wait"
 )
 
@@ -67,7 +68,7 @@ func (n *session) trackCutOff(cause error) {
 // trackWait lets the current job raise an alarm if the member stops while the client may assume success. A client behind a proxy
 // always may: HAProxy passes the reset of a crashed member on as an orderly close, which CUPS takes for an acknowledgement.
 func (n *session) trackWait() (stop func()) {
-	_, proxied := n.Conn.Conn.(interface{ Proxied() })
+	_, proxied := n.Conn.Conn.(tcpserver.ProxiedConn)
 	return unstored.Watch(n.options.Tracker, unstored.Client{
 		Host: n.Host(), Protocol: "LPD",
 		Left:        func() bool { return proxied || n.departure().Unaware() },

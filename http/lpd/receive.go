@@ -214,16 +214,9 @@ func (n *session) receiveFile(ctx context.Context, j *job, f file) error {
 	return n.keep(j, f, doc)
 }
 
-// A readyNode says whether the cluster is short of disk space.
-type readyNode interface{ Ready() error }
-
 // checkSpace refuses a job before its data, because some clients do not wait for the last acknowledgement.
 func (n *session) checkSpace() error {
-	member, ok := n.member.(readyNode)
-	if !ok {
-		return nil
-	}
-	if err := member.Ready(); errors.Is(err, node.ErrDiskFull) && !ration.Spares(err, n.printer) {
+	if err := n.options.Node.Ready(); errors.Is(err, node.ErrDiskFull) && !ration.Spares(err, n.printer) {
 		return refuse("%w", err)
 	}
 	return nil

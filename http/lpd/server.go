@@ -20,7 +20,6 @@ import (
 // A Server takes jobs for all printers.
 type Server struct {
 	options Options
-	member  Node          // unguarded, for its optional methods
 	streak  atomic.Uint64 // see Submit.Streak
 	waiting atomic.Int64  // bytes of documents in memory that wait for the rest of their jobs
 	sent    acknowledged
@@ -32,11 +31,10 @@ type Server struct {
 
 // New returns a server that is not serving yet.
 func New(o Options) (*Server, error) {
-	member := o.Node // before it is guarded
 	if err := o.fill(); err != nil {
 		return nil, err
 	}
-	s := &Server{options: o, member: member, refused: refusals{jobs: map[refusedJob]refusedTimes{}}}
+	s := &Server{options: o, refused: refusals{jobs: map[refusedJob]refusedTimes{}}}
 	s.documents.Guaranteed, s.listings.Guaranteed = unstored.GuaranteedJobs, memlimit.GuaranteedListings
 	s.endStreak()
 	return s, nil

@@ -38,7 +38,7 @@ func (n *session) submit(ctx context.Context, j *job) (*committed, error) {
 	id := identify(n.Host(), n.printer, j)
 	r := n.sent.next(id, n.options.RepeatWindow)
 	n.gaps.AwaitQueuedClose(ctx)
-	r.firstTry, r.index = j.firstTry, intake.RetryIndex(n.member)
+	r.firstTry, r.index = j.firstTry, intake.RetryIndex(n.options.Node)
 	c := &committed{identity: id}
 	var refused error // one unreadable file keeps all from printing
 	for _, p := range j.control.prints {

@@ -7,6 +7,7 @@ import (
 
 	"printq/http/access"
 	"printq/node/authority"
+	"printq/queue"
 )
 
 // Open returns a gate that lets anybody do anything with a member.
@@ -31,3 +32,6 @@ func (n *Node) PrepareAuthority() (hash [sha256.Size]byte, err error) {
 }
 
 var newAuthority = sync.OnceValues(func() (*authority.Authority, error) { return authority.New("c0ffee") })
+
+// FormerToken returns nil: the member forgets the tokens that the queue has dropped.
+func (n *Node) FormerToken([32]byte) *queue.AccessToken { return nil }

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"slices"
 	"sort"
+	"time"
 
 	"printq/node"
 	"printq/node/consensus"
@@ -256,6 +257,20 @@ func (n *Node) Transfer(context.Context, uint64) error { return n.failure("Trans
 
 // Ready returns nil unless it is made to fail.
 func (n *Node) Ready() error { return n.failure("Ready") }
+
+// LeftBehind returns nil: the member is always up to date.
+func (n *Node) LeftBehind() error { return nil }
+
+// Time returns the current time.
+func (n *Node) Time() time.Time { return time.Now() }
+
+// PrinterSettings is Printers.
+func (n *Node) PrinterSettings() ([]node.PrinterStatus, error) { return n.Printers() }
+
+// AskLeader fails: the member answers no questions.
+func (n *Node) AskLeader(context.Context, string, []byte) ([]byte, error) {
+	return nil, node.ErrNoQuorum
+}
 
 // BriefStats is Stats.
 func (n *Node) BriefStats() node.Stats { return n.Stats() }

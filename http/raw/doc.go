@@ -38,6 +38,7 @@ package raw
 
 import (
 	"cmp"
+	"context"
 	"errors"
 	"fmt"
 	"log/slog"
@@ -46,6 +47,8 @@ import (
 	"printq/http/access"
 	"printq/http/admission"
 	"printq/http/tcpserver"
+	"printq/node"
+	"printq/queue/queuepb"
 )
 
 // An End is a place where a job ends although its connection stays open.
@@ -57,6 +60,14 @@ const (
 	EndAtLabel End = "label" // after each ^XZ of ZPL
 )
 
+// A Node is the member that takes the jobs.
+type Node interface {
+	tcpserver.Node
+	// ProposeInOrder commits the first commands, at least one, in one round of replication and without changing their order.
+	ProposeInOrder(ctx context.Context, cmds []*queuepb.Command, payloads [][]byte) ([]node.Answer, []error)
+	Job(id uint64) (*node.JobStatus, error)
+}
+
 // A Tracker follows the jobs that are not committed.
 type Tracker interface {
 	// Track is called when a job begins, and its result when the job is committed (nil) or given up. Neither may block.
@@ -66,7 +77,7 @@ type Tracker interface {
 // Options of a Server. Every field except Node, Printer and Access has a default.
 type Options struct {
 	// Node takes the jobs, for the given printer.
-	Node    tcpserver.Node
+	Node    Node
 	Printer string
 	// Access decides who may do what. Clients cannot say who they are: their addresses count.
 	Access *access.Gate
@@ -100,7 +111,6 @@ func (o *Options) fill() error {
 	if o.End != "" && o.End != EndAtCut && o.End != EndAtLabel {
 		return fmt.Errorf("raw: End must be %q or %q, got %q", EndAtCut, EndAtLabel, o.End)
 	}
-	o.Node = tcpserver.Guard(o.Node, o.Access)
 	o.MaxDocument = cmp.Or(o.MaxDocument, 1<<32-1)
 	if o.Limiter == nil {
 		o.Limiter = admission.NewLimiter(0)

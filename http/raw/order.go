@@ -5,21 +5,15 @@ import (
 	"io"
 	"time"
 
-	"printq/http/tcpserver"
 	"printq/internal/wait/turn"
 	"printq/node"
 	"printq/queue"
 	"printq/queue/queuepb"
 )
 
-// A batchNode can commit several jobs in one round of replication without changing their order.
-type batchNode interface {
-	ProposeInOrder(ctx context.Context, cmds []*queuepb.Command, payloads [][]byte) ([]node.Answer, []error)
-}
-
 // An orderedNode commits one job, after those of the host's earlier connections.
 type orderedNode struct {
-	tcpserver.Node
+	Node
 	ctx     context.Context // of the connection
 	session *session
 	job     *unstoredJob
@@ -92,17 +86,9 @@ func (n orderedNode) commit(all []*proposal) int {
 	}
 	ctx, cancel := context.WithTimeout(n.ctx, n.timeout)
 	defer cancel()
-	answers, errs := n.propose(ctx, cmds, payloads)
+	answers, errs := n.ProposeInOrder(ctx, cmds, payloads)
 	for i := range answers {
 		all[i].answer, all[i].err = answers[i], errs[i]
 	}
 	return len(answers)
-}
-
-func (n orderedNode) propose(ctx context.Context, cmds []*queuepb.Command, payloads [][]byte) ([]node.Answer, []error) {
-	if batching, ok := n.Node.(batchNode); ok {
-		return batching.ProposeInOrder(ctx, cmds, payloads)
-	}
-	a, err := n.Node.Propose(ctx, cmds[0], payloads[0])
-	return []node.Answer{a}, []error{err}
 }

@@ -67,7 +67,7 @@ const maxStoring = 1024
 
 // submitted takes the id of the job that was read last.
 func (s *session) submitted(id uint64) {
-	if s.memory.Stored && !s.spread && s.finder != nil {
+	if s.memory.Stored && !s.spread {
 		s.storing = append(s.storing[max(0, len(s.storing)+1-maxStoring):], id)
 	}
 	s.memory.Stored = false

@@ -25,9 +25,7 @@ import (
 // A Server takes the jobs of one printer.
 type Server struct {
 	options  Options
-	finder   jobFinder
 	refusals refusals
-	node     tcpserver.Node // Options.Node without its guard
 	// lines keep each host's jobs in order, also when the port closes and opens again.
 	lines *turn.Lines
 	// spaceRetries counts the retries of jobs that wait for disk space.
@@ -41,14 +39,12 @@ type Server struct {
 
 // New returns a server that is not serving yet.
 func New(o Options) (*Server, error) {
-	unguarded := o.Node
-	finder, _ := unguarded.(jobFinder)
 	if err := o.fill(); err != nil {
 		return nil, err
 	}
 	memory := &memlimit.Pool{Guaranteed: unstored.GuaranteedJobs}
 	return &Server{
-		options: o, finder: finder, node: unguarded, lines: new(turn.Lines), memory: memory,
+		options: o, lines: new(turn.Lines), memory: memory,
 		keptOpen: new(sync.Map), patience: defaultPatience,
 	}, nil
 }
@@ -83,7 +79,7 @@ func (s *Server) serve(ctx context.Context, c *tcpserver.Conn, arrival *unstored
 func (s *Server) receive(ctx context.Context, c *tcpserver.Conn, arrival *unstoredJob) error {
 	o := &s.options
 	printer := o.Access.PrinterNamed(o.Printer)
-	n := &session{r: bufio.NewReaderSize(c, maxLine), w: c, end: o.End, finder: s.finder, status: func() status { return s.status(printer) }}
+	n := &session{r: bufio.NewReaderSize(c, maxLine), w: c, end: o.End, finder: o.Node, status: func() status { return s.status(printer) }}
 	ctx, denied := tcpserver.Admit(ctx, o.Access, c, queue.ViaRaw, access.Print, printer)
 	denied = cmp.Or(c.Refused(), denied)
 	n.arrival, n.heldUp = arrival, arrival != nil
@@ -173,8 +169,8 @@ func (s *Server) submit(ctx context.Context, from *session, job *unstoredJob, na
 		from.heldUp = true
 		return job.stillWanted(ctx)
 	})
-	n := tcpserver.Guard(orderedNode{Node: s.node, ctx: ctx, session: from, job: job, timeout: s.options.CommitTimeout}, s.options.Access)
-	doc, err := tcpserver.ReceiveFor(ctx, n, j.Printer, body, s.options.MaxDocument)
+	n := tcpserver.Guard(orderedNode{Node: s.options.Node, ctx: ctx, session: from, job: job, timeout: s.options.CommitTimeout}, s.options.Access)
+	doc, err := tcpserver.Receive(ctx, n, j.Printer, body, s.options.MaxDocument)
 	if err != nil {
 		if errors.Is(err, node.ErrUnknown) { // only of a chunk, which cannot print without a job
 			err = fmt.Errorf("it will not print, because a part of its document was not confirmed (%w)", err)

@@ -23,8 +23,7 @@ type session struct {
 	idle func(bool)
 	// awaitMemory is called before more than unstored.SmallJob bytes of a job are read.
 	awaitMemory func() error
-	// finder is nil if the node cannot look jobs up.
-	finder jobFinder
+	finder      jobFinder
 	// keptOpen is told when a job has waited for the time patience after complete labels or receipts. A patience of 0: never.
 	keptOpen func(advice string)
 	patience time.Duration

@@ -9,6 +9,7 @@ import (
 	"testing"
 	"testing/iotest"
 
+	"printq/http/nodetest"
 	"printq/node"
 	"printq/printer/document"
 	"printq/printer/zpl"
@@ -18,7 +19,7 @@ import (
 // converse returns the complete jobs that a client sends, and the answers that it gets.
 func converse(client io.Reader, end End, s status) (jobs []string, answers string) {
 	var w strings.Builder
-	n := &session{r: bufio.NewReaderSize(client, maxLine), w: &w, end: end, known: s, status: func() status { return s }, idle: func(bool) {}}
+	n := &session{finder: nodetest.New(), r: bufio.NewReaderSize(client, maxLine), w: &w, end: end, known: s, status: func() status { return s }, idle: func(bool) {}}
 	for {
 		body, _, err := n.nextJob()
 		var job []byte

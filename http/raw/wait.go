@@ -30,7 +30,7 @@ type unstoredJob struct {
 func (s *Server) newUnstoredJob(printer, host string) *unstoredJob {
 	j := &unstoredJob{server: s, printer: printer, host: host, began: time.Now(), spaceRetries: s.spaceRetries.Load()}
 	j.memory = memlimit.Reservation{Pool: s.memory, Bytes: unstored.JobBytes, Owner: host}
-	if p, err := s.node.Printer(printer); err == nil {
+	if p, err := s.options.Node.Printer(printer); err == nil {
 		j.lastCancel = unstored.LastCancel(p, host)
 	}
 	return j
@@ -41,7 +41,7 @@ func (j *unstoredJob) stillWanted(ctx context.Context) error {
 	defer j.server.spaceRetries.Add(1)
 	ctx, cancel := context.WithTimeout(ctx, j.server.options.CommitTimeout)
 	defer cancel()
-	if _, err := j.server.node.Barrier(ctx); err != nil {
+	if _, err := j.server.options.Node.Barrier(ctx); err != nil {
 		return node.ErrNoQuorum
 	}
 	_, err := j.timeToLive()
@@ -69,7 +69,7 @@ func (j *unstoredJob) prepare(m *queuepb.Submit) error {
 // timeToLive returns what is left of the printer's ttl, or 0 if it has none. It fails if the job is no longer wanted.
 func (j *unstoredJob) timeToLive() (time.Duration, error) {
 	waited := time.Since(j.began)
-	switch p, err := j.server.node.Printer(j.printer); {
+	switch p, err := j.server.options.Node.Printer(j.printer); {
 	case err != nil:
 		return 0, err
 	case unstored.LastCancel(p, j.host) > j.lastCancel:

@@ -138,3 +138,9 @@ func (c *Conn) Host() string {
 	}
 	return addr.Addr().Unmap().WithZone("").String()
 }
+
+// A ProxiedConn is a connection that has come through a load balancer.
+type ProxiedConn interface {
+	net.Conn
+	Proxied()
+}

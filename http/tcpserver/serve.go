@@ -39,8 +39,8 @@ type Options struct {
 // longer than ctx. A connection that handle does not close with Conn.End is reset.
 //
 // The caller may close l to send clients to another member. Idle connections then end, and so does the context of handle
-// unless Options.Persist is set. Serve returns net.ErrClosed. With Options.Persist, a listener with a method
-// Dismissed() <-chan struct{} keeps its idle connections until that channel is closed.
+// unless Options.Persist is set. Serve returns net.ErrClosed. With Options.Persist, a [LingeringListener]
+// decides when its idle connections end.
 func Serve(ctx context.Context, l net.Listener, o Options, handle func(context.Context, *Conn)) error {
 	work, cancel := context.WithCancel(context.WithoutCancel(ctx))
 	defer cancel()
@@ -59,9 +59,9 @@ func Serve(ctx context.Context, l net.Listener, o Options, handle func(context.C
 		close(ended)
 	}()
 	if err != nil && o.Persist {
-		if l, ok := l.(interface{ Dismissed() <-chan struct{} }); ok {
+		if l, ok := l.(LingeringListener); ok {
 			select {
-			case <-l.Dismissed():
+			case <-l.Dismissed:
 			case <-ended:
 			case <-ctx.Done():
 			}
@@ -72,6 +72,12 @@ func Serve(ctx context.Context, l net.Listener, o Options, handle func(context.C
 	}
 	s.drain(ctx, cancel, ended)
 	return err
+}
+
+// A LingeringListener is a listener whose idle connections outlast it until the channel Dismissed is closed.
+type LingeringListener struct {
+	net.Listener
+	Dismissed <-chan struct{}
 }
 
 // lastCall is how long a connection must be silent to count as idle, with Options.Persist. A job may be on its way, or unread.

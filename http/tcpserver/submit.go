@@ -21,38 +21,28 @@ type Document struct {
 	// Refused is why the printer cannot read a document of [ReceiveKeyed]. It was not stored, and cannot make a job.
 	Refused error
 
-	// Both are nil if the caller has made the Document.
 	printer  *intake.Printer
 	received *intake.Document
 }
 
-// Receive is [ReceiveFor] for a printer that is not known yet. The document's job gets no default options, and its format
-// is detected from its first bytes alone.
-func Receive(ctx context.Context, n Node, body io.Reader, limit int64) (*Document, error) {
-	return receive(ctx, n, &intake.Printer{}, &intake.Request{}, body, limit)
-}
-
-// ReceiveFor stores a document of at most limit bytes that ends with body. Its errors are a [document.ReadError],
+// Receive stores a document of at most limit bytes that ends with body. Its errors are a [document.ReadError],
 // node.ErrFormat, and those of Node.Printer and Node.Upload.
-func ReceiveFor(ctx context.Context, n Node, printer string, body io.Reader, limit int64) (*Document, error) {
-	return receiveFor(ctx, n, printer, &intake.Request{}, body, limit)
+func Receive(ctx context.Context, n Node, printer string, body io.Reader, limit int64) (*Document, error) {
+	return receive(ctx, n, printer, &intake.Request{}, body, limit)
 }
 
-// ReceiveKeyed is [ReceiveFor] for a job whose idempotency key is known only afterwards. Instead of returning
+// ReceiveKeyed is [Receive] for a job whose idempotency key is known only afterwards. Instead of returning
 // node.ErrFormat it sets Refused, because the job may be a retry.
 func ReceiveKeyed(ctx context.Context, n Node, printer string, body io.Reader, limit int64) (*Document, error) {
-	return receiveFor(ctx, n, printer, &intake.Request{Excuse: func(error) error { return nil }}, body, limit)
+	return receive(ctx, n, printer, &intake.Request{Excuse: func(error) error { return nil }}, body, limit)
 }
 
-func receiveFor(ctx context.Context, n Node, printer string, r *intake.Request, body io.Reader, limit int64) (*Document, error) {
+func receive(ctx context.Context, n Node, printer string, r *intake.Request, body io.Reader, limit int64) (*Document, error) {
 	status, err := n.Printer(printer)
 	if err != nil {
 		return nil, err
 	}
-	return receive(ctx, n, intake.For(status), r, body, limit)
-}
-
-func receive(ctx context.Context, n Node, p *intake.Printer, r *intake.Request, body io.Reader, limit int64) (*Document, error) {
+	p := intake.For(status)
 	d, err := p.Receive(r, body, func(body io.Reader) (*node.Document, error) {
 		if r.Refused != nil {
 			return intake.Digest(body, limit)
@@ -82,8 +72,7 @@ type Job struct {
 func Submit(ctx context.Context, n Node, j Job, d *Document, timeout time.Duration) (node.Answer, error) {
 	request := *cmp.Or(j.Request, &intake.Request{})
 	request.Copies, request.Refused = j.Copies, cmp.Or(d.Refused, request.Refused)
-	received := cmp.Or(d.received, &intake.Document{Document: d.Document, Found: document.Found{Info: d.Info, Original: d.Format}})
-	m, err := cmp.Or(d.printer, &intake.Printer{}).Submit(&request, received)
+	m, err := d.printer.Submit(&request, d.received)
 	if err != nil {
 		return node.Answer{}, err
 	}

@@ -72,6 +72,8 @@ type Directory interface {
 	Authenticate(ctx context.Context, login, password string) (Account, error)
 	// Find returns the account that has a user name.
 	Find(ctx context.Context, login string) (Account, error)
+	// FindBy returns the only account in which an attribute has a value.
+	FindBy(ctx context.Context, attribute, value string) (Account, error)
 	// Lookup returns the account that has a subject or a former subject. The result has that as its only subject.
 	Lookup(ctx context.Context, subject string) (Account, error)
 	// Groups returns up to limit groups that have text in their name, or as their DN, and whether there are more. They are

@@ -87,9 +87,6 @@ func (w *Response) Write(p []byte) (int, error) {
 	return n, err
 }
 
-// Refused returns why the request must be refused, or nil.
-func (w *Response) Refused() error { return w.refused }
-
 // Unwrap lets http.ResponseController find the connection.
 func (w *Response) Unwrap() nethttp.ResponseWriter { return w.ResponseWriter }
 
@@ -169,20 +166,13 @@ func (w *Response) Send(status int, contentType string, body []byte) {
 	_, _ = w.Write(body) // fails only if the client is gone
 }
 
-// Hangup returns a function that reports the state of the connection, or nil if the connection is not known.
-func (w *Response) Hangup() func() wire.Hangup {
-	if w.conn == nil {
-		return nil
+// Client returns what the server knows about the client beyond its request.
+func (w *Response) Client() wire.Client {
+	client := wire.Client{Refused: w.refused}
+	if w.conn != nil {
+		client.Hangup, client.Values = w.conn.Hangup, w.conn.Values()
 	}
-	return w.conn.Hangup
-}
-
-// Connection returns the values that the requests of one connection share, or nil if the connection is not known.
-func (w *Response) Connection() *sync.Map {
-	if w.conn == nil {
-		return nil
-	}
-	return w.conn.Values()
+	return client
 }
 
 // SeeOther redirects a browser.

@@ -23,8 +23,16 @@ import (
 
 // Backups is the part of a [node.Node] that backups are made of.
 type Backups interface {
+	// Backup writes the state and the live documents.
 	Backup(ctx context.Context, w io.Writer) error
+	// BackupWithDamagedLog is Backup for a member whose audit log is damaged.
+	BackupWithDamagedLog(ctx context.Context, w io.Writer) error
+	// CheckLines looks for such damage until ctx ends.
+	CheckLines(ctx context.Context) error
+	// BackupBytes returns about how many bytes a backup has.
 	BackupBytes() int64
+	// BackupReserve returns the value of [api.HeaderBackupReserve].
+	BackupReserve() int64
 }
 
 // backup streams a backup. It holds everybody's documents, so the log names who asked for it before the first byte is sent.
@@ -64,9 +72,7 @@ func (h *Handler) backup(w *call.Response, r *nethttp.Request) error {
 	}
 	w.Header().Set(api.HeaderBackupBegun, header.Begun.Format(time.RFC3339Nano))
 	w.Header().Set(api.HeaderBackupBytes, strconv.FormatInt(h.backups.BackupBytes(), 10))
-	if n, ok := h.backups.(interface{ BackupReserve() int64 }); ok {
-		w.Header().Set(api.HeaderBackupReserve, strconv.FormatInt(n.BackupReserve(), 10))
-	}
+	w.Header().Set(api.HeaderBackupReserve, strconv.FormatInt(h.backups.BackupReserve(), 10))
 	w.BeginStream(r, "application/octet-stream")
 	if err := w.Push(nil); err != nil { // checking the state may take longer than a client waits for the header
 		return err
@@ -103,19 +109,12 @@ func (h *Handler) backupFailure(w *call.Response, r *nethttp.Request) error {
 // backupSource returns the function that writes the snapshot. It looks for damage while the response can still tell of it. What
 // Backup finds later breaks the connection.
 func (h *Handler) backupSource(ctx context.Context, allowDamage bool) (func(context.Context, io.Writer) error, error) {
-	n, ok := h.backups.(interface {
-		CheckLines(context.Context) error
-		BackupWithDamagedLog(context.Context, io.Writer) error
-	})
-	switch {
-	case !ok:
-		return h.backups.Backup, nil
-	case allowDamage:
-		return n.BackupWithDamagedLog, nil
+	if allowDamage {
+		return h.backups.BackupWithDamagedLog, nil
 	}
 	ctx, cancel := context.WithTimeout(ctx, 500*time.Millisecond)
 	defer cancel()
-	return h.backups.Backup, n.CheckLines(ctx)
+	return h.backups.Backup, h.backups.CheckLines(ctx)
 }
 
 // A backupWriter gives the client the whole WriteTimeout for each write, however long the member took to prepare it.

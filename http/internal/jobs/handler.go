@@ -8,6 +8,7 @@ import (
 	"printq/http/internal/call"
 	"printq/http/internal/history"
 	"printq/internal/disk/ration/memlimit"
+	"printq/internal/preview/sketch"
 	"printq/internal/usage"
 	"printq/node"
 	"printq/printer/document"
@@ -31,6 +32,8 @@ type Node interface {
 // Pictures draws pages of documents, as a picture.Album does.
 type Pictures interface {
 	Page(ctx context.Context, d document.Stored, layout string, page, width int) (png []byte, err error)
+	// Sketch draws a document in the language of a label or receipt printer.
+	Sketch(ctx context.Context, d document.Stored, q sketch.Request) (png []byte, err error)
 }
 
 // A Handler answers requests about jobs.

@@ -114,8 +114,8 @@ func (h *Handler) draw(ctx context.Context, p openPage, width int) (png []byte, 
 		return nil, "", fmt.Errorf("%w: this member renders none", call.ErrNoPicture)
 	}
 	kind = sketch.KindOf(p.job.Format)
-	if s, ok := h.pictures.(sketcher); ok && kind != "" {
-		png, err = h.drawSketch(ctx, s, p, cmp.Or(width, preview.DefaultWidth))
+	if kind != "" {
+		png, err = h.drawSketch(ctx, p, cmp.Or(width, preview.DefaultWidth))
 		return png, kind, err
 	}
 	page := documentPage(p.job, p.number)

@@ -8,24 +8,18 @@ import (
 	"printq/internal/device/profile"
 	"printq/internal/preview/sketch"
 	"printq/node"
-	"printq/printer/document"
 	"printq/printer/render/failure"
 )
 
-// A sketcher is a Pictures that also draws documents in the languages of label and receipt printers, as a picture.Album does.
-type sketcher interface {
-	Sketch(ctx context.Context, d document.Stored, q sketch.Request) (png []byte, err error)
-}
-
 // drawSketch returns the approximate picture of a label or receipt.
-func (h *Handler) drawSketch(ctx context.Context, s sketcher, p openPage, width int) ([]byte, error) {
+func (h *Handler) drawSketch(ctx context.Context, p openPage, width int) ([]byte, error) {
 	q := sketch.Request{Format: p.job.Format, Edition: p.job.Edition, Media: h.mediaOf(p.job), Fit: image.Pt(width, 4*width)}
 	if p.job.Units <= 1 && !p.job.Selects { // the pages of an undivided document are its labels or receipts
 		q.Piece = cmp.Or(p.piece, p.number)
 	} else if q.Unit, q.Piece = documentPage(p.job, p.number), max(p.piece, 1); q.Unit == 0 {
 		return nil, sketch.Error{Code: failure.NoPage}
 	}
-	return s.Sketch(ctx, p.stored(), q)
+	return h.pictures.Sketch(ctx, p.stored(), q)
 }
 
 // mediaOf returns the media of the device that last had a job, or else of its printer's first device.

@@ -140,3 +140,13 @@ func (c *Conn) Hangup() Hangup {
 	h.Reset = h.Reset || c.broken.Load()
 	return h
 }
+
+// A Client is what a server knows about the sender of a request. The zero value knows nothing.
+type Client struct {
+	// Hangup reports the state of the connection.
+	Hangup func() Hangup
+	// Values are shared by the requests of one connection.
+	Values *sync.Map
+	// Refused is why the request must be refused.
+	Refused error
+}

@@ -39,6 +39,12 @@ func (n *Node) Propose(ctx context.Context, cmd *queuepb.Command, payload []byte
 	return commit()
 }
 
+// ProposeInOrder proposes only the first command.
+func (n *Node) ProposeInOrder(ctx context.Context, cmds []*queuepb.Command, payloads [][]byte) ([]node.Answer, []error) {
+	a, err := n.Propose(ctx, cmds[0], payloads[0])
+	return []node.Answer{a}, []error{err}
+}
+
 // Job returns a job with its age changed.
 func (n *Node) Job(id uint64) (*node.JobStatus, error) {
 	j, err := n.Node.Job(id)

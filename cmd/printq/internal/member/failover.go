@@ -12,6 +12,7 @@ import (
 
 	"golang.org/x/sync/errgroup"
 
+	"printq/http/tcpserver"
 	"printq/internal/disk/ration"
 	"printq/internal/wait"
 	"printq/node"
@@ -72,14 +73,6 @@ type failoverPort struct {
 	blocked  bool             // the last attempt to open it failed
 	reset    time.Time        // when it last closed with a backlog that could not be drained
 }
-
-// A mutePortListener tells package tcpserver when to end the idle connections of a closed port.
-type mutePortListener struct {
-	net.Listener
-	dismissed <-chan struct{}
-}
-
-func (l mutePortListener) Dismissed() <-chan struct{} { return l.dismissed }
 
 // outlasts reports whether the port stays open in spite of a hindrance.
 func (p *failoverPort) outlasts(cause error) bool {
@@ -181,7 +174,7 @@ func (f *failoverPorts) open(ctx context.Context, group *errgroup.Group, p *fail
 		return err
 	}
 	if p.mute {
-		l = mutePortListener{l, f.dismissed}
+		l = tcpserver.LingeringListener{Listener: l, Dismissed: f.dismissed}
 	}
 	p.listener = l
 	f.logger.Info("listening", "for", p.protocol, "on", l.Addr())

@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"printq/http/raw"
+	"printq/http/tcpserver"
 	"printq/node"
 )
 
@@ -40,7 +41,7 @@ func TestFailoverPorts(t *testing.T) {
 				serve: func(ctx context.Context, l net.Listener) error {
 					open.Add(1)
 					defer open.Add(-1)
-					if mute, ok := l.(mutePortListener); ok {
+					if mute, ok := l.(tcpserver.LingeringListener); ok {
 						l = mute.Listener
 					}
 					select {

@@ -105,11 +105,6 @@ func cutClaim(text string) (claim, rest string, ok bool) {
 	return claim, rest, claim != "" && rest != ""
 }
 
-// A finder is a directory that can search by any attribute, as LDAP can.
-type finder interface {
-	FindBy(ctx context.Context, attribute, value string) (directory.Account, error)
-}
-
 func readClientSecret(path string) (string, error) {
 	if path == "" {
 		return "", nil
@@ -133,12 +128,11 @@ func parseLink(text string, people directory.Directory) (*oidc.Link, error) {
 	if !ok {
 		return nil, fmt.Errorf("want CLAIM=ATTRIBUTE, such as onprem_sid=objectSid, got %q", text)
 	}
-	d, ok := people.(finder)
-	if !ok {
+	if people == nil {
 		return nil, errors.New("there is no directory to link to: set --ldap, --ldap-user and --ldap-password-file")
 	}
 	find := func(ctx context.Context, value string) (directory.Account, error) {
-		return d.FindBy(ctx, attribute, value)
+		return people.FindBy(ctx, attribute, value)
 	}
 	return &oidc.Link{Claim: claim, Find: find}, ldap.CheckAttribute(attribute)
 }

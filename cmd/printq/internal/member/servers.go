@@ -29,7 +29,7 @@ func (m *Member) newGate() error {
 		return err
 	}
 	m.access, err = access.New(access.Options{
-		Node: m.node, Member: m.node, Secret: m.Secret, Insecure: m.Insecure, Directory: directory, Sessions: m.Sessions, Logger: m.logger,
+		Node: m.node, Secret: m.Secret, Insecure: m.Insecure, Directory: directory, Sessions: m.Sessions, Logger: m.logger,
 	})
 	return err
 }

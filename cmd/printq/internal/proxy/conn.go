@@ -7,6 +7,8 @@ import (
 	"syscall"
 
 	"github.com/pires/go-proxyproto"
+
+	"printq/http/tcpserver"
 )
 
 // headerBuffer is the size of the longest header, in bytes. Version 2 may carry details of TLS beside the addresses.
@@ -54,7 +56,9 @@ func (c *conn) Read(p []byte) (int, error) {
 	return n, nil
 }
 
-// Proxied marks the connection as a proxy's. The LPD server looks for this method.
+var _ tcpserver.ProxiedConn = (*conn)(nil)
+
+// Proxied marks the connection as a proxy's.
 func (*conn) Proxied() {}
 
 // LocalAddr returns the address that the client connected to.
