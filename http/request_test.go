@@ -1,20 +1,25 @@
 package http
 
 import (
+	"slices"
+	"strings"
 	"testing"
+	"unicode"
 
 	"printq/http/api"
 	"printq/http/nodetest"
 )
 
-func TestByIsAnAliasOfFor(t *testing.T) {
+func TestByIsRefusedWithAdvice(t *testing.T) {
 	s := newServer(t, nodetest.New("p"))
-	for _, body := range []string{`{"by":"eve"}`, `{"for":"eve","by":"eve"}`} {
-		if w := ask(s, "POST", "/v1/printers/p/test", body); decodeAs[api.Job](t, w).User != "eve" {
-			t.Errorf("%s: %s", body, w.Body)
-		}
+	if w := ask(s, "POST", "/v1/printers/p/test", `{"for":"eve"}`); decodeAs[api.Job](t, w).User != "eve" {
+		t.Errorf("for: %s", w.Body)
 	}
-	if w := ask(s, "POST", "/v1/printers/p/pause", `{"for":"ann","by":"eve"}`); w.Code != 400 {
-		t.Errorf("two different names: %d %s", w.Code, w.Body)
+	for path, method := range map[string]string{"/v1/printers/p/pause": "POST", "/v1/printers/p": "PATCH"} {
+		w := ask(s, method, path, `{"by":"eve"}`)
+		words := strings.FieldsFunc(decodeAs[api.Problem](t, w).Detail, func(c rune) bool { return !unicode.IsLetter(c) })
+		if w.Code != 400 || !slices.Contains(words, "for") {
+			t.Errorf("%s %s: %d %s", method, path, w.Code, w.Body)
+		}
 	}
 }

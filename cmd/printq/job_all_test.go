@@ -110,7 +110,7 @@ func TestForIsNoSelection(t *testing.T) {
 	s.node.AddJobs("q", "eve", queue.Pending)
 	before := s.node.Applied()
 	for _, line := range []string{
-		"cancel --all -p p --for ann", "cancel --all -p p --by ANN", "cancel --all -p p --for eve", "move --all -p p --to q --for ann",
+		"cancel --all -p p --for ann", "cancel --all -p p --for ANN", "cancel --all -p p --for eve", "move --all -p p --to q --for ann",
 		"cancel --restored --for ann", "release --restored --for ann",
 	} {
 		wantSaid(t, s.printq("job "+line, ""), "add --user", "exit 2")

@@ -1,10 +1,12 @@
 package main
 
 import (
+	"errors"
 	"slices"
 	"strings"
 
 	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
 
 	"printq/cmd/printq/internal/cli"
 	"printq/cmd/printq/internal/cli/cluster"
@@ -51,7 +53,7 @@ func newRootCmd(a *cli.App) *cobra.Command {
 	root.Flags().Bool("version", false, "show the version, as printq version does")
 	root.SetVersionTemplate("printq {{.Version}}\n")
 	a.Flags.Register(root, a.Getenv)
-	root.SetFlagErrorFunc(func(c *cobra.Command, err error) error { return cli.Usage("%v: see %s --help", err, c.CommandPath()) })
+	root.SetFlagErrorFunc(flagError)
 	serve := host.ServeCmd(a)
 	secret := host.SecretCmd(a)
 	head := host.HeadCmd(a)
@@ -120,4 +122,13 @@ func suggestSynonym(c *cobra.Command, typed string) string {
 		}
 	}
 	return ""
+}
+
+// flagError returns the usage error for a flag that could not be parsed.
+func flagError(c *cobra.Command, err error) error {
+	unknown, ok := errors.AsType[*pflag.NotExistError](err)
+	if ok && unknown.GetSpecifiedName() == "by" && c.Flags().Lookup("for") != nil {
+		return cli.Usage("%v: use --for", err)
+	}
+	return cli.Usage("%v: see %s --help", err, c.CommandPath())
 }

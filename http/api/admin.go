@@ -205,7 +205,6 @@ type Description struct {
 type Cause struct {
 	For string `json:"for,omitempty"`
 	Why string `json:"why,omitempty"`
-	By  string `json:"by,omitempty"` // an alias of For
 }
 
 // Cancel is the body of POST /v1/jobs/{id}/cancel.

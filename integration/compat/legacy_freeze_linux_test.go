@@ -118,11 +118,11 @@ func init() {
 
 // makeHistory does at a new printer what da0f913 stored or logged in another way than later releases.
 func (s *site) makeHistory(printer string, jobs map[string]uint64) {
-	path, cause := "/v1/printers/"+printer, api.Cause{By: "Zoë \"Z\"", Why: "a test"}
+	path, cause := "/v1/printers/"+printer, map[string]any{"by": "Zoë \"Z\"", "why": "a test"}
 	requests := keyedRequests(printer, jobs)
 	s.call(http.MethodPut, path+"-brief", map[string]any{"device": "tray:" + here + printer + "-brief", "retention": "1s"})
-	s.call(http.MethodPut, path, map[string]any{"device": "tray:" + here + printer, "ttl": "100h", "by": cause.By})
-	s.call(http.MethodPost, path+"/describe", api.Description{Location: new("ward 3"), Cause: cause})
+	s.call(http.MethodPut, path, map[string]any{"device": "tray:" + here + printer, "ttl": "100h", "by": cause["by"]})
+	s.call(http.MethodPost, path+"/describe", map[string]any{"location": "ward 3", "by": cause["by"], "why": cause["why"]})
 	s.call(http.MethodPost, path+"/default", cause)
 	for _, name := range []string{"deleted", "original"} {
 		jobs[printer+" "+name] = s.await(s.makeJob(requests[name]), "completed").ID
@@ -132,7 +132,7 @@ func (s *site) makeHistory(printer string, jobs map[string]uint64) {
 	for _, name := range []string{"reprint", "moved", "large"} {
 		jobs[printer+" "+name] = s.makeJob(requests[name])
 	}
-	s.call(http.MethodPost, jobPath(jobs[printer+" moved"])+"/move", api.Move{Printer: printer, Cause: cause})
+	s.call(http.MethodPost, jobPath(jobs[printer+" moved"])+"/move", map[string]any{"printer": printer, "by": cause["by"], "why": cause["why"]})
 	s.call(http.MethodPost, jobPath(jobs[printer+" moved"])+"/release", cause)
 	s.call(http.MethodPost, jobPath(jobs[printer+" large"])+"/hold", cause)
 

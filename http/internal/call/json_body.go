@@ -28,6 +28,9 @@ func DecodeJSON(body io.Reader, limit int, v any) error {
 	if counter.err != nil {
 		return counter.err
 	}
+	if err != nil && err.Error() == `json: unknown field "by"` { // encoding/json has no type for this error
+		return Invalid(`the field "by" is not accepted: use "for"`)
+	}
 	if err != nil {
 		return Invalid("the body is not the JSON that this request needs: %v: see /openapi.json", err)
 	}

@@ -2,7 +2,6 @@ package call
 
 import (
 	"bytes"
-	"cmp"
 	"errors"
 	"fmt"
 	"io"
@@ -59,11 +58,7 @@ func (m *Member) ReadCause(w *Response, r *nethttp.Request, body any, cause *api
 }
 
 func CauseOf(c api.Cause) (*queuepb.Cause, error) {
-	name := cmp.Or(c.For, c.By)
-	if c.By != "" && c.By != name {
-		return nil, Invalid(`"by" is an alias of "for", but they differ: send only one of them`)
-	}
-	return &queuepb.Cause{For: name, Why: c.Why}, errors.Join(CheckText("by", c.By), CheckText("for", c.For), CheckText("why", c.Why))
+	return &queuepb.Cause{For: c.For, Why: c.Why}, errors.Join(CheckText("for", c.For), CheckText("why", c.Why))
 }
 
 // Unread returns the error for a body that could not be read. If err is of no known kind, the client is gone or the

@@ -72,14 +72,12 @@ func KeyFlag(c *cobra.Command, key *string) {
 // CauseFlags adds the flags that say for whom an action is, and why. Both are recorded in the job log.
 func (a *App) CauseFlags(c *cobra.Command, cause *api.Cause) {
 	c.Flags().StringVar(&cause.For, "for", a.Getenv("USER"), "record in the audit log that you are acting on behalf of `NAME`")
-	c.Flags().StringVar(&cause.For, "by", cause.For, "alias of --for")
-	_ = c.Flags().MarkHidden("by")
 	c.Flags().StringVar(&cause.Why, "why", "", "record `REASON` in the audit log")
 }
 
 // GivenFor returns the name in --for of [App.CauseFlags], or "" if the command line does not have that flag.
 func GivenFor(c *cobra.Command) string {
-	if !c.Flags().Changed("for") && !c.Flags().Changed("by") {
+	if !c.Flags().Changed("for") {
 		return ""
 	}
 	return c.Flags().Lookup("for").Value.String()
