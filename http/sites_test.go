@@ -111,7 +111,7 @@ func TestSiteStates(t *testing.T) {
 					return nil, ctx.Err()
 				}
 				c := sitehub.Connection{Since: time.Now(), From: "192.0.2.1"}
-				return map[string]sitehub.Connection{"b": c, "e": c, "f": c}, nil
+				return map[string]sitehub.Connection{"b": c, "d": {Refusal: "(old)"}, "e": c, "f": c}, nil
 			}
 		})
 		siteCode(t, s, "/v1/sites", `{"name":"a"}`)
@@ -123,7 +123,7 @@ func TestSiteStates(t *testing.T) {
 		n.Commit(&queuepb.Command{Body: &queuepb.Command_StopSite{StopSite: &queuepb.StopSite{Name: "f", Key: key}}})
 		n.SetPrinter("pool", &queuepb.PrinterSettings{Devices: []string{"file:/1?site=b", "file:/1?site=c", "file:/2?site=b"}})
 		for _, want := range []string{
-			"invited[] connected192.0.2.1[pool] connecting[pool] absent[] connected192.0.2.1[] cloned[] 0s",
+			"invited[] connected192.0.2.1[pool] connecting[pool] absent(old)[] connected192.0.2.1[] cloned[] 0s",
 			"invited[] joined[pool] joined[pool] absent[] absent[] cloned[] 2s",
 		} {
 			var list api.Sites
@@ -132,7 +132,7 @@ func TestSiteStates(t *testing.T) {
 			checkResponse(t, openapiDocument(t), "GET", "/v1/sites", w)
 			json.Unmarshal(w.Body.Bytes(), &list)
 			for _, site := range list.Sites {
-				got += fmt.Sprintf("%s%s%v ", site.State, site.From, site.Printers)
+				got += fmt.Sprintf("%s%s%v ", site.State, site.From+site.Refusal, site.Printers)
 			}
 			if got += time.Since(start).String(); got != want {
 				t.Errorf("got  %s\nwant %s", got, want)

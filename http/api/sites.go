@@ -28,8 +28,10 @@ type Site struct {
 	ConnectedSince time.Time `json:"connected_since,omitzero"`
 	From           string    `json:"from,omitempty"`
 	Software       string    `json:"software,omitempty"`
-	// System is the operating system of a connected agent, such as linux or windows. Agents before 0.14 do not report it.
+	// System is the operating system of a connected agent, such as linux or windows.
 	System string `json:"system,omitempty"`
+	// Refusal says why the leader refuses the site's agent, and what to do. From and Software then describe that agent.
+	Refusal string `json:"refusal,omitempty"`
 	// Addresses are those of the newest code, unless they were the members' own.
 	Addresses []string `json:"addresses,omitempty"`
 	// Printers are the names of the printers that have a device at the site.

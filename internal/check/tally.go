@@ -24,8 +24,6 @@ func (c *checker) mayAskTally() bool {
 		return false
 	case c.dialect == dialect.Star, strings.EqualFold(uri.Get(c.printer.URI, "count"), "on"):
 		return true
-	case c.record.AtSite: // an older agent would refuse the URI that the check recommends
-		return false
 	}
 	c.link.send(escpos.AskModel)
 	return c.watch(silentTime, func() bool {

@@ -78,6 +78,10 @@ func (h *Hub) accept(w http.ResponseWriter, r *http.Request, q tunnel.Request, k
 		return
 	}
 	defer c.Close()
+	if isTooOld(c.Hello) { // before it uses up a code
+		c.Dismiss(ctx, tunnel.Welcome{Refusal: h.refuseOld(c, q.From)})
+		return
+	}
 	site, err := h.siteOf(ctx, c)
 	welcome := tunnel.Welcome{Site: site, Roster: h.roster(id.cluster), Via: q.Via, Rest: min(time.Duration(len(sites.All()))*restPerSite, maxRest)}
 	switch refusal, refused := errors.AsType[tunnel.Refusal](err); {
@@ -205,6 +209,7 @@ func (h *Hub) add(site string, l *link) bool {
 	added := now == old || now == nil // else another has come meanwhile, and this one has to show itself again
 	if added {
 		h.links[site] = l
+		delete(h.refused, site)
 		if opened := h.opened[site]; opened != nil {
 			close(opened)
 			delete(h.opened, site)

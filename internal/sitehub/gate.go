@@ -27,7 +27,7 @@ type gate struct {
 	interval time.Duration // between two handshakes of one queue
 
 	mu sync.Mutex // guards what follows
-	// The next free turns. Those who name no site, as strangers and older agents do, have a queue of their own.
+	// The next free turns. Those who name no site, as strangers do, have a queue of their own.
 	named, unnamed time.Time
 	passes         map[string]chan struct{} // by site; holds a token if its next handshake need not wait
 }

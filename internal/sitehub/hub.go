@@ -7,6 +7,7 @@
 //  2. Tunnels that come and go write no entries. The leader records only that a site has been absent for a minute, and that it is back.
 //  3. A site whose key two processes use at the same time is stopped.
 //  4. Handshakes take a limited share of the cores, and sites at which jobs wait go first.
+//  5. An agent of a release before queue.OldestRelease gets no tunnel, and cannot join.
 package sitehub
 
 import (
@@ -73,6 +74,7 @@ type Hub struct {
 	links   map[string]*link         // by site
 	lost    map[string]time.Time     // when the last tunnel of a site has ended
 	opened  map[string]chan struct{} // by site; closed and deleted when its tunnel is added
+	refused map[string]Connection    // by site; the last try of an agent that is too old
 	current identity
 }
 
@@ -89,7 +91,7 @@ type link struct {
 func New(o Options) *Hub {
 	h := &Hub{
 		Options: o, started: time.Now(), arrival: make(chan struct{}, 1),
-		links: map[string]*link{}, lost: map[string]time.Time{}, opened: map[string]chan struct{}{},
+		links: map[string]*link{}, lost: map[string]time.Time{}, opened: map[string]chan struct{}{}, refused: map[string]Connection{},
 		gate: &gate{interval: time.Second / time.Duration(handshakeRate*runtime.GOMAXPROCS(0)), passes: map[string]chan struct{}{}},
 	}
 	h.ctx, h.stop = context.WithCancel(context.Background())
@@ -142,6 +144,7 @@ func (h *Hub) revoke(sites *queue.Sites) {
 		}
 	}
 	maps.DeleteFunc(h.opened, func(name string, _ chan struct{}) bool { return sites.ByName(name) == nil })
+	maps.DeleteFunc(h.refused, func(name string, _ Connection) bool { return sites.ByName(name) == nil })
 	for name := range h.lost {
 		if sites.ByName(name) == nil {
 			delete(h.lost, name)

@@ -4,6 +4,7 @@ import (
 	"context"
 	"encoding/json"
 	"fmt"
+	"maps"
 	"time"
 
 	"printq/queue"
@@ -49,7 +50,7 @@ func (h *Hub) news(sites *queue.Sites, now time.Time) *queuepb.ObserveSites {
 	return news
 }
 
-// A Connection describes an open tunnel.
+// A Connection describes an open tunnel, or one that was refused.
 type Connection struct {
 	Since time.Time `json:"t"`
 	// From is the agent's IP address, or that of the last proxy. Software is the version of its program, and Protocol that of the tunnel.
@@ -58,6 +59,8 @@ type Connection struct {
 	Protocol int    `json:"p"`
 	// System is as in tunnel.Hello.
 	System string `json:"o,omitempty"`
+	// Refusal says why the agent got no tunnel, and what to do. It is empty for an open tunnel.
+	Refusal string `json:"r,omitempty"`
 }
 
 // Connected returns this member's tunnels by site.
@@ -73,13 +76,23 @@ func (h *Hub) Connected() map[string]Connection {
 	return connected
 }
 
-const subject = "sites"
+// Members ask the leader the question withRefused. A member of 0.16 asks an empty one, and would take a refused agent for connected.
+const subject, withRefused = "sites", "with-refused"
 
-func (h *Hub) answer(context.Context, []byte) ([]byte, error) { return json.Marshal(h.Connected()) }
+func (h *Hub) answer(_ context.Context, question []byte) ([]byte, error) {
+	all := map[string]Connection{}
+	if string(question) == withRefused {
+		h.mu.Lock()
+		maps.Copy(all, h.refused)
+		h.mu.Unlock()
+	}
+	maps.Copy(all, h.Connected())
+	return json.Marshal(all)
+}
 
-// Connections returns the leader's tunnels by site. The errors are those of node.AskLeader.
+// Connections returns the leader's tunnels by site, and the agents that it has refused as too old. The errors are those of node.AskLeader.
 func (h *Hub) Connections(ctx context.Context) (connected map[string]Connection, err error) {
-	answer, err := h.Node.AskLeader(ctx, subject, nil)
+	answer, err := h.Node.AskLeader(ctx, subject, []byte(withRefused))
 	if err != nil {
 		return nil, err
 	}

@@ -249,7 +249,7 @@ func (j job) obstacle(o *Option) string {
 	case o.Stage != Printing, j.Renders && j.Carries(Rendered, o.Name, j.options[o.Name]):
 		return "the document goes to the printer as it is"
 	case o.Name == CashDrawer:
-		return "it needs a receipt printer with status=escpos or status=star, and any agent must have release 0.15 or later"
+		return "it needs a receipt printer with status=escpos or status=star"
 	case j.Spools:
 		return "the printer does not support it"
 	}

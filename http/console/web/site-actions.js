@@ -19,6 +19,7 @@ import { clock, count, number } from "./words.js";
  * @property {string} [from]
  * @property {string} [software]
  * @property {string} [system]
+ * @property {string} [refusal]
  */
 
 /** So many printers a confirmation names. */

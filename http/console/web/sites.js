@@ -13,7 +13,7 @@ import { get } from "./server.js";
 import { addSite, removeSite, renewSite } from "./site-actions.js";
 import { Act } from "./tasks.js";
 import { cluster, titleOf } from "./watch.js";
-import { clock, compare, count, lower, number } from "./words.js";
+import { clock, compare, count, lower, number, sentence } from "./words.js";
 
 /** @typedef {import("./site-actions.js").Site} Site */
 
@@ -32,7 +32,7 @@ const states = new Map([
 const order = [...states.keys()];
 
 /** @param {Site} site */
-const wordsOf = ({ state }) => states.get(state) ?? [state];
+const wordsOf = ({ state, refusal }) => (refusal ? ["Refused", sentence(refusal)] : (states.get(state) ?? [state]));
 
 /** @param {{id?: string}} props The site that is searched for at first. */
 export function Sites({ id = "" }) {

@@ -62,12 +62,15 @@ func (h *Handler) describe(ctx context.Context, records []*queue.Site) ([]api.Si
 		s := &sites[i]
 		*s = view.SiteOf(record)
 		s.Printers, s.WaitingJobs = append([]string{}, printers[s.Name]...), jobs.At(s.Name)
-		// A site that has a tunnel again is absent in its record for a moment longer.
-		if t, ok := tunnels[s.Name]; ok && (s.State == "joined" || s.State == "absent") {
+		if s.State != "joined" && s.State != "absent" {
+			continue
+		}
+		t, seen := tunnels[s.Name]
+		s.From, s.Software = t.From, t.Software
+		s.Refusal = t.Refusal
+		if seen && t.Refusal == "" { // a site that has a tunnel again is absent in its record for a moment longer
 			s.State, s.AbsentSince = "connected", time.Time{}
 			s.ConnectedSince = t.Since.UTC()
-			s.From = t.From
-			s.Software = t.Software
 			s.System = t.System
 		} else if known && s.State == "joined" {
 			s.State = "connecting"

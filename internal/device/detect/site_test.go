@@ -198,7 +198,7 @@ func TestTextsOfAnAgent(t *testing.T) {
 func TestQuirksThatAnOlderAgentLacks(t *testing.T) {
 	const base = "socket://127.0.0.1?speaks=escpos"
 	for _, c := range []struct{ model, said, want, note string }{
-		{"EPSON TM-U220", "", "&images=columns&dpi=80&media=63.5mm", "Update the site's agent"},
+		{"EPSON TM-U220", "", "&images=columns&dpi=80&media=63.5mm", "columns"},
 		{"EPSON TM-T81", "&dpi=203", "&dpi=180", "80 mm"},
 		{"Acme Till", "", "&dpi=180", "write dpi=203"},
 		{"EPSON TM-T20", "&dpi=203", "&dpi=203", "its own"},

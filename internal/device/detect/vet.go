@@ -72,9 +72,6 @@ func addQuirks(c *api.Candidate, model string) bool {
 	if device == c.Device {
 		return false
 	}
-	if uri.Has(device, "images") {
-		notes = append(notes, "Update the site's agent first: an older one refuses this URI.")
-	}
 	if !uri.Has(device, "media") {
 		notes = append(notes, rollAssumed)
 	}

@@ -29,7 +29,7 @@ type Forwarding struct {
 	// FirstPort and Ports are the range of the agent's own port. Without Ports the system chooses.
 	FirstPort int `json:"first_port,omitempty"`
 	Ports     int `json:"ports,omitempty"`
-	// Frames says that the member answers questions about late bytes. Forward sets it, and older agents ignore it.
+	// Frames is always set by Forward. Without it, an agent of 0.16 would not ask whether late bytes are still wanted.
 	Frames bool `json:"frames,omitempty"`
 	// Job says when late bytes are no longer wanted.
 	Job Job `json:"-"`
@@ -62,22 +62,19 @@ func HandleForwarding(routes *http.ServeMux, dial func(context.Context, Forwardi
 		if err == nil {
 			conn, err = dial(r.Context(), f)
 		}
-		switch {
-		case err != nil:
+		if err != nil {
 			http.Error(w, err.Error(), http.StatusBadGateway)
-		case !f.Frames:
-			Splice(w, r, conn)
-		default:
-			name := rand.Text()
-			answers := make(chan struct{}, 1)
-			frames := &frameWriter{w: flushed{w}}
-			streams.Store(name, answers)
-			defer streams.Delete(name)
-			w.Header().Set(streamHeader, name)
-			splice(w, r, conn, frames, func(ctx context.Context) error {
-				return passWanted(ctx, conn, r.Body, frames, answers, wait.DetectFreezes(ctx, silentAfter))
-			})
+			return
 		}
+		name := rand.Text()
+		answers := make(chan struct{}, 1)
+		frames := &frameWriter{w: flushed{w}}
+		streams.Store(name, answers)
+		defer streams.Delete(name)
+		w.Header().Set(streamHeader, name)
+		splice(w, r, conn, frames, func(ctx context.Context) error {
+			return passWanted(ctx, conn, r.Body, frames, answers, wait.DetectFreezes(ctx, silentAfter))
+		})
 	})
 }
 

@@ -19,7 +19,7 @@ type Hello struct {
 	Oldest  int `json:"oldest"`
 	// Software is the version of its program.
 	Software string `json:"software"`
-	// System is its operating system, as in runtime.GOOS. Dial sets it. Older agents leave it out.
+	// System is its operating system, as in runtime.GOOS. Dial sets it.
 	System string `json:"system,omitempty"`
 	// Start is random, and the same until the agent's process ends.
 	Start string `json:"start"`
@@ -33,7 +33,7 @@ type Welcome struct {
 	Version int     `json:"version,omitempty"`
 	Site    string  `json:"site,omitempty"`
 	Roster  Roster  `json:"roster,omitzero"`
-	// Via is as in Request. Rest is how long the agent should pause between tries if this member seems to have died. Older members send neither.
+	// Via is as in Request. Rest is how long the agent should pause between tries if this member seems to have died.
 	Via  uint64        `json:"via,omitempty"`
 	Rest time.Duration `json:"rest_ns,omitempty"`
 }

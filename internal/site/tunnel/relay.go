@@ -59,7 +59,7 @@ func ParseRequest(r *http.Request) (q Request, err error) {
 	from := r.RemoteAddr
 	if q.Relayed = r.Header.Get(fromHeader) != ""; q.Relayed {
 		from = r.Header.Get(fromHeader)
-		q.Via, _ = strconv.ParseUint(r.Header.Get(viaHeader), 10, 64) // older members send none
+		q.Via, _ = strconv.ParseUint(r.Header.Get(viaHeader), 10, 64) // 0 unless a member has relayed it
 	}
 	if at, err := netip.ParseAddrPort(from); err == nil {
 		q.From = at.Addr().Unmap().WithZone("").String()

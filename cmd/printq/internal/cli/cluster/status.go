@@ -25,7 +25,7 @@ type status struct {
 	Alarms  []string     `json:"alarms"` // of the cluster, and of every server in --server
 	// Stopped printers, except those that are only paused, or that one of Sites stands for.
 	Stopped []api.Printer `json:"stopped"`
-	// Sites that are absent or cloned.
+	// Sites that are absent, cloned or refused.
 	Sites []api.Site `json:"sites,omitempty"`
 
 	views     []view

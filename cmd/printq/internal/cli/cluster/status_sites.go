@@ -15,7 +15,7 @@ import (
 	"printq/queue"
 )
 
-// readSites reads the sites, and finds the printers for which an absent or cloned one stands.
+// readSites reads the sites, and finds the printers for which one in trouble stands.
 func (s *status) readSites(ctx context.Context, c *client.Client) error {
 	if s.Cluster.Version < queue.SiteVersion {
 		return nil
@@ -25,9 +25,20 @@ func (s *status) readSites(ctx context.Context, c *client.Client) error {
 		return err
 	}
 	s.siteSummary = sites.CountStates(list.Sites)
-	s.Sites = slices.DeleteFunc(list.Sites, func(x api.Site) bool { return x.State != "absent" && x.State != "cloned" })
+	s.Sites = slices.DeleteFunc(list.Sites, func(x api.Site) bool { return siteTrouble(x) == "" })
 	s.behindSite = printersBehind(s.Sites, s.printers)
 	return nil
+}
+
+// siteTrouble returns "refused", "absent", "cloned", or "" for a site that is none of these.
+func siteTrouble(x api.Site) string {
+	switch {
+	case x.Refusal != "":
+		return "refused"
+	case x.State == "absent", x.State == "cloned":
+		return x.State
+	}
+	return ""
 }
 
 // printersBehind returns the printers that are stopped only by one of these sites, with its name.
@@ -64,10 +75,10 @@ func jobsInWords(n int) string {
 	return cli.Counted(n, "job")
 }
 
-// siteAlarms names each site that is cloned, or absent while jobs wait for it. With merge, many in one state share a line.
+// siteAlarms names each site that is cloned or refused, or absent while jobs wait for it. With merge, many in one state share a line.
 func (s *status) siteAlarms(merge bool) (list []string) {
-	for _, state := range []string{"cloned", "absent"} {
-		some := slices.DeleteFunc(slices.Clone(s.Sites), func(x api.Site) bool { return x.State != state || state == "absent" && waitingAt(x) == 0 })
+	for _, state := range []string{"cloned", "refused", "absent"} {
+		some := slices.DeleteFunc(slices.Clone(s.Sites), func(x api.Site) bool { return siteTrouble(x) != state || state == "absent" && waitingAt(x) == 0 })
 		if !merge || len(some) <= namesShown {
 			list = append(list, eachLine(some, siteLine)...)
 			continue
@@ -77,14 +88,18 @@ func (s *status) siteAlarms(merge bool) (list []string) {
 		for _, x := range some {
 			jobs += waitingAt(x)
 		}
-		list = append(list, fmt.Sprintf("%d sites are %s, with %s waiting: %s: printq site list --state %[2]s", len(some), state,
-			jobsInWords(jobs), cli.FirstNames(eachLine(some, func(x *api.Site) string { return x.Name }), namesShown)))
+		advice := "printq site list --state " + state
+		if state == "refused" {
+			advice = "upgrade their agents to " + queue.OldestRelease + " or later"
+		}
+		list = append(list, fmt.Sprintf("%d sites are %s, with %s waiting: %s: %s", len(some), state,
+			jobsInWords(jobs), cli.FirstNames(eachLine(some, func(x *api.Site) string { return x.Name }), namesShown), advice))
 	}
 	return list
 }
 
 func siteLine(x *api.Site) string {
-	text := fmt.Sprintf("site %s is %s", x.Name, x.State)
+	text := fmt.Sprintf("site %s is %s", x.Name, siteTrouble(*x))
 	if x.State == "absent" {
 		text += " (since " + x.AbsentSince.Local().Format(time.DateTime) + ")"
 	}

@@ -3,10 +3,12 @@ package cluster
 import (
 	"crypto/sha256"
 	"fmt"
+	"slices"
 	"strings"
 	"testing"
 	"time"
 
+	"printq/http/api"
 	"printq/http/nodetest"
 	"printq/queue"
 	"printq/queue/queuepb"
@@ -97,5 +99,16 @@ func TestAbsentSiteIsAnAlarmIfAnOlderMemberCountsNoJobs(t *testing.T) {
 	s.Sites[0].WaitingJobs = nil
 	if alarms := s.siteAlarms(true); len(alarms) != 1 || !strings.Contains(alarms[0], "an unknown number of jobs") {
 		t.Errorf("alarms: %q", alarms)
+	}
+}
+
+func TestRefusedAgentIsAnAlarmWithoutJobs(t *testing.T) {
+	s := &status{Sites: []api.Site{{Name: "shop", State: "connecting", Refusal: "upgrade it", WaitingJobs: new(0)}}}
+	if got := s.siteAlarms(true); len(got) != 1 || got[0] != "site shop is refused: upgrade it" {
+		t.Errorf("one site: %q", got)
+	}
+	s.Sites = slices.Repeat(s.Sites, 50)
+	if got := s.siteAlarms(true); len(got) != 1 || !strings.HasSuffix(got[0], "upgrade their agents to "+queue.OldestRelease+" or later") {
+		t.Errorf("many sites: %q", got)
 	}
 }

@@ -62,6 +62,9 @@ func newListCmd(a *cli.App) *cobra.Command {
 			if late := countExpired(all); late > 0 {
 				summary += fmt.Sprintf("; the code of %s has expired: see printq site show", cli.Counted(late, "invited site"))
 			}
+			if i := slices.IndexFunc(all, func(s api.Site) bool { return s.Refusal != "" }); i >= 0 {
+				summary += fmt.Sprintf("; site %s is refused: %s", all[i].Name, all[i].Refusal)
+			}
 			shown := slices.DeleteFunc(all, func(s api.Site) bool { return len(only) > 0 && !slices.Contains(only, s.State) })
 			err = cli.PrintList(a, shown, siteColumns)
 			explain(a, "%s", summary)
@@ -133,6 +136,8 @@ func siteFacts(w io.Writer, s *api.Site) {
 // Remedy says what a person has to do before a site can print. It is empty if that is nothing.
 func Remedy(s *api.Site) string {
 	switch {
+	case s.Refusal != "":
+		return s.Refusal
 	case s.State == "invited" && s.CodeExpires.After(time.Now()):
 		return "run printq site join with its code there"
 	case s.State == "invited":
