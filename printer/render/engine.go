@@ -66,9 +66,6 @@ func (e *engine) open(s *source, declared string, paper text.Paper) (err error) 
 	case format == document.PDF:
 		junk := int64(max(0, bytes.Index(head, []byte("%PDF")))) // PDFium skips no more than 1 KiB
 		opened, err = openWithUnits(e.pdfium, io.NewSectionReader(s, junk, s.size-junk))
-		if d, is := opened.(*pdf); is && err == nil {
-			d.unscanned = s
-		}
 	case format == document.Text:
 		opened, err = openText(s, paper)
 	default:

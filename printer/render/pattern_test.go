@@ -65,39 +65,6 @@ func TestStampWithoutAppearance(t *testing.T) {
 	}
 }
 
-func TestBandsInGradients(t *testing.T) {
-	t.Parallel()
-	r := rendertest.New(t, render.Options{Children: 1})
-	const band, smooth = "1 1 0 0 1 1", "0 1 1 0 0 1"
-	for _, c := range []struct {
-		shape, bounds, encode string
-		want                  int
-	}{
-		{"2 /Coords [0 0 200 0]", ".501 .503", band, 1},
-		{"3 /Coords [0 0 0 0 0 200]", ".501 .503", band, 1},
-		{"2 /Coords [-9000 0 9000 0]", ".505 .7", band, 1},
-		{"2 /Coords [0 0 200 0]", ".3 .6", band, 0},
-		{"2 /Coords [0 0 200 0]", ".501 .50101", band, 0},
-		{"2 /Coords [0 0 900 0]", ".501 .503", band, 0}, // beyond the page
-		{"2 /Coords [-9000 0 9000 0]", ".505 .7", smooth, 0},
-	} {
-		for content, colors := range map[string]string{
-			"/S sh":                               "/DeviceGray /Function 8 0 R",
-			"/Pattern cs /P scn 0 0 200 100 re f": "/DeviceGray /Function 8 0 R",
-			"q /S sh Q":                           "/DeviceRGB /Function [9 0 R 8 0 R 9 0 R]",
-		} {
-			wantIncomplete(t, r, sample{
-				content: content, page: "/Resources << /Shading << /S 7 0 R >> /Pattern << /P << /PatternType 2 /Shading 7 0 R >> >> >>",
-				objects: []string{
-					"<< /ColorSpace " + colors + " /ShadingType " + c.shape + " >>",
-					"<< /FunctionType 3 /Domain [0 1] /Functions [9 0 R 9 0 R 9 0 R] /Bounds [" + c.bounds + "] /Encode [" + c.encode + "] >>",
-					"<< /FunctionType 2 /Domain [0 1] /N 1 >>",
-				},
-			}, c.want)
-		}
-	}
-}
-
 func TestFarPathsInStreams(t *testing.T) {
 	t.Parallel()
 	r := rendertest.New(t, render.Options{Children: 1})

@@ -26,7 +26,6 @@ type pdf struct {
 	incomplete   int                  // the first page of which checkOmissions saw that a part is left out; 0: none
 	checked      map[int]bool         // the pages that checkOmissions has seen
 	decompressed map[int]bool         // those of them whose images it has decompressed
-	unscanned    *source              // the original file, until zeroedObject has read it
 	parts        [len(partPages)]part // from which pages were extracted last
 	sheet        *Sheet               // for which pages are drawn; nil: for a preview
 	picture      *image.Gray          // the last result of aligned, which the next page overwrites

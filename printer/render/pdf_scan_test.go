@@ -34,7 +34,8 @@ func jpegPages(pageEntries, imageEntries, content string, pictures ...image.Imag
 
 const wholePage = "q 288 0 0 288 0 0 cm /I Do Q "
 
-// Each page has its own pixels, and they are those that PDFium decodes. An inverted image is left to PDFium.
+// Each page has its own pixels, and they are those that PDFium decodes. The two decoders round differently, by at most one shade.
+// An inverted image is left to PDFium.
 func TestListedJPEG(t *testing.T) {
 	t.Parallel()
 	a, b := image.NewGray(image.Rect(0, 0, 61, 45)), image.NewGray(image.Rect(0, 0, 61, 45))
@@ -53,8 +54,8 @@ func TestListedJPEG(t *testing.T) {
 	}
 	got, inverted := pixels(""), pixels("/Decode [1 0]")
 	for i := range 4 * len(a.Pix) {
-		if got[i] != ^inverted[i] {
-			t.Fatalf("pixel %d is %d, want %d", i, got[i], ^inverted[i])
+		if want := ^inverted[i]; max(got[i], want)-min(got[i], want) > 1 {
+			t.Fatalf("pixel %d is %d, want %d", i, got[i], want)
 		}
 	}
 }

@@ -5,8 +5,6 @@ import (
 	"compress/zlib"
 	"encoding/ascii85"
 	"fmt"
-	"image"
-	"image/jpeg"
 	"io"
 	"os"
 	"strings"
@@ -99,55 +97,7 @@ func TestPDFTruncatedImages(t *testing.T) {
 	tiles := file("tiles.jp2")
 	check("/Filter /JPXDecode", tiles, tiles[:strings.LastIndex(tiles, "\xff\x90")]+"\xff\xd9")
 	cmyk := cmykJPEG()
-	check("/Filter /DCTDecode /ColorSpace /DeviceCMYK", cmyk[:len(cmyk)-2], cmyk[:len(cmyk)-4]+"\xff\xd9")
-	progressive := file("progressive.jpg")
-	check("/Filter /DCTDecode /ColorSpace /DeviceGray", progressive, progressive[:len(progressive)/2]+"\xff\xd9")
-
-	for parameters, data := range map[string]string{ // eight white rows
-		"/K -1":                        "\xff",
-		"/K -1 /EncodedByteAlign true": strings.Repeat("\x80", 8),
-		"/K -2 /EncodedByteAlign true": "\xff", // the data is not aligned
-		"/K -1 /EndOfLine true":        strings.Repeat("\x00\x03", 8),
-		"/K 0":                         "\x9c\xe7\x39\xce\x73",
-		"/K 0 /EncodedByteAlign true":  strings.Repeat("\x98", 8),
-		"/K 2 /EndOfLine true":         strings.Repeat("\x00\x01\xcc\x00\x05", 4),
-	} {
-		check("/ImageMask true /Filter /CCITTFaxDecode /DecodeParms << /Columns 8 "+parameters+" >>", data, data[:len(data)/4]+"\x00")
-	}
-
-	rows := strings.Repeat("\x00\x01\x98", 8)
-	check("/ImageMask true /Filter /CCITTFaxDecode /DecodeParms << /Columns 8 >>", rows, strings.Replace(rows, "\x98", "\xb0", 1))
-
-	page, region := jbig2Page(), eightByEight+zeros(9)+"\x01\xff"
-	for _, rest := range []string{"\x00\x00\x00\x13" + region, "\xff\xff\xff\xff" + region + zeros(5) + "\x08"} { // with and without a length
-		data := page + "\x00\x00\x00\x01\x26\x00\x01" + rest
-		check("/ImageMask true /Filter /JBIG2Decode", data+"\r\n", data[:len(data)-1])
-		check("/ImageMask true /Filter /JBIG2Decode", data, data[:len(page)+6])
-	}
-
-	const endOfBlock = "\x00\x10\x01"
-	halftone := eightByEight + zeros(9) + "\x01" + eightByEight + zeros(12) + "\xff" + endOfBlock
-	patterns := "\x01\x08\x08\x00\x00\x00\x03"
-	whole := page + jbig2Segment(38, region) + jbig2Segment(16, patterns+"\xff") + jbig2Segment(22, halftone+"\xff"+endOfBlock)
-	symbols := func(flags, rest string) string {
-		return jbig2Segment(0, "\x00"+flags+"\x00\x00\x00\x01\x00\x00\x00\x01"+rest)
-	}
-	const oneByte, uncompressed = "\xe9\xd7\xf0\x80", "\xe9\xd7\xf0\x00" // a symbol of 8 by 8 pixels, and the length of its data
-	whole += symbols("\x01", oneByte+"\xff") + symbols("\x01", uncompressed+zeros(8)) + symbols("\x15", "\xe9\xd7\xe0\x80\xff")
-	for _, damaged := range []string{
-		symbols("\x01", oneByte+"\xf0"),
-		symbols("\x01", oneByte[:2]),
-		symbols("\x41", oneByte+"\xff"),                            // a custom table
-		jbig2Segment(16, patterns[:6]+"\x02\xff"),                  // three patterns, so a halftone could ask for a fourth
-		jbig2Segment(37, region),                                   // an unknown type
-		jbig2Segment(38, eightByEight+eightByEight+"\x00\x01\xff"), // outside the page
-		jbig2Segment(38, region[:len(region)-1]+"\xf0"),
-		jbig2Segment(38, eightByEight+zeros(20)), // a pixel predicts itself
-		jbig2Segment(16, patterns+"\xf0"),
-		jbig2Segment(22, halftone+"\xf0"+endOfBlock),
-	} {
-		check("/ImageMask true /Filter /JBIG2Decode", whole, page+damaged)
-	}
+	check("/Filter /DCTDecode /ColorSpace /DeviceCMYK", cmyk[:len(cmyk)-2], cmyk[:len(cmyk)-4]) // the end marker is not needed
 
 	large := zeros(25 << 20) // more than the largest JPEG that is passed to a printer
 	check("/Filter /FlateDecode", flate+large, deflated(191)+large)
@@ -163,21 +113,6 @@ func TestPDFTruncatedInlineImage(t *testing.T) {
 		content := "50 0 0 50 9 9 cm BI /W 2 /H 2 /BPC 8 /CS /G /F /Fl ID " + encodedBy(zlib.NewWriter, samples) + " EI"
 		if _, got, err := open(r, sample{content: content}.pdf()).Inspect(t.Context()); got != want || err != nil {
 			t.Errorf("the incomplete page is %d, want %d: %v", got, want, err)
-		}
-	}
-}
-
-func TestTruncatedPhotoWithEndMarker(t *testing.T) {
-	testsize.NeedFull(t, "it starts a renderer")
-	t.Parallel()
-	r := rendertest.New(t, render.Options{Children: 1})
-	var b strings.Builder
-	_ = jpeg.Encode(&b, image.NewGray(image.Rect(0, 0, 80, 80)), nil)
-	sheet := render.Sheet{Setup: encode.Setup{Format: document.PWG, DPI: 100, Width: 7000, Height: 3500}, PerSide: 1, Pages: []int{1}}
-	for want, file := range []string{b.String(), b.String()[:b.Len()-30] + "\xff\xd9" + strings.Repeat("\x00", 25<<20)} {
-		d := open(r, []byte(file))
-		if err := d.Print(t.Context(), sheet, io.Discard); d.Incomplete() != want || err != nil {
-			t.Errorf("the incomplete page is %d, want %d: %v", d.Incomplete(), want, err)
 		}
 	}
 }

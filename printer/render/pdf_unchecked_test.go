@@ -18,21 +18,6 @@ import (
 func TestPDFCheckLimits(t *testing.T) {
 	testsize.NeedFull(t, "it checks pages with thousands of objects")
 	t.Parallel()
-	const linear = "<< /FunctionType 2 /Domain [0 1] /N 1 >>"
-	gradients := func(n int, function string) []byte {
-		return sample{
-			page:    "/Resources << /Shading << /S << /ShadingType 2 /ColorSpace /DeviceGray /Coords [0 0 200 0] /Function 7 0 R >> >> >>",
-			content: strings.Repeat("/S sh ", n), objects: []string{function},
-		}.pdf()
-	}
-	stitched := func(n int, part string) string {
-		var bounds strings.Builder
-		for i := 1; i < n; i++ {
-			fmt.Fprintf(&bounds, "%f ", float64(i)/float64(n))
-		}
-		return fmt.Sprintf("<< /FunctionType 3 /Domain [0 1] /Functions [%s] /Bounds [%s] /Encode [%s] >>",
-			strings.Repeat(part, n), &bounds, strings.Repeat("0 0 ", n))
-	}
 	masks := func(n int, each, last string) []byte {
 		const form = "/Subtype /Form /BBox [0 0 200 100]"
 		return sample{
@@ -52,9 +37,8 @@ func TestPDFCheckLimits(t *testing.T) {
 	}
 	const square = "0 0 99 99 re f"
 	const masked = "/Resources << /ExtGState << /G << /SMask << /S /Alpha /G %d 0 R >> >> >> >>"
-	nested, chain := linear, sample{page: fmt.Sprintf(masked, 7), content: "/G gs " + square}
+	chain := sample{page: fmt.Sprintf(masked, 7), content: "/G gs " + square}
 	for i := range 17 {
-		nested = stitched(1, nested)
 		chain.objects = append(chain.objects, pdfStream("/Subtype /Form /BBox [0 0 200 100] "+fmt.Sprintf(masked, 8+i), chain.content))
 	}
 	r := rendertest.New(t, render.Options{Children: 1})
@@ -63,9 +47,6 @@ func TestPDFCheckLimits(t *testing.T) {
 		file []byte
 		want int
 	}{
-		{"many gradients", gradients(1000, stitched(10, linear)), 0},
-		{"too many stops", gradients(1, stitched(2100, linear)), 1},
-		{"functions nested too deeply", gradients(1, nested), 1},
 		{"many masks", masks(300, square, square), 0},
 		{"far path after many masks", masks(300, square, "0 0 m 20000 9000 l S"), 1},
 		{"masks nested too deeply", chain.pdf(), 1},

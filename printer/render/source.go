@@ -3,8 +3,6 @@ package render
 import (
 	"errors"
 	"io"
-
-	"printq/printer/render/internal/fpdf"
 )
 
 // A file can be read by PDFium.
@@ -15,11 +13,10 @@ type file interface {
 
 // A source reads the document from the client, in blocks of which it keeps some.
 type source struct {
-	pipe     pipe
-	size     int64
-	offset   int64
-	blocks   [64]block // block n is kept at n modulo their number
-	sawZeros bool      // a block has had a long run of zeros
+	pipe   pipe
+	size   int64
+	offset int64
+	blocks [64]block // block n is kept at n modulo their number
 }
 
 type block struct {
@@ -72,7 +69,6 @@ func (s *source) block(n int64) ([]byte, error) {
 	if _, err := io.ReadFull(s.pipe, b.data); err != nil {
 		return nil, err
 	}
-	s.sawZeros = s.sawZeros || fpdf.MayBeZeroed(b.data)
 	b.number = n + 1
 	return b.data, nil
 }

@@ -1,6 +1,6 @@
 // Package baseline prepares JPEG files for the firmware of printers. It accepts only the most common kind (ITU T.81): the baseline
 // process, in gray or YCbCr, with one scan. Every code of that scan is checked, and the header is written anew.
-// The package also decodes such files in gray, and detects damage in more kinds of JPEG.
+// The package also decodes such files in gray, and detects unusable tables in more kinds of JPEG.
 package baseline
 
 import (
@@ -17,8 +17,8 @@ const MaxBytes, maxSide = 24 << 20, 16_384
 
 // Markers, from table B.1.
 const (
-	sof0, sof1, sof2, dht, rst0, sos, dqt, dnl, dri = 0xc0, 0xc1, 0xc2, 0xc4, 0xd0, 0xda, 0xdb, 0xdc, 0xdd
-	app0, app14, app15, com                         = 0xe0, 0xee, 0xef, 0xfe
+	sof0, sof2, dht, rst0, sos, dqt, dri = 0xc0, 0xc2, 0xc4, 0xd0, 0xda, 0xdb, 0xdd
+	app0, app14, app15, com              = 0xe0, 0xee, 0xef, 0xfe
 
 	soi, eoi = "\xff\xd8", "\xff\xd9"
 )
@@ -31,20 +31,11 @@ type header struct {
 	tables     [2 * acClass]*table // by class and number
 	interval   int                 // minimum coded units between restart markers; 0: there are none
 	rgb        bool
-	unusual    bool     // firmware may not read it
-	decoder    *decoder // of the luminance; nil: walk computes no pixels
-
-	progressive bool
-	scanned     []*component // those in the current scan
-	band        band         // of the current scan
 }
 
 type component struct {
 	id, quantizer, dc, ac byte
 	across, down          int // blocks in a minimum coded unit
-
-	complete uint64   // a bit for each coefficient whose last scan has been read
-	nonzero  []uint64 // for each block of a progressive JPEG, a bit for each coefficient that is not zero so far
 }
 
 // Clean returns a copy of a JPEG without metadata and trailing bytes, or nil if it is unusual, damaged, or has another number of
@@ -70,26 +61,15 @@ func Clean(file []byte, components int, color bool) *display.Image {
 func (h *header) readOrdinary(file []byte, components int) (scan []byte, ok bool) {
 	scan, ok = h.read(file)
 	scan, _, ended := bytes.Cut(scan, []byte(eoi))
-	return scan, ok && ended && !h.unusual && len(file) <= MaxBytes && len(h.components) == components && (!h.rgb || components == 1)
+	return scan, ok && ended && len(file) <= MaxBytes && len(h.components) == components && (!h.rgb || components == 1)
 }
 
 func word(b []byte) int { return int(binary.BigEndian.Uint16(b)) }
 
-// read fills the header for the first scan, and returns the rest of the file.
+// read fills the header, and returns the rest of the file.
 func (h *header) read(file []byte) (scan []byte, ok bool) {
-	before, file, _ := bytes.Cut(file, []byte(soi))
-	h.unusual = len(before) > 0
-	return h.readSegments(file)
-}
-
-// readSegments updates the header for the next scan, and returns the rest of the file.
-func (h *header) readSegments(file []byte) (scan []byte, ok bool) {
-	for ok = true; ok; {
-		next := nextMarker(file)
-		if len(next) < 4 {
-			break
-		}
-		file, h.unusual = next, h.unusual || len(next) < len(file)
+	file, ok = bytes.CutPrefix(file, []byte(soi))
+	for ok && len(file) >= 4 && file[0] == 0xff {
 		marker, end := file[1], 2+word(file[2:])
 		if end < 4 || end > len(file) {
 			break
@@ -97,19 +77,16 @@ func (h *header) readSegments(file []byte) (scan []byte, ok bool) {
 		body := file[4:end]
 		file = file[end:]
 		switch {
-		case marker == sof0, marker == sof1, marker == sof2:
-			h.unusual, h.progressive = h.unusual || marker != sof0, marker == sof2
+		case marker == sof0:
 			ok = h.components == nil && h.readFrame(body)
 		case marker == dqt:
-			h.unusual = h.unusual || !h.readQuantizers(body)
+			ok = h.readQuantizers(body)
 		case marker == dht:
 			ok = h.readTables(body)
 		case marker == dri && len(body) == 2:
 			h.interval = word(body)
 		case marker == app14 && len(body) >= 12 && string(body[:5]) == "Adobe":
 			h.rgb = h.rgb || body[11] != 1
-		case marker == dnl:
-			h.unusual = true
 		case marker == sos:
 			return file, h.readScan(body)
 		default:
@@ -120,25 +97,22 @@ func (h *header) readSegments(file []byte) (scan []byte, ok bool) {
 }
 
 func (h *header) readFrame(b []byte) bool {
-	if len(b) < 9 || b[5] > 4 || b[0] != 8 || len(b) != 6+3*int(b[5]) {
+	if len(b) < 9 || b[5] != 1 && b[5] != 3 || b[0] != 8 || len(b) != 6+3*int(b[5]) {
 		return false
 	}
 	h.size, h.rgb = image.Pt(word(b[3:]), word(b[1:])), h.rgb || b[6] == 'R'
 	samplings := []byte{0x11, 0x21, 0x22} // 4:4:4, 4:2:2 and 4:2:0
 	for c := range slices.Chunk(b[6:], 3) {
-		across, down := int(c[1]>>4), int(c[1]&15)
-		if min(across, down) < 1 || max(across, down) > 4 || c[2] > 3 {
+		if !slices.Contains(samplings, c[1]) || c[2] > 3 {
 			return false
 		}
-		h.unusual = h.unusual || !slices.Contains(samplings, c[1])
-		h.components = append(h.components, component{id: c[0], quantizer: c[2], across: across, down: down})
+		h.components = append(h.components, component{id: c[0], quantizer: c[2], across: int(c[1] >> 4), down: int(c[1] & 15)})
 		samplings = samplings[:1]
 	}
 	if c := &h.components[0]; len(h.components) == 1 { // a single component is never interleaved
 		c.across, c.down = 1, 1
 	}
-	h.unusual = h.unusual || b[5] != 1 && b[5] != 3 || max(h.size.X, h.size.Y) > maxSide || h.size.Y == 0
-	return h.size.X > 0
+	return min(h.size.X, h.size.Y) > 0 && max(h.size.X, h.size.Y) <= maxSide
 }
 
 func (h *header) readQuantizers(b []byte) bool {
@@ -154,10 +128,9 @@ func (h *header) readQuantizers(b []byte) bool {
 func (h *header) readTables(b []byte) bool {
 	for len(b) > 0 {
 		t := newTable(b)
-		if t == nil {
+		if t == nil || b[0]&^acClass > 1 || h.tables[b[0]] != nil {
 			return false
 		}
-		h.unusual = h.unusual || h.tables[b[0]] != nil || b[0]&^acClass > 1 || slices.ContainsFunc(t.definition[17:], endsSeveralBlocks)
 		h.tables[b[0]], b = t, b[len(t.definition):]
 	}
 	return true
@@ -166,29 +139,21 @@ func (h *header) readTables(b []byte) bool {
 // allCoefficients ends the header of a sequential scan.
 const allCoefficients = "\x00\x3f\x00"
 
+// readScan reports whether a scan has all components in their order, and whether their tables are defined.
 func (h *header) readScan(b []byte) bool {
-	if len(b) < 6 || len(b) != 4+2*int(b[0]) {
+	n := len(h.components)
+	if n == 0 || len(b) != 4+2*n || int(b[0]) != n || !bytes.HasSuffix(b, []byte(allCoefficients)) {
 		return false
 	}
-	selectors, end := b[1:len(b)-3], b[len(b)-3:]
-	if !h.progressive && string(end) != allCoefficients { // decoders ignore it
-		h.unusual, end = true, []byte(allCoefficients)
-	}
-	h.scanned, h.band = nil, band{from: int(end[0]), to: int(end[1]), refines: end[2]>>4 != 0, last: end[2]&15 == 0}
 	for i := range h.components {
 		c := &h.components[i]
-		if len(selectors) == 0 || selectors[0] != c.id {
-			h.unusual = true
-			continue
-		}
-		c.dc, c.ac = selectors[1]>>4, selectors[1]&15|acClass
-		if h.band.needsDC() && h.tables[c.dc] == nil || h.band.to > 0 && h.tables[c.ac] == nil {
+		id, tables := b[1+2*i], b[2+2*i]
+		c.dc, c.ac = tables>>4, tables&15|acClass
+		if id != c.id || h.tables[c.dc] == nil || h.tables[c.ac] == nil || h.quantizers[c.quantizer] == nil {
 			return false
 		}
-		h.unusual = h.unusual || h.quantizers[c.quantizer] == nil
-		h.scanned, selectors = append(h.scanned, c), selectors[2:]
 	}
-	return len(selectors) == 0 && (!h.progressive || h.band.valid(len(h.scanned)))
+	return true
 }
 
 // write returns a JFIF header with the tables that are in use.

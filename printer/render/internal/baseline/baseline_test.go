@@ -126,15 +126,7 @@ func FuzzClean(f *testing.F) {
 		f.Add([]byte(file), false)
 	}
 	f.Fuzz(func(t *testing.T, file []byte, color bool) {
-		damaged, m := Damaged(file, maxSide), Clean(file, 3, color)
-		var h header
-		if h.read(file); max(h.size.X, h.size.Y) < 1000 && (Gray(file, h.size, 3, nil) != nil) != (m != nil) {
-			t.Error("Gray and Clean do not accept the same files")
-		}
-		if m != nil {
-			if damaged {
-				t.Error("a clean file counts as damaged")
-			}
+		if m := Clean(file, 3, color); m != nil {
 			if _, err := jpeg.Decode(bytes.NewReader(m.Data)); err != nil {
 				t.Fatal(err)
 			}

@@ -60,7 +60,7 @@ func isSymbol(s byte, ac bool) bool {
 	if !ac {
 		return s <= 11
 	}
-	return s&15 <= 10
+	return s&15 <= 10 && !endsSeveralBlocks(s)
 }
 
 // endsSeveralBlocks reports whether a symbol is an end-of-band run, which only a progressive JPEG may have.
@@ -158,12 +158,7 @@ func (h *header) walk(scan []byte, visit func(data []byte, row []block)) bool {
 		}
 		for i, c := range h.components {
 			for j := range c.across * c.down {
-				var valid bool
-				if i == 0 && h.decoder != nil {
-					valid = h.decoder.next(&last[0], padded, at, unit%across*c.across+j%2, unit/across*c.down+j/2)
-				} else {
-					valid = last[i].next(padded, at, h.tables[c.dc], h.tables[c.ac])
-				}
+				valid := last[i].next(padded, at, h.tables[c.dc], h.tables[c.ac])
 				at = last[i].to
 				if !valid || left() < 0 {
 					return false

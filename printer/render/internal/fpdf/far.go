@@ -48,7 +48,7 @@ func (s *shortener) visit(o handle, toPage matrix) {
 	if kind == pathObject {
 		s.visitPath(o, toPage)
 	}
-	if kind == shadingObject || s.mask(o) != 0 || kind == imageObject && s.colorSpaceName(o) != "" {
+	if s.mask(o) != 0 || kind == imageObject && s.colorSpaceName(o) != "" {
 		s.painted = true
 	}
 	for _, paint := range [...]handle{fillAt, strokeAt} {

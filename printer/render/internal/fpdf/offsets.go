@@ -32,13 +32,13 @@ const (
 
 // Colors and patterns: TestPDFOmissions, TestBlackInk, and the tests in pattern_test.go.
 const (
-	rgbAt                        = 8       // in the data of CPDF_ColorState: a word for the fill, and then one for the stroke
-	fillAt, strokeAt             = 28, 48  // in the same data: a byte for the kind of each color
-	componentsBefore, spaceAfter = 12, 4   // how far a color's components and its color space are from its kind
-	patternBefore                = 12      // how far the pointer to a color's pattern is before its kind
-	familyAt, definitionAt       = 20, 28  // in CPDF_ColorSpace
-	sourceAt, patternMatrixAt    = 24, 28  // in CPDF_Pattern
-	shadingAt, shadingMatrixAt   = 96, 100 // in CPDF_ShadingObject
+	rgbAt                        = 8      // in the data of CPDF_ColorState: a word for the fill, and then one for the stroke
+	fillAt, strokeAt             = 28, 48 // in the same data: a byte for the kind of each color
+	componentsBefore, spaceAfter = 12, 4  // how far a color's components and its color space are from its kind
+	patternBefore                = 12     // how far the pointer to a color's pattern is before its kind
+	familyAt, definitionAt       = 20, 28 // in CPDF_ColorSpace
+	sourceAt, patternMatrixAt    = 24, 28 // in CPDF_Pattern
+	shadingAt                    = 96     // in CPDF_ShadingObject
 
 	noColor, plainColor, patternColor = 0, 1, 2
 )

@@ -13,7 +13,7 @@ const (
 )
 
 // Omits reports whether Render leaves out something of the completed page: the style of a line annotation, a shape or text in an
-// invalid color, an unreadable image, content stream or resource, a band in a gradient, a letter, or all text in a Type 3 font.
+// invalid color, an unreadable image, content stream or resource, a letter, or all text in a Type 3 font.
 // A far path that could not be shortened counts, too, as do a stamp without an appearance and text below an overprinting object.
 // It also reports true if a check stopped at a limit.
 func (d *Document) Omits() bool {

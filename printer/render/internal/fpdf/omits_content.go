@@ -60,8 +60,8 @@ func (d *Document) appearanceStream(a handle) value {
 	return normal
 }
 
-// content returns true for damage: one of the streams is incomplete or has a zeroed part, uses a missing or damaged
-// resource, or exceeds maxForms or maxUses.
+// content returns true for damage: one of the streams is incomplete, uses a missing or damaged resource,
+// or exceeds maxForms or maxUses.
 func (c *contentCheck) content(resources value, streams ...value) bool {
 	s := useScanner{uses: map[use]bool{}, components: func(space string) float64 {
 		return max(familyComponents(space), c.componentCount(c.find(resources, use{"ColorSpace", space})))
@@ -74,7 +74,7 @@ func (c *contentCheck) content(resources value, streams ...value) bool {
 	}
 	c.depth++
 	defer func() { c.depth-- }()
-	if s.zeroed() || c.depth > maxForms || len(s.uses) > maxUses {
+	if c.depth > maxForms || len(s.uses) > maxUses {
 		return true
 	}
 	for u := range s.uses {
@@ -100,7 +100,7 @@ func (c *contentCheck) resource(category string, v, resources value) bool {
 	case category == "XObject":
 		kind := v.get("Subtype").spelling()
 		return v.kind != streamEntry || c.damagedEntry(v, "ColorSpace") || kind != "Image" && (kind != "Form" || c.form(v, resources))
-	case c.damaged(category, v):
+	case c.damaged(v):
 		return true
 	case category == "ColorSpace":
 		return false
@@ -170,15 +170,11 @@ func (c *contentCheck) decodes(v value, to io.Writer) bool {
 	return !c.checkData(o, func(data []byte) bool { return !hasEnd(filter, data, early) }) && !c.checkDecoded(o, fails)
 }
 
-// hasEnd reports whether encoded data reaches its end marker without a gap. early is the parameter EarlyChange of LZW.
+// hasEnd reports whether encoded data reaches its end marker. early is the parameter EarlyChange of LZW.
 func hasEnd(filter string, data []byte, early bool) bool {
-	if filter == "FlateDecode" || filter == "Fl" {
-		return inflate(io.Discard, data, 0)
-	}
-	if hasGap(data) { // only Flate encodes anything as a long run of zeros
-		return false
-	}
 	switch filter {
+	case "FlateDecode", "Fl":
+		return inflate(io.Discard, data, 0)
 	case "LZWDecode", "LZW":
 		r := lzw.NewReader(bytes.NewReader(data), lzw.MSB, 8)
 		if early {

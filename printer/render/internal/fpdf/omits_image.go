@@ -3,7 +3,11 @@ package fpdf
 import (
 	"bytes"
 	"encoding/binary"
+	"errors"
+	"image/jpeg"
+	"io"
 	"math"
+	"strings"
 
 	"printq/printer/render/internal/baseline"
 )
@@ -35,6 +39,8 @@ func (d *Document) unreadable(o object) bool {
 		return false
 	case "DCTDecode":
 		return !d.opens(o) || d.checkData(o.handle, baseline.BrokenTables)
+	case "JBIG2Decode":
+		return !d.opens(o) || d.checkData(o.handle, hasJBIG2Header)
 	case "FlateDecode":
 		return !d.opens(o) || alone && d.checkData(o.handle, lacksZlibHeader)
 	}
@@ -87,6 +93,33 @@ func lacksTiles(b []byte) bool {
 		b, tiles[binary.BigEndian.Uint16(next)] = next, true
 	}
 }
+
+// truncatedJPEG reports whether a JPEG ends early. Some programs omit only the end marker, so a file without it is decoded to find out.
+// If that would take too much memory, the file counts as truncated.
+func truncatedJPEG(file []byte) bool {
+	const (
+		start, end    = "\xff\xd8", "\xff\xd9"
+		firstMetadata = 0xe0    // APP0
+		maxPixels     = 9 << 20 // A4 at 300 dpi
+	)
+	_, rest, _ := bytes.Cut(file, []byte(start))
+	for len(rest) >= 4 && rest[0] == 0xff && rest[1] >= firstMetadata && rest[1] != 0xff { // a thumbnail has an end marker, too
+		length := 2 + int(binary.BigEndian.Uint16(rest[2:]))
+		rest = rest[min(length, len(rest)):]
+	}
+	if bytes.Contains(rest, []byte(end)) {
+		return false
+	}
+	config, err := jpeg.DecodeConfig(bytes.NewReader(file))
+	if err != nil || int64(config.Width)*int64(config.Height) > maxPixels {
+		return true
+	}
+	_, err = jpeg.Decode(io.MultiReader(bytes.NewReader(file), strings.NewReader(end)))
+	return err != nil && !errors.As(err, new(jpeg.UnsupportedError))
+}
+
+// hasJBIG2Header reports whether data begins like a JBIG2 file. A PDF must omit that header, or PDFium leaves the image blank without failing.
+func hasJBIG2Header(b []byte) bool { return bytes.HasPrefix(b, []byte("\x97JB2")) }
 
 func lacksZlibHeader(b []byte) bool {
 	return len(b) < 2 || b[0]&15 != 8 || (int(b[0])<<8|int(b[1]))%31 != 0

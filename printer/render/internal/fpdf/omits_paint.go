@@ -3,11 +3,11 @@ package fpdf
 import "slices"
 
 const (
-	maxSurvey  = 2_000_000 // objects, points and numbers that are examined on a page
-	maxNesting = 16        // of masks and patterns, and of a gradient's functions
+	maxSurvey  = 2_000_000 // objects and points that are examined on a page
+	maxNesting = 16        // of masks and patterns
 )
 
-// A survey searches the patterns, gradients, masks and annotations of a page for parts that PDFium would render wrongly.
+// A survey searches the patterns, masks and annotations of a page for parts that PDFium would render wrongly.
 type survey struct {
 	*Document
 	paper   box
@@ -31,8 +31,7 @@ type space struct {
 	content          handle // the page or form whose resources they use
 }
 
-// omitsPaint reports whether a gradient loses a band, or an appearance, a soft mask or a pattern has a far path, overprints
-// or lacks a letter.
+// omitsPaint reports whether an appearance, a soft mask or a pattern has a far path, overprints or lacks a letter.
 // It also checks the backdrops of masks, and the images with a named color space.
 func (d *Document) omitsPaint() bool {
 	s := survey{Document: d, paper: d.clip(nil), streams: map[placedStream]bool{}, images: map[handle]bool{}}
@@ -82,8 +81,6 @@ func (s *survey) object(o handle, in space) bool {
 		return s.objects("FPDFFormObj_CountObjects", "FPDFFormObj_GetObject", o, in)
 	case imageObject:
 		return s.image(o, in)
-	case shadingObject:
-		return s.gradient(s.source(s.peek(o+shadingAt)), s.peekMatrix(o+shadingMatrixAt).then(in.toPage), in.visible)
 	case textObject:
 		return in.unshortened && s.lacksLetter(o, s.fontOf(o), len(s.open) == 0) || s.paint(s.pattern(o, fillAt), in)
 	case pathObject:
@@ -116,12 +113,12 @@ func (s *survey) paint(pattern handle, in space) bool {
 	}
 	s.work += 10
 	p, m := s.source(pattern), s.peekMatrix(pattern+patternMatrixAt).then(in.patterns)
-	if p.get("PatternType").number() == 1 {
-		cell := p.bounds().transform(m)
-		if s.paper.in(cell) {
-			cell = s.paper
-		}
-		return s.stream(p, m, cell)
+	if p.get("PatternType").number() != 1 { // a shading has no cell
+		return false
 	}
-	return s.gradient(p.get("Shading"), m, in.visible)
+	cell := p.bounds().transform(m)
+	if s.paper.in(cell) {
+		cell = s.paper
+	}
+	return s.stream(p, m, cell)
 }

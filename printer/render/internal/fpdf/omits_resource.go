@@ -9,8 +9,8 @@ import (
 var skippedKeys = []string{"CIDSet", "Length", "Length1", "Length2", "Length3", "Metadata", "Parent", "PieceInfo", "Resources", "ToUnicode"}
 
 // damaged reports whether a value, or anything that it refers to, is missing or is a damaged stream.
-// key is the entry that holds the value. Each object is checked once for a document.
-func (c *contentCheck) damaged(key string, v value) bool {
+// Each object is checked once for a document.
+func (c *contentCheck) damaged(v value) bool {
 	if v.kind != arrayEntry && v.entries() == 0 {
 		return v.kind == noEntry
 	}
@@ -19,11 +19,11 @@ func (c *contentCheck) damaged(key string, v value) bool {
 	}
 	c.depth++
 	defer func() { c.depth-- }()
-	if c.depth > maxForms || v.kind == streamEntry && (!c.readStream(v, io.Discard) || lostSector(key, v)) {
+	if c.depth > maxForms || v.kind == streamEntry && !c.readStream(v, io.Discard) {
 		return true
 	}
 	for i := range v.length() {
-		if c.damaged(key, c.element(v, handle(i))) {
+		if c.damaged(c.element(v, handle(i))) {
 			return true
 		}
 	}
@@ -35,5 +35,5 @@ func (c *contentCheck) damaged(key string, v value) bool {
 
 // damagedEntry applies damaged to an optional entry.
 func (c *contentCheck) damagedEntry(v value, key string) bool {
-	return v.node(key) != 0 && c.damaged(key, v.get(key))
+	return v.node(key) != 0 && c.damaged(v.get(key))
 }

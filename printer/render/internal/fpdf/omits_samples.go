@@ -19,7 +19,7 @@ import (
 // allocator, which would refuse the page.
 const maxJPEGPixels = 400 << 20
 
-// LacksSamples reports whether the page has an image with damage that PDFium's decoders ignore. They paint what is missing white, gray
+// LacksSamples reports whether the page has a truncated image. PDFium's decoders do not fail, but paint what is missing white, gray
 // or black. Unlike [Document.Omits], this decompresses the images.
 func (d *Document) LacksSamples() bool { return d.anyImage(d.damaged) }
 
@@ -49,12 +49,11 @@ func (d *Document) lacksSamples(o object) bool {
 		size += d.predictorBytes(o.handle, size)
 		return d.checkData(o.handle, func(data []byte) bool { return !inflate(io.Discard, data, int64(size)) })
 	case "DCTDecode", "DCT":
-		broken := func(file []byte) bool { return baseline.BrokenTables(file) || baseline.Damaged(file, int(height)) }
+		// Unusable tables stop PDFium's decoder before the first line, but the image still gets a bitmap in the cache.
+		broken := func(file []byte) bool { return baseline.BrokenTables(file) || truncatedJPEG(file) }
 		return width*height > maxJPEGPixels || d.checkData(o.handle, broken)
-	case "CCITTFaxDecode", "CCF":
-		return d.lacksFaxRows(o)
-	case "JBIG2Decode":
-		return d.damagedJBIG2(o)
+	case "CCITTFaxDecode", "CCF", "JBIG2Decode": // only a decoder can tell where the rows end
+		return false
 	}
 	return float64(d.call(decodedData, o.handle, 0, 0)) < size
 }

@@ -43,7 +43,7 @@ type notes struct {
 	gapless   bool // it need not be searched for those again
 	annotated bool // changes to annotations last, unlike those to its content
 	compact   bool // no path has to be shortened
-	painted   bool // it has a pattern, a shading, a soft mask or an image with a named color space
+	painted   bool // it has a pattern, a soft mask or an image with a named color space
 	flawed    bool // a line lost its border style, a stamp has no appearance, or a path or a grid stays distorted
 	unchecked bool // a check stopped at a limit
 

@@ -10,12 +10,12 @@ import (
 
 // A decodedJPEG is the last result of grayJPEG.
 type decodedJPEG struct {
-	number handle // of the image's stream; 0: it is inline, or the pixels are invalid
+	number handle // of the image's stream; 0: it is inline
 	pixels image.Gray
 }
 
-// grayJPEG returns the luminance of an image that is an ordinary, intact JPEG, or else nil. Native code decodes that faster than
-// PDFium does in WebAssembly. components is the result of deviceComponents. The pixels are valid until the next call.
+// grayJPEG returns the luminance of an image that is an ordinary JPEG, or else nil. Package image/jpeg decodes that faster than
+// PDFium does in WebAssembly. components is the result of deviceComponents. The caller must not change the pixels.
 func (d *Document) grayJPEG(o handle, size image.Point, components int) *image.Gray {
 	stream, last := d.imageStream(o), &d.lastJPEG
 	if filter, _ := d.lastFilter(o); filter != "DCTDecode" || components == 0 || !keepsSamples(stream, components) ||
@@ -24,8 +24,7 @@ func (d *Document) grayJPEG(o handle, size image.Point, components int) *image.G
 	}
 	number := d.peek(stream.at + numberAt)
 	refused := func(file []byte) bool {
-		last.number = 0
-		m := baseline.Gray(file, size, components, last.pixels.Pix)
+		m := baseline.Gray(file, size, components)
 		if m != nil {
 			*last = decodedJPEG{number, *m}
 		}

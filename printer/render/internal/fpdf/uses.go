@@ -17,7 +17,6 @@ type useScanner struct {
 	uses        map[use]bool
 	token, name []byte // name is the last one since an operator, with its slash
 	comment     bool
-	zeros       zeroRun // outside the data of inline images
 	image       inlineImage
 	components  func(colorSpace string) float64
 }
@@ -30,7 +29,6 @@ func (s *useScanner) Write(data []byte) (int, error) {
 				continue
 			}
 		}
-		s.zeros.read(b)
 		switch {
 		case s.comment:
 			s.comment = b != '\n' && b != '\r'
@@ -55,9 +53,6 @@ func (s *useScanner) Write(data []byte) (int, error) {
 	}
 	return len(data), nil
 }
-
-// zeroed reports whether a sector of zeros has replaced a part of the content.
-func (s *useScanner) zeroed() bool { return s.zeros.interrupts || s.image.lostEnd() }
 
 func (s *useScanner) inName() bool { return len(s.token) > 0 && s.token[0] == '/' }
 
