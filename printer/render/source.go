@@ -35,22 +35,33 @@ func (s *source) Seek(offset int64, whence int) (int64, error) {
 }
 
 func (s *source) Read(p []byte) (int, error) {
-	if s.offset >= s.size {
+	n, err := s.readFromBlock(p, s.offset)
+	s.offset += int64(n)
+	return n, err
+}
+
+// ReadAt implements io.ReaderAt, but only for one goroutine at a time.
+func (s *source) ReadAt(p []byte, offset int64) (int, error) {
+	for total := 0; total < len(p); {
+		n, err := s.readFromBlock(p[total:], offset+int64(total))
+		if err != nil {
+			return total, err
+		}
+		total += n
+	}
+	return len(p), nil
+}
+
+// readFromBlock reads from an offset, at most to the end of its block.
+func (s *source) readFromBlock(p []byte, offset int64) (int, error) {
+	if offset >= s.size {
 		return 0, io.EOF
 	}
-	data, err := s.block(s.offset / blockSize)
+	data, err := s.block(offset / blockSize)
 	if err != nil {
 		return 0, err
 	}
-	n := copy(p, data[s.offset%blockSize:])
-	s.offset += int64(n)
-	return n, nil
-}
-
-// ReadAt implements io.ReaderAt.
-func (s *source) ReadAt(p []byte, offset int64) (int, error) {
-	s.offset = offset
-	return io.ReadFull(s, p)
+	return copy(p, data[offset%blockSize:]), nil
 }
 
 func (s *source) block(n int64) ([]byte, error) {
