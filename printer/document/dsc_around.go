@@ -16,9 +16,6 @@ var joinWords = [][]byte{
 // joinsPages reports whether a line before the first page asks for something that pages would lose if they were sent
 // one by one.
 func joinsPages(line []byte) bool {
-	if !mayMention(line) {
-		return false
-	}
 	line = bytes.ToLower(line)
 	for _, word := range joinWords {
 		for rest := line; ; {
@@ -30,18 +27,6 @@ func joinsPages(line []byte) bool {
 			if value := bytes.TrimLeft(after, " \t"); !bytes.HasPrefix(value, []byte("false")) && !bytes.HasPrefix(value, []byte("none")) {
 				return true
 			}
-		}
-	}
-	return false
-}
-
-// mayMention reports whether a line has a pair of letters of which each of the joinWords has one: pl, bl, pi, ll or kl. That is
-// much faster than looking for the words, and few lines have one.
-func mayMention(line []byte) bool {
-	for i := 1; i < len(line); i++ {
-		switch a, b := line[i-1]|0x20, line[i]|0x20; {
-		case b == 'l' && (a == 'p' || a == 'b' || a == 'l' || a == 'k'), b == 'i' && a == 'p', line[i] >= 0x80: // some become ASCII in lower case
-			return true
 		}
 	}
 	return false

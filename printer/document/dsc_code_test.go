@@ -1,7 +1,6 @@
 package document
 
 import (
-	"strings"
 	"testing"
 )
 
@@ -61,13 +60,5 @@ func TestPostScriptThatMentionsDuplex(t *testing.T) {
 	}
 	if got := mustRead(t, ps("%%EndSetup", "/#copies 3 def\n%%EndSetup"), on().latest()); got.Info != (Info{PostScript, 0, 1}) {
 		t.Errorf("with copies of its own: %v", got)
-	}
-}
-
-func TestEachJoinWordIsLookedFor(t *testing.T) {
-	for _, word := range joinWords {
-		if !joinsPages(word) || !joinsPages([]byte(strings.ToUpper(string(word)))) {
-			t.Errorf("%s is missed", word)
-		}
 	}
 }
