@@ -57,6 +57,8 @@ func (c *copyCounter) pages() int {
 	return c.scan.pages()
 }
 
+func (*copyCounter) run() Run { return Run{} }
+
 func (c *copyCounter) result() (n int, uniform bool) {
 	n = c.pages()
 	return n, c.scope == nil || !c.scope.uneven

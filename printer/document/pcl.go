@@ -148,3 +148,5 @@ func (c *pclCounter) pages() int {
 	}
 	return c.count
 }
+
+func (*pclCounter) run() Run { return Run{} }

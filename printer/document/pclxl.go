@@ -183,3 +183,5 @@ func (c *xlCounter) pages() int {
 	}
 	return c.count
 }
+
+func (*xlCounter) run() Run { return Run{} }

@@ -133,6 +133,8 @@ func (c *pdfCounter) pages() int {
 	return count
 }
 
+func (*pdfCounter) run() Run { return Run{} }
+
 // skipStream skips to the end of a stream and returns what follows. It keeps the bytes of an object stream.
 func (c *pdfCounter) skipStream(p []byte) (rest []byte) {
 	piece := p[:min(len(p), 4<<10)] // the stream may be short and p long

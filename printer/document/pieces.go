@@ -67,10 +67,8 @@ func runsOf(info Info, s scanner) []Run {
 			return []Run{{1, info.Pages, oneDocument}}
 		}
 	case *whole:
-		if c, ok := s.count.(interface{ run() Run }); ok {
-			if r := c.run(); r.Pieces > 0 {
-				return []Run{r}
-			}
+		if r := s.count.run(); r.Pieces > 0 {
+			return []Run{r}
 		}
 	}
 	return nil

@@ -6,6 +6,8 @@ type whole struct{ count pageCounter }
 type pageCounter interface {
 	write(p []byte)
 	pages() int
+	// run returns the labels or receipts of the document. It is zero if there are none, or if they are not known.
+	run() Run
 }
 
 func (w *whole) write(p []byte, _ func(Span)) { w.count.write(p) }
@@ -18,3 +20,4 @@ type fixed int
 
 func (fixed) write([]byte) {}
 func (n fixed) pages() int { return int(n) }
+func (fixed) run() Run     { return Run{} }

@@ -47,9 +47,9 @@ func (e *engine) measure(s Sheet, page int) (content, error) {
 		return content{}, err
 	}
 	c, crop := whole(size), s.Crop
-	if p, is := e.pages.(bitmap); is {
+	if stated, isImage := e.pages.resolution(); isImage {
 		var dotForDot bool
-		c, dotForDot = s.measureImage(size, p.resolution())
+		c, dotForDot = s.measureImage(size, stated)
 		crop = crop || dotForDot && s.automatic() && !s.holds(c) // carriers pad their labels with white
 	}
 	if s.Label && (c.sizeless || !s.holds(c)) {

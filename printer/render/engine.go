@@ -13,6 +13,7 @@ import (
 
 	"printq/printer/document"
 	"printq/printer/render/failure"
+	"printq/printer/render/internal/display"
 	"printq/printer/render/text"
 )
 
@@ -31,6 +32,11 @@ type pages interface {
 	count() int
 	size(page int) (Size, error)
 	draw(page int, l Look, put sink) error
+	// list describes a page that fills p.page on the upright side, and paints nothing outside p.clip, which is a part of p.page
+	// and not empty. If it reports false, the whole side is rendered, and any error shows there.
+	list(page int, p place, s Sheet) ([]display.Item, bool)
+	// resolution returns the resolution that a single image states. Other documents have pages of a known size.
+	resolution() (stated resolution, isImage bool)
 	close()
 }
 

@@ -26,7 +26,7 @@ func (s *Stamper) ListFile(data []byte, setup encode.Setup) (items []display.Ite
 		return nil, nil, err
 	}
 	page := image.Rectangle{Max: size.pixels(float64(setup.DPI) / 72)}
-	items, _ = s.engine.pages.(listedPages).list(1, place{page: page, clip: page}, Sheet{Setup: setup, PerSide: 16})
+	items, _ = s.engine.pages.list(1, place{page: page, clip: page}, Sheet{Setup: setup, PerSide: 16})
 	l := Look{Fit: longSide(page.Max), Gray: !setup.Color}
 	c := canvas{size: page.Max, depth: l.depth(), pix: bytes.Repeat([]byte{0xff}, page.Dx()*page.Dy()*l.depth())}
 	err = s.engine.pages.draw(1, l, func(band image.Image, top int, _ image.Point) error {

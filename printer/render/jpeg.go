@@ -24,7 +24,7 @@ type streamedPhoto struct {
 	pixels image.Point // upright
 }
 
-func (p streamedPhoto) resolution() resolution { return p.stated }
+func (p streamedPhoto) resolution() (resolution, bool) { return p.stated, true }
 
 func (p streamedPhoto) draw(page int, l Look, put sink) error {
 	paper, err := p.size(page)

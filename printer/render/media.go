@@ -75,7 +75,7 @@ func (e *engine) settle(s Sheet) (Sheet, []content, error) {
 	if s.automatic() && !reoriented && !cutOut && s.PerSide == 1 && e.forbidsScaling() {
 		s.Scaling = "none"
 	}
-	switch _, isImage := e.pages.(bitmap); {
+	switch _, isImage := e.pages.resolution(); {
 	case s.Height == 0:
 		if first.lengthwise, err = e.needsTurn(s, model, first); err != nil {
 			return s, nil, err

@@ -113,7 +113,7 @@ func (e *engine) misfit(paper, s Sheet, contents []content) (Misfit, error) {
 	last := len(contents) - 1
 	c, p := contents[last], s.arrange(contents[last:]).places[0]
 	m := Misfit{Page: s.Pages[last], Size: c.page, Percent: int(math.Round(100 * p.scale / s.actual())), Turned: paper.holds(c)}
-	_, isImage := e.pages.(bitmap)
+	_, isImage := e.pages.resolution()
 	expected := !s.automatic() || c.sizeless || isImage && !s.Roll() // nobody prints a photo to scale
 	scaled := m.Percent < noticeable && !expected
 	if c.clear.Width > 0 { // the rest of the page is cut off on purpose

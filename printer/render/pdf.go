@@ -65,6 +65,8 @@ func (d *pdf) check() error {
 
 func (d *pdf) count() int { return d.pages }
 
+func (*pdf) resolution() (resolution, bool) { return resolution{}, false }
+
 func (d *pdf) size(page int) (Size, error) {
 	s, err := d.pdfium.FPDF_GetPageSizeByIndex(&requests.FPDF_GetPageSizeByIndex{Document: d.document, Index: page - 1})
 	if err != nil {

@@ -69,7 +69,7 @@ func (p *photo) size(int) (Size, error) {
 	return size, nil
 }
 
-func (p *photo) resolution() resolution { return p.stated }
+func (p *photo) resolution() (resolution, bool) { return p.stated, true }
 
 func (p *photo) draw(_ int, l Look, put sink) error {
 	size, _ := p.size(1)

@@ -80,4 +80,6 @@ func (d *rasterDocument) draw(page int, l Look, put sink) error {
 	return scale(d.page.Picture, 0, size, l, put)
 }
 
+func (*rasterDocument) resolution() (resolution, bool) { return resolution{}, false }
+
 func (d *rasterDocument) close() {}

@@ -9,9 +9,6 @@ import (
 	"math"
 )
 
-// A bitmap is an open JPEG, PNG or GIF.
-type bitmap interface{ resolution() resolution }
-
 // A resolution is the pixels per inch that an image states. It is zero if the image states none, or an absurd one.
 type resolution struct{ x, y float64 }
 

@@ -79,6 +79,8 @@ func (d *scan) describe(at uint32) (next uint32, err error) {
 func (d *scan) count() int { return len(d.pages) }
 func (d *scan) close()     {}
 
+func (*scan) resolution() (resolution, bool) { return resolution{}, false }
+
 func (d *scan) size(page int) (Size, error) {
 	if page < 1 || page > len(d.pages) {
 		return Size{}, failure.NoPage

@@ -89,4 +89,6 @@ func (d textDocument) list(page int, p place, s Sheet) ([]display.Item, bool) {
 	return []display.Item{item}, true
 }
 
+func (textDocument) resolution() (resolution, bool) { return resolution{}, false }
+
 func (textDocument) close() {}

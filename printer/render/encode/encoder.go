@@ -70,15 +70,16 @@ type language interface {
 }
 
 var languages = map[string]struct {
-	create   func(Setup) (language, error)
-	color    bool               // it knows RGB
-	cuts     bool               // it can cut paper from a roll
-	settings func(Setup) string // the commands that go before a document in the language
+	create       func(Setup) (language, error)
+	createLister func(Setup) (lister, error) // replaces create if the language takes display lists
+	color        bool                        // it knows RGB
+	cuts         bool                        // it can cut paper from a roll
+	settings     func(Setup) string          // the commands that go before a document in the language
 }{
 	document.PWG:        {create: newPWG, color: true},
 	document.URF:        {create: newApple, color: true},
-	document.PCLXL:      {create: newPCLXL, color: true},
-	document.PostScript: {create: newPostScript, color: true},
+	document.PCLXL:      {createLister: newPCLXL, color: true},
+	document.PostScript: {createLister: newPostScript, color: true},
 	document.PCL:        {create: newPCL},
 	known.QL:            {create: newQL},
 	document.ZPL:        {create: newZPL},
@@ -99,6 +100,7 @@ func Color(format string) bool { return languages[format].color }
 type Encoder struct {
 	setup    Setup
 	language language
+	lister   lister // the same, or nil if it takes no display lists
 }
 
 // New returns an Encoder. Its error says what the language cannot do.
@@ -115,11 +117,18 @@ func New(s Setup) (*Encoder, error) {
 	if s.DPI < 1 || s.Width < 1 || s.Height < 1 {
 		return nil, fmt.Errorf("a sheet of %d by %d at %d dpi cannot be printed", s.Width, s.Height, s.DPI)
 	}
-	writer, err := l.create(s)
+	e := &Encoder{setup: s}
+	var err error
+	if l.createLister != nil {
+		e.lister, err = l.createLister(s)
+		e.language = e.lister
+	} else {
+		e.language, err = l.create(s)
+	}
 	if err != nil {
 		return nil, err
 	}
-	return &Encoder{s, writer}, nil
+	return e, nil
 }
 
 // Header returns what precedes the first page.

@@ -15,14 +15,14 @@ import (
 
 // A lister is a language that has text, paths and images.
 type lister interface {
+	language
 	list(w *bufio.Writer, items []display.Item, back bool)
 }
 
 // Lists reports whether List can be used: in PostScript and PCL XL, at the resolutions of bitmap fonts, and without Setup.Plain.
 func (e *Encoder) Lists() bool {
-	_, is := e.language.(lister)
 	s := e.setup
-	return is && !s.Plain && slices.Contains([]int{300, 600, 1200}, s.DPI) && known.Dots(max(s.Width, s.Height), s.DPI) <= display.MaxSide
+	return e.lister != nil && !s.Plain && slices.Contains([]int{300, 600, 1200}, s.DPI) && known.Dots(max(s.Width, s.Height), s.DPI) <= display.MaxSide
 }
 
 // List writes one side of a sheet, as Page does. The items must keep the limits of package display. A JPEG needs Setup.JPEG, and
@@ -37,7 +37,7 @@ func (e *Encoder) List(w io.Writer, items []display.Item, back bool) error {
 		}
 	}
 	b := bufio.NewWriterSize(w, pageBuffer)
-	e.language.(lister).list(b, items, back)
+	e.lister.list(b, items, back)
 	return b.Flush()
 }
 

@@ -16,7 +16,7 @@ type pclXL struct {
 	paperType string
 }
 
-func newPCLXL(s Setup) (language, error) {
+func newPCLXL(s Setup) (lister, error) {
 	tray, errTray := s.tray()
 	name, errType := s.paperType()
 	if s.Plain {

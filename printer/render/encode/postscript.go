@@ -19,7 +19,7 @@ type postScript struct {
 	pages int // so far
 }
 
-func newPostScript(s Setup) (language, error) {
+func newPostScript(s Setup) (lister, error) {
 	_, errTray := s.tray()
 	_, errType := s.paperType()
 	return &postScript{Setup: s}, cmp.Or(errTray, errType)
