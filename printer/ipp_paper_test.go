@@ -141,7 +141,7 @@ func (x *ippRig) split(data []byte) (pages [][]byte) {
 	switch document.Sniff(data) {
 	case document.URF:
 		n := int(binary.BigEndian.Uint32(data[len(raster.AppleSync):]))
-		units := document.Split(document.URF, n, bytes.NewReader(data), int64(len(data)))
+		units := document.Split(0, document.URF, n, bytes.NewReader(data), int64(len(data)))
 		for span, err := units.Next(); err == nil; span, err = units.Next() {
 			page, _ := io.ReadAll(span.Reader(bytes.NewReader(data)))
 			pages = append(pages, page)

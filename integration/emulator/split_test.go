@@ -52,7 +52,7 @@ func rasterPage(t *rapid.T) []byte {
 func units(t *rapid.T, format string, whole []byte) (out [][]byte) {
 	count := document.NewCounter(format)
 	count.Write(whole)
-	split := document.Split(format, count.Units(), bytes.NewReader(whole), int64(len(whole)))
+	split := document.Split(0, format, count.Units(), bytes.NewReader(whole), int64(len(whole)))
 	for {
 		span, err := split.Next()
 		if err == io.EOF {

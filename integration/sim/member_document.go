@@ -26,7 +26,7 @@ func (m *member) readUnit(w *queue.Work, number int) ([]byte, error) {
 	if w.Format == document.PDF && w.Sheets == nil && w.CanPlan {
 		m.w.violated(6, "job %d is printed whole, although its pages can be counted", w.Job)
 	}
-	split := document.Split(document.Text, w.Units, bytes.NewReader(doc), int64(len(doc)))
+	split := document.Split(0, document.Text, w.Units, bytes.NewReader(doc), int64(len(doc)))
 	for i := 1; ; i++ {
 		span, err := split.Next()
 		if err != nil {

@@ -199,7 +199,7 @@ func TestPostScriptAgainstNaive(t *testing.T) {
 
 // wholePages checks that the units are consecutive pages, each with the same head and trailer.
 func wholePages(t interface{ Fatalf(string, ...any) }, units int, document string) {
-	s := Split(PostScript, units, strings.NewReader(document), int64(len(document)))
+	s := Split(0, PostScript, units, strings.NewReader(document), int64(len(document)))
 	at := int64(-1)
 	for range units {
 		u, err := s.Next()

@@ -51,7 +51,7 @@ func spansOf(t *testing.T, format, document string) (spans []Span) {
 	t.Helper()
 	c := NewCounter(format)
 	_, _ = io.WriteString(c, document)
-	for s := Split(format, c.Units(), strings.NewReader(document), int64(len(document))); ; {
+	for s := Split(0, format, c.Units(), strings.NewReader(document), int64(len(document))); ; {
 		span, err := s.Next()
 		if err != nil {
 			return spans

@@ -128,7 +128,7 @@ func TestDocuments(t *testing.T) {
 }
 
 func split(t interface{ Fatal(...any) }, format string, units int, document string) (got []string) {
-	s := Split(format, units, strings.NewReader(document), int64(len(document)))
+	s := Split(0, format, units, strings.NewReader(document), int64(len(document)))
 	for {
 		u, err := s.Next()
 		if errors.Is(err, io.EOF) {
@@ -215,7 +215,7 @@ func TestTooManyUnits(t *testing.T) {
 }
 
 func TestSplitReadError(t *testing.T) {
-	s := Split(Text, 2, strings.NewReader("a\fb"), 99)
+	s := Split(0, Text, 2, strings.NewReader("a\fb"), 99)
 	if _, err := s.Next(); !errors.Is(err, io.ErrUnexpectedEOF) {
 		t.Error(err)
 	}

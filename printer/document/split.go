@@ -44,14 +44,9 @@ type Splitter struct {
 	ended     bool
 }
 
-// Split cuts a document of size bytes into units, the number that [Counter.Units] returned for it. If that is 1 or
-// less, the document stays whole.
-func Split(format string, units int, document io.ReaderAt, size int64) *Splitter {
-	return SplitEdition(0, format, units, document, size)
-}
-
-// SplitEdition is like [Split] for the [Payload] of a document that [Read] has counted under the given edition.
-func SplitEdition(edition uint32, format string, units int, document io.ReaderAt, size int64) *Splitter {
+// Split cuts the [Payload] of a document into units, the number that [Read] has counted under the given edition. If that is 1 or
+// less, the document stays whole. A [Counter] counts under edition 0.
+func Split(edition uint32, format string, units int, document io.ReaderAt, size int64) *Splitter {
 	s := &Splitter{document: document, size: size}
 	switch {
 	case units > 1:

@@ -14,7 +14,7 @@ func splitAll(t *testing.T, doc string, info Info) []Span {
 
 func splitEdition(t *testing.T, edition uint32, doc string, info Info) (spans []Span) {
 	t.Helper()
-	for s := SplitEdition(edition, info.Format, int(info.Units), strings.NewReader(doc), int64(len(doc))); ; {
+	for s := Split(edition, info.Format, int(info.Units), strings.NewReader(doc), int64(len(doc))); ; {
 		span, err := s.Next()
 		if err == io.EOF {
 			return spans

@@ -28,7 +28,7 @@ func openRaster(s *source, format string) (*rasterDocument, error) {
 	if _, err := io.Copy(counter, s); err != nil || counter.Pages() == 0 {
 		return nil, failure.Damaged
 	}
-	return &rasterDocument{source: s, pages: counter.Pages(), splitter: document.Split(format, counter.Pages(), s, s.size)}, nil
+	return &rasterDocument{source: s, pages: counter.Pages(), splitter: document.Split(0, format, counter.Pages(), s, s.size)}, nil
 }
 
 // read decodes a page, unless it is the current one.

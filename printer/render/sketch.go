@@ -78,7 +78,7 @@ func shrinkToFit(picture *image.Gray, limit image.Point) image.Point {
 const sketchDPI = 203
 
 func sketchZPL(doc *io.SectionReader, q sketch.Request) (_ *image.Gray, a answer, err error) {
-	unit, units := document.Span{Len: doc.Size()}, document.SplitEdition(q.Edition, q.Format, document.MaxUnits, doc, doc.Size())
+	unit, units := document.Span{Len: doc.Size()}, document.Split(q.Edition, q.Format, document.MaxUnits, doc, doc.Size())
 	for range q.Unit {
 		if unit, err = units.Next(); err != nil {
 			return nil, a, err

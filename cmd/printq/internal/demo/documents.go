@@ -98,7 +98,7 @@ func (s *source) document(job *api.Job) (Document, error) {
 	case job.Format == document.Text:
 		d.Pages = splitText(s.data)
 	default: // for other formats, rely on printq's own code
-		split := document.Split(job.Format, int(job.Units), bytes.NewReader(s.data), int64(len(s.data)))
+		split := document.Split(0, job.Format, int(job.Units), bytes.NewReader(s.data), int64(len(s.data)))
 		for span, err := split.Next(); err != io.EOF; span, err = split.Next() {
 			if err != nil {
 				return d, err
