@@ -16,7 +16,7 @@ const (
 
 func payload(t *testing.T, edition uint32, format string, framed bool, doc string) string {
 	t.Helper()
-	s, err := PayloadEdition(edition, format, framed, strings.NewReader(doc), int64(len(doc)))
+	s, err := Payload(edition, format, framed, strings.NewReader(doc), int64(len(doc)))
 	if err != nil {
 		t.Fatal(err)
 	}

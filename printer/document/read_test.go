@@ -221,7 +221,7 @@ func TestPayload(t *testing.T) {
 		if got := mustRead(t, doc, on(PostScript)); got.Info != (Info{PDF, 3, 1}) || !slices.Equal(got.Settings, settings) {
 			t.Errorf("%s: got %v", name, got)
 		}
-		s, err := Payload(PDF, strings.NewReader(doc), int64(len(doc)))
+		s, err := Payload(1, PDF, false, strings.NewReader(doc), int64(len(doc)))
 		if pdf := doc[s.Off:][:s.Len]; err != nil || !strings.HasPrefix(pdf, "%PDF-") || !strings.HasSuffix(pdf, "%%EOF\n") {
 			t.Errorf("%s: got %v, %v", name, s, err)
 		}
@@ -277,7 +277,7 @@ func checkRead(t *testing.T, edition uint32, doc string) {
 	if err != nil {
 		return
 	}
-	s, err := PayloadEdition(edition, found.Format, true, strings.NewReader(doc), int64(len(doc)))
+	s, err := Payload(edition, found.Format, true, strings.NewReader(doc), int64(len(doc)))
 	if n := len(splitEdition(t, edition, doc[s.Off:][:s.Len], found.Info)); err != nil || n != int(found.Units) {
 		t.Fatalf("counted %v, split into %d: %v", found, n, err)
 	}

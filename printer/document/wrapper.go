@@ -129,14 +129,11 @@ func trailerLen(tail []byte) int {
 }
 
 // Payload returns the part of a PDF, an image or a raster that is the document proper: without the PJL around it, and without
-// junk before a PDF. For other formats it returns all of doc. It follows edition 1, and does not apply to jobs of edition 0.
-func Payload(format string, doc io.ReaderAt, size int64) (Section, error) {
-	return PayloadEdition(1, format, false, doc, size)
-}
-
-// PayloadEdition is like [Payload] for a job of the given edition. With framed, the device gets PJL before the document. From
-// edition 2 on, one in a printer's language then loses its driver's preamble.
-func PayloadEdition(edition uint32, format string, framed bool, doc io.ReaderAt, size int64) (Section, error) {
+// junk before a PDF. For other formats it returns all of doc. It does not apply to jobs of edition 0.
+//
+// With framed, the device gets PJL before the document. From edition 2 on, a document in a printer's language then loses its
+// driver's preamble.
+func Payload(edition uint32, format string, framed bool, doc io.ReaderAt, size int64) (Section, error) {
 	if format = Canonical(format); !unwraps(format) && (edition < 2 || !dropsPreamble(format, framed)) {
 		return Section{Len: size}, nil
 	}

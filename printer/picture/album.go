@@ -58,7 +58,7 @@ func (a *Album) Page(ctx context.Context, d document.Stored, layout string, page
 		return nil, err
 	}
 	return a.keptOrDrawn(ctx, d, fmt.Sprintf("%q %q %d %d", d.Format, layout, page, width), func() ([]byte, error) {
-		payload, err := document.Payload(d.Format, d.File, d.Size)
+		payload, err := document.Payload(1, d.Format, false, d.File, d.Size)
 		if err != nil {
 			return nil, err
 		}
