@@ -49,7 +49,8 @@ func TestCorpusMarks(t *testing.T) {
 }
 
 func judgeMarks(t *testing.T, d *render.Document, data []byte) (verdict string, detail any) {
-	if missing, is := errors.AsType[failure.NoFont](d.CheckFonts(t.Context())); is {
+	_, _, inspected := d.Inspect(t.Context())
+	if missing, is := errors.AsType[failure.NoFont](inspected); is {
 		return "held", missing.Values()
 	}
 	size, err := d.Size(t.Context(), 1)

@@ -90,21 +90,11 @@ func (d *Document) Pages(ctx context.Context) (int, error) {
 	return a.Pages, err
 }
 
-// CheckFonts returns a failure.NoFont if there is no font for a letter of a text or a PDF. [Document.Draw] draws a box for it.
+// Inspect checks a document before it prints. It returns the name of a barcode or MICR font that has to be replaced, if there is
+// one, and the first page of a PDF of which a part is known to be left out, or 0.
 //
+// The error is a failure.NoFont if there is no font for a letter of a text or a PDF. [Document.Draw] draws a box for that letter.
 // A long PDF is searched only for a tenth of the page timeout. [Document.Print] returns the same error for the pages after that.
-func (d *Document) CheckFonts(ctx context.Context) error {
-	_, err := d.InspectFonts(ctx)
-	return err
-}
-
-// InspectFonts is CheckFonts, and also returns the name of a barcode or MICR font that has to be replaced, if there is one.
-func (d *Document) InspectFonts(ctx context.Context) (unscannable string, err error) {
-	unscannable, _, err = d.Inspect(ctx)
-	return unscannable, err
-}
-
-// Inspect is InspectFonts, and also returns the first page of a PDF of which a part is known to be left out, or 0.
 func (d *Document) Inspect(ctx context.Context) (unscannable string, incomplete int, err error) {
 	a, err := d.renderer.ask(ctx, d, request{CheckFonts: d.renderer.options.PageTimeout / 10}, io.Discard)
 	if errors.Is(err, failure.TooSlow) || errors.Is(err, failure.TooLarge) { // the page to blame may not be among those to print
