@@ -5,7 +5,7 @@
 // same scanners, and why the number of units is stored with the job and given to Split.
 //
 // The rules have editions, and a job keeps the one under which it was accepted. Functions without an edition, such as
-// [Sniff] and [Receive], follow edition 0 and must never change their results.
+// [Sniff] and [NewCounter], follow edition 0 and must never change their results.
 //
 // A unit is the smallest piece that a device gets at once: a page if the format's pages can stand alone (text, PWG and
 // Apple raster, PostScript that follows the structuring conventions), a label (ZPL), or else the whole document.

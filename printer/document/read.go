@@ -81,12 +81,14 @@ type Found struct {
 	TextOnly bool
 }
 
-// Read is like [Receive], but also uses what the sender declared and what the device speaks. store gets the bytes of body
-// unchanged. Read returns [ErrUnreadable] for a document that must not be sent to the device, mostly without calling store.
+// Read passes a document to store as it arrives, and returns what store returned together with a description. store gets the
+// bytes of body unchanged. If body ends with an error other than io.EOF, Read returns a [ReadError] whatever store returned.
+//
+// Read returns [ErrUnreadable] for a document that must not be sent to the device, mostly without calling store.
 func Read[S any](body io.Reader, h Hints, store func(io.Reader) (S, error)) (S, Found, error) {
 	declared := declaredFormat(h.Declared)
 	if h.Edition == 0 {
-		stored, info, err := Receive(body, declared, store)
+		stored, info, err := receive(body, declared, store)
 		return stored, Found{Info: info, Original: info.Format}, err
 	}
 	var none S

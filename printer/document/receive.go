@@ -34,12 +34,8 @@ type ReadError struct{ Err error }
 func (e *ReadError) Error() string { return fmt.Sprintf("read the document: %v", e.Err) }
 func (e *ReadError) Unwrap() error { return e.Err }
 
-// Receive passes a document to store as it arrives, and returns what store returned together with a description. An
-// empty format is detected.
-//
-// If body ends with an error other than io.EOF, the document is incomplete, and Receive returns a [ReadError] whatever
-// store returned.
-func Receive[Stored any](body io.Reader, format string, store func(io.Reader) (Stored, error)) (Stored, Info, error) {
+// receive is [Read] for edition 0. An empty format is detected.
+func receive[Stored any](body io.Reader, format string, store func(io.Reader) (Stored, error)) (Stored, Info, error) {
 	source := &stickyReader{r: body}
 	whole := io.Reader(source)
 	if format == "" {

@@ -53,11 +53,11 @@ func TestReceive(t *testing.T) {
 			for _, format := range []string{"", Text} {
 				for _, size := range []int{0, 1, SniffLen - 1, SniffLen, SniffLen + 1, 5000, 300_000} {
 					document := strings.Repeat("x", size)
-					got, info, err := Receive(front(&socket{strings.NewReader(document), reset}), format, store)
+					got, info, err := receive(front(&socket{strings.NewReader(document), reset}), format, store)
 					if broken, ok := errors.AsType[*ReadError](err); !ok || broken.Err != reset || got != nil || info != (Info{}) {
 						t.Errorf("%s, %s, broken after %d bytes: %d bytes, %v, %v", name, how, size, len(got), info, err)
 					}
-					got, info, err = Receive(front(strings.NewReader(document)), format, store)
+					got, info, err = receive(front(strings.NewReader(document)), format, store)
 					if err != nil || string(got) != document || size > 0 && info != (Info{Text, 1, 1}) {
 						t.Errorf("%s, %s, %d bytes: %d bytes, %v, %v", name, how, size, len(got), info, err)
 					}
@@ -69,7 +69,7 @@ func TestReceive(t *testing.T) {
 
 func TestReceiveStoreFails(t *testing.T) {
 	full := errors.New("disk is full")
-	_, _, err := Receive(strings.NewReader("x"), "", func(io.Reader) (int, error) { return 1, full })
+	_, _, err := receive(strings.NewReader("x"), "", func(io.Reader) (int, error) { return 1, full })
 	if err != full {
 		t.Error(err)
 	}
@@ -77,7 +77,7 @@ func TestReceiveStoreFails(t *testing.T) {
 
 func TestDescribe(t *testing.T) {
 	for _, d := range documents {
-		_, want, err := Receive(strings.NewReader(d.document), d.format, io.ReadAll)
+		_, want, err := receive(strings.NewReader(d.document), d.format, io.ReadAll)
 		if got := Describe([]byte(d.document), d.format); got != want || err != nil {
 			t.Errorf("%s: %v in memory, %v received, %v", d.name, got, want, err)
 		}
