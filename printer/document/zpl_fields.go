@@ -15,19 +15,9 @@ import (
 const maxLabelFields = 40
 
 // LabelFields returns the field data of one unit of a ZPL document, numbered from 1: its texts and the content of its
-// barcodes. It returns the first 40 fields, and the first 125 bytes of each.
-func LabelFields(document io.Reader, unit int) ([]string, error) {
-	return LabelFieldsEdition(0, document, unit)
-}
-
-// LabelFieldsEdition is like [LabelFields] for the units of the given edition.
-func LabelFieldsEdition(edition uint32, document io.Reader, unit int) ([]string, error) {
-	fields, _, err := LabelText(edition, document, unit)
-	return fields, err
-}
-
-// LabelText is [LabelFieldsEdition], and also returns by how many degrees clockwise the unit's first text is rotated.
-func LabelText(edition uint32, document io.Reader, unit int) (_ []string, degrees int, _ error) {
+// barcodes. It returns the first 40 fields, and the first 125 bytes of each. The units are those of the given edition.
+// degrees is how far the unit's first text is rotated clockwise.
+func LabelFields(edition uint32, document io.Reader, unit int) (_ []string, degrees int, _ error) {
 	var (
 		turn    textRotation
 		fields  []string

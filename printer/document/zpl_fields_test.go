@@ -26,7 +26,7 @@ var labelFieldCases = []struct {
 
 func TestLabelFields(t *testing.T) {
 	for _, c := range labelFieldCases {
-		got, err := LabelFields(iotest.OneByteReader(strings.NewReader(c.zpl)), c.unit)
+		got, _, err := LabelFields(0, iotest.OneByteReader(strings.NewReader(c.zpl)), c.unit)
 		if err != nil || !slices.Equal(got, c.want) {
 			t.Errorf("label %d of %q: %q, %v; want %q", c.unit, c.zpl, got, err, c.want)
 		}
@@ -38,7 +38,7 @@ func FuzzLabelFields(f *testing.F) {
 		f.Add(c.zpl, c.unit)
 	}
 	f.Fuzz(func(t *testing.T, zpl string, unit int) {
-		got, err := LabelFields(strings.NewReader(zpl), unit)
+		got, _, err := LabelFields(0, strings.NewReader(zpl), unit)
 		if err != nil || len(got) > maxLabelFields || !utf8.ValidString(strings.Join(got, " ")) {
 			t.Errorf("%q, %v", got, err)
 		}

@@ -77,7 +77,7 @@ func TestLabelSetup(t *testing.T) {
 func TestLabelFieldsByEdition(t *testing.T) {
 	const doc = "^XA^DFA^FDstored^XZ^XA^FDone^XZ^XA^FDtwo^XZ"
 	for edition, want := range []string{"stored", "one"} {
-		if got, err := LabelFieldsEdition(uint32(edition), strings.NewReader(doc), 1); err != nil || !slices.Equal(got, []string{want}) {
+		if got, _, err := LabelFields(uint32(edition), strings.NewReader(doc), 1); err != nil || !slices.Equal(got, []string{want}) {
 			t.Errorf("edition %d: got %q, %v", edition, got, err)
 		}
 	}

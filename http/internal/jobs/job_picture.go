@@ -50,7 +50,7 @@ func (h *Handler) labelFields(w *call.Response, r *nethttp.Request) error {
 		case p.number > int(job.Units):
 			return failure.NoPage
 		}
-		fields, rotation, err := document.LabelText(job.Edition, p.doc, documentPage(job, p.number))
+		fields, rotation, err := document.LabelFields(job.Edition, p.doc, documentPage(job, p.number))
 		if err != nil {
 			return err
 		}
