@@ -139,7 +139,7 @@ func TestLegacyCluster(t *testing.T) {
 		before := files(t, ".")
 		s.Start(s.Members[:2]...)
 		for _, m := range s.Members[:2] {
-			s.awaitOutput(m, "waiting to hear from member 3")
+			awaitOutput(s.ctx, t, m.Output, "waiting to hear from member 3")
 		}
 		s.Kill(s.Members[:2]...)
 		wantUnchanged(t, before)
@@ -198,7 +198,7 @@ func TestLegacyDamagedDocument(t *testing.T) {
 	damage(t, "member-2/log-1/*.carry", "large, page 3")
 	s.Start(s.Members...)
 	r := s.awaitConverted()
-	s.awaitOutput(s.Members[0], "entries with documents are damaged")
+	awaitOutput(s.ctx, t, s.Members[0].Output, "entries with documents are damaged")
 	s.Post(s.ctx, jobPath(r.Jobs["large"])+"/release")
 	s.await(s.submit("office", "new"), "completed")
 	if job := s.await(r.Jobs["large"], "held"); job.Reason != "document-damaged" {
@@ -219,12 +219,6 @@ func TestLegacyDamagedState(t *testing.T) {
 	if left, _ := filepath.Glob("data/*-1*"); len(left) > 0 {
 		t.Errorf("the conversion has left %q", left)
 	}
-}
-
-func (s *site) awaitOutput(m *harness.Member, text string) {
-	harness.Until(s.ctx, s.T, fmt.Sprintf("member %d says %q", m.ID, text), func() bool {
-		return strings.Contains(string(readFile(s.T, m.Output)), text)
-	})
 }
 
 // damage flips a bit wherever a text begins in the only file that matches a pattern.

@@ -14,11 +14,11 @@ import (
 // LastRelease is the commit of the last release.
 const LastRelease = "28690237e1fd32f6462072e5a3e7a867b6bd5194"
 
-// Checkout returns a temporary folder with the source of a commit. root is the folder of the current source.
-func Checkout(t *testing.T, root, commit string) (dir string) {
+// Checkout returns a temporary folder with the source of a commit, or only with the given paths. root is the folder of the current source.
+func Checkout(t *testing.T, root, commit string, paths ...string) (dir string) {
 	t.Helper()
 	var stderr strings.Builder
-	git := exec.CommandContext(t.Context(), "git", "archive", "--format=zip", "-0", commit)
+	git := exec.CommandContext(t.Context(), "git", append([]string{"archive", "--format=zip", "-0", commit}, paths...)...)
 	git.Dir, git.Stderr = root, &stderr
 	archive, err := git.Output()
 	if err != nil {
@@ -61,6 +61,6 @@ func WithBothManuals(t *testing.T, root string, test func(t *testing.T, source s
 	})
 	t.Run("last release", func(t *testing.T) {
 		t.Parallel()
-		test(t, Checkout(t, root, LastRelease))
+		test(t, Checkout(t, root, LastRelease, "README.md", "docs", "clients", ".ci"))
 	})
 }
