@@ -119,7 +119,7 @@ func init() {
 // makeHistory does at a new printer what da0f913 stored or logged in another way than later releases.
 func (s *site) makeHistory(printer string, jobs map[string]uint64) {
 	path, cause := "/v1/printers/"+printer, map[string]any{"by": "Zoë \"Z\"", "why": "a test"}
-	requests := keyedRequests(printer, jobs)
+	requests := keyedRequests(printer, jobs, "by")
 	s.call(http.MethodPut, path+"-brief", map[string]any{"device": "tray:" + here + printer + "-brief", "retention": "1s"})
 	s.call(http.MethodPut, path, map[string]any{"device": "tray:" + here + printer, "ttl": "100h", "by": cause["by"]})
 	s.call(http.MethodPost, path+"/describe", map[string]any{"location": "ward 3", "by": cause["by"], "why": cause["why"]})
@@ -128,7 +128,7 @@ func (s *site) makeHistory(printer string, jobs map[string]uint64) {
 		jobs[printer+" "+name] = s.await(s.makeJob(requests[name]), "completed").ID
 	}
 	s.call(http.MethodPost, path+"/pause", cause)
-	requests = keyedRequests(printer, jobs)
+	requests = keyedRequests(printer, jobs, "by")
 	for _, name := range []string{"reprint", "moved", "large"} {
 		jobs[printer+" "+name] = s.makeJob(requests[name])
 	}
@@ -152,7 +152,8 @@ func (s *site) makeHistory(printer string, jobs map[string]uint64) {
 }
 
 // keyedRequests returns the requests with idempotency keys that makeHistory sends. The reprint needs the original in jobs.
-func keyedRequests(printer string, jobs map[string]uint64) map[string]*harness.Request {
+// It names a person in a field that is "by" in da0f913, and "for" in the current program.
+func keyedRequests(printer string, jobs map[string]uint64, field string) map[string]*harness.Request {
 	return map[string]*harness.Request{
 		"deleted":  submission(printer+"-brief", printer+" deleted"),
 		"original": submission(printer, printer+" original", "user=Zoë \"Z\""),
@@ -160,7 +161,7 @@ func keyedRequests(printer string, jobs map[string]uint64) map[string]*harness.R
 		"large":    submission(printer, "large "+printer, "user=ada", "media=iso_a4_210x297mm"),
 		"reprint": {
 			Method: http.MethodPost, Path: jobPath(jobs[printer+" original"]) + "/reprint", Key: printer + "-reprint",
-			ContentType: "application/json", Body: harness.InMemory([]byte(`{"from": 2, "by": "ada", "why": "torn"}`)),
+			ContentType: "application/json", Body: harness.InMemory([]byte(`{"from": 2, "` + field + `": "ada", "why": "torn"}`)),
 		},
 	}
 }

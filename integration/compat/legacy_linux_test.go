@@ -73,7 +73,7 @@ func (s *site) checkKeys(printer string, jobs map[string]uint64) {
 	}
 	anonymous := harness.NewClient(s.member.Addr)
 	anonymous.HTTP.Transport = withoutToken{anonymous.HTTP.Transport}
-	for name, request := range keyedRequests(printer, jobs) {
+	for name, request := range keyedRequests(printer, jobs, "for") {
 		want, client := jobs[printer+" "+name], anonymous
 		if name == "reprint" { // it takes the owner of the original, whoever asks
 			client = s.Client

@@ -192,7 +192,7 @@ func testOutdatedPrintAgent(t *testing.T, old build) {
 // and print once the agent is upgraded.
 func (s *shop) wantRefusal(old build, path string) {
 	p := s.presses[0]
-	step := []string{queue.OldestRelease, "upgrade"}
+	step := []string{queue.OldestRelease + " or later", "upgrade printq"}
 	s.runRelays(old.program)
 	p.Make(s.ctx, s.Cluster)
 	p.Submit(s.ctx, s.Cluster, 3)

@@ -65,9 +65,9 @@ func TestReleases(t *testing.T) {
 	testsize.NeedFull(t, "it builds the last release")
 	t.Parallel()
 	old, current := newest.build(t), build{root, harness.Program()}
-	t.Run("commands", func(t *testing.T) { wantKept(t, commands(t, old), commands(t, current)) })
-	t.Run("openapi", func(t *testing.T) { wantKept(t, operations(t, old), operations(t, current)) })
-	t.Run("json", func(t *testing.T) { wantKept(t, jsonFields(t, old), jsonFields(t, current)) })
+	t.Run("commands", func(t *testing.T) { wantPromised(t, commands(t, old), commands(t, current)) })
+	t.Run("openapi", func(t *testing.T) { wantPromised(t, operations(t, old), operations(t, current)) })
+	t.Run("json", func(t *testing.T) { wantPromised(t, jsonFields(t, old), jsonFields(t, current)) })
 	t.Run("upgrade", func(t *testing.T) { testUpgrade(t, old) })
 	t.Run("mid-job", func(t *testing.T) { testUpgradeMidJob(t, old) })
 	t.Run("relays", func(t *testing.T) { testRelays(t, old) })

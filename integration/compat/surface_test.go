@@ -31,6 +31,15 @@ func wantKept(t *testing.T, old, current []string) {
 	}
 }
 
+// announced matches the facts of the last release whose removal the changelog lists, with an upgrade step: "by" as a spelling of "for".
+var announced = regexp.MustCompile(` requestBody content application/json schema properties by( |$)|^api\.Cause\.By `)
+
+// wantPromised is wantKept for an interface of the last release.
+func wantPromised(t *testing.T, old, current []string) {
+	t.Helper()
+	wantKept(t, slices.DeleteFunc(old, announced.MatchString), current)
+}
+
 // The parts of a help text below its usage line.
 var (
 	commandLine = regexp.MustCompile(`(?m)^  ([a-z][a-z-]*) +[A-Z]`)
