@@ -171,7 +171,6 @@ func TestConsoleAnswers(t *testing.T) {
 	b.saysWhereTheRestIs(ctx, h)
 	b.startsOver(ctx, h)
 	b.movesQuestion(ctx, h)
-	b.asksOlderMember(ctx, h)
 	b.clean("all answers")
 }
 
@@ -268,41 +267,6 @@ func (b *browser) startsOver(ctx context.Context, h *hospital) {
 			b.t.Errorf("%s has printed %s, want %s", c.button, got, c.want)
 		}
 	}
-}
-
-// olderMember takes the fields of cluster version 13 out of what the page reads about jobs, and has came_out refused.
-const olderMember = `{
-	const real = fetch, newer = ["progress", "unit", "at_least", "at_most", "indivisible", "out", "answer", "came_out"];
-	window.fetch = async (url, options) => {
-		if (!String(url).includes("/v1/jobs")) return real(url, options);
-		const answer = await real(url, { ...options, body: options.body?.replace("came_out", "unknown") });
-		const lines = (await answer.text()).split(/\n(?=\{)/);
-		return new Response(lines.map((line) => JSON.stringify(JSON.parse(line), (key, value) => (newer.includes(key) ? undefined : value))).join("\n"), answer);
-	};
-}`
-
-func (b *browser) asksOlderMember(ctx context.Context, h *hospital) {
-	r, id := h.tear(ctx, b, "mixed", formats("abc", ""), 1, 2)
-	b.open(fmt.Sprint("#/doubt/", id))
-	b.press("No, missing") // a newer member has asked, and an older one gets the answer
-	b.run(chromedp.Evaluate[chromedp.Void](olderMember + `document.dispatchEvent(new Event("visibilitychange"))`))
-	b.reads(fmt.Sprintf("Tubes (Job %d) has ended", id))
-
-	old, id := h.tear(ctx, b, "old", formats("ab", "^PQ3"), 1, 2)
-	old.failAt(5)
-	b.open(fmt.Sprint("#/doubt/", id))
-	b.reads("One copy of the job has 6 labels")
-	b.usableAtAnyWidth("batch")
-	b.answerTruthfully(old, "")
-	b.reads("Is batch 2 complete?")
-	if r.beds() != "abc" || old.beds() != "a"+"aaab" {
-		b.t.Errorf("the labels are %s and %s", r.beds(), old.beds())
-	}
-
-	h.must(ctx, http.MethodPost, fmt.Sprintf("/v1/jobs/%d/resolve", id), api.Resolve{Done: true}, nil)
-	b.open(fmt.Sprint("#/jobs/", id))
-	b.reads("administrator answered: print no more of it")
-	b.inSequence("The audit log does not say whether the rest came out", "Sent\n1", "Not known\n1")
 }
 
 // A job that was canceled part way is not simply called confirmed.

@@ -176,7 +176,7 @@ func (d *desk) backup() {
 func (d *desk) update() {
 	b := d.b
 	b.run(chromedp.Evaluate[chromedp.Void](`{
-		const real = fetch, programs = [{software: "v7.1.0", knows_version: 99}, {knows_version: 9}, {}];
+		const real = fetch, programs = [{software: "v7.1.0", knows_version: 99}, {software: "v7.0.0", knows_version: 98}, {}];
 		window.fetch = async (url, options) => {
 			if (!url.endsWith("/v1/cluster")) return real(url, options);
 			const status = await (await real(url, options)).json();
@@ -187,7 +187,7 @@ func (d *desk) update() {
 	b.open("#/")
 	b.open("#/servers")
 	b.reads("1 of 3 servers is updated")
-	b.inSequence("v7.1.0, updated", "Older, not updated yet", "Not known", "New features wait for servers 2 and 3.")
+	b.inSequence("v7.1.0, updated", "v7.0.0, not updated yet", "Not known", "New features wait for servers 2 and 3.")
 }
 
 func (d *desk) auditLog() {

@@ -3,7 +3,7 @@
 import { attempt, confirmed, say } from "./dialog.js";
 import { html } from "./html.js";
 import { askAndReprint, mayReprintAnywhere, obstacleToReprint, sendReprint } from "./job-reprint.js";
-import { aboutUnits, continues, findingOf, holdUp, needsCount, outputSoFar, restart, resumption, stoppedAs, waitsForOwner } from "./job-words.js";
+import { aboutUnits, findingOf, holdUp, needsCount, outputSoFar, resumption, stoppedAs, waitsForOwner } from "./job-words.js";
 import { inRow, t } from "./messages.js";
 import { paperOf } from "./paper.js";
 import { askPrinter } from "./printer-picker.js";
@@ -41,7 +41,7 @@ function kindOfObstacle(job, verb, reprintBy) {
   if (verb === "release" || verb === "start-over") return doubt ? "doubt" : job.state === "held" ? "" : "free";
   if (verb === "hold") return job.state === "held" && !job.hold_until ? "held" : "";
   if (verb === "priority") return begun(job) || doubt ? "begun" : job.priority === urgent ? "urgent" : "";
-  if (verb === "move") return doubt && !continues() ? "doubt" : printers.value.size < 2 ? "alone" : "";
+  if (verb === "move") return printers.value.size < 2 ? "alone" : "";
   return "";
 }
 
@@ -63,7 +63,7 @@ const stop = (job, verb, back) => attempt(stoppedAs[verb], async () => {
 
 export async function hold(job) {
   if (begun(job) && !await confirmed({
-    title: ask("hold", job), text: ask(continues() ? "holdResumes" : "holdRestarts", job, { from: restart(job) }), yes: t("ask.yes", { kind: "hold" }), no: t("ask.no", { kind: "printing" }),
+    title: ask("hold", job), text: ask("holdResumes", job), yes: t("ask.yes", { kind: "hold" }), no: t("ask.no", { kind: "printing" }),
   })) return;
   await stop(job, "hold", [labelOf("undoHold"), async () => release(await get(`/v1/jobs/${job.id}`).catch(() => job))]);
 }
@@ -86,7 +86,7 @@ function outlook(job) {
 }
 
 /** Whether starting over is another thing than a release. */
-export const mayStartOver = (job) => continues() && (outOf(job) > 0 || needsCount(job)) && !obstacle(job, "start-over");
+export const mayStartOver = (job) => (outOf(job) > 0 || needsCount(job)) && !obstacle(job, "start-over");
 
 export async function startOver(job) {
   if (await confirmed({
@@ -128,7 +128,7 @@ export async function cancelNow(job) {
 const usable = (role) => [...printers.value.values()].filter((p) => p.accepting && may(role, p.name));
 
 const hasPaper = (job) => begun(job) || outOf(job) > 0 || job.reason === "in-doubt";
-const startOverField = (checked) => continues() && html`<label class="check"><input name="start_over" type="checkbox" defaultChecked=${checked}/>${t("ask", { kind: "startOverField" })}</label>`;
+const startOverField = (checked) => html`<label class="check"><input name="start_over" type="checkbox" defaultChecked=${checked}/>${t("ask", { kind: "startOverField" })}</label>`;
 const moveOf = (printer, form) => ({ printer, start_over: form.has("start_over") || undefined });
 
 /** Asks where jobs are to move, and returns the body of the request, or null. asked is as for confirmed. */
@@ -140,8 +140,7 @@ export async function askMove(jobs, asked) {
 
 export async function move(job) {
   if (job.stopping === "move") return moveNow(job, { printer: job.move_to });
-  const text = continues() ? hasPaper(job) && ask("moveResumes", job)
-    : (begun(job) || job.failure && outOf(job) > 0) && ask("moveRestarts", job, { from: restart(job) });
+  const text = hasPaper(job) && ask("moveResumes", job);
   const to = await askMove([job], { title: ask("move", job), text: text || "", yes: t("ask.yes", { kind: "move" }) });
   if (to && job.stopping) return moveNow(job, to); // it waits to be held, and only force ends that
   if (!to || !await attempt("moved", async () => { job = await moveAndAsk(job, to); })) return;
@@ -174,12 +173,12 @@ export function afterMove(jobs, to) {
 
 /** Ends a move that waits for the old printer, which may never answer. */
 async function moveNow(job, { printer, start_over }) {
-  const then = ask(continues() ? "moveRest" : "moveAll", job, { there: destination(printer) });
+  const then = ask("moveRest", job, { there: destination(printer) });
   const form = await confirmed({
     title: ask("moveNow", job), yes: t("ask.yes", { kind: "moveNow" }), no: t("ask.no", { kind: "wait" }), fields: startOverField(start_over),
     text: inRow(ask("unreported", job, { printer: titleOf(job.printer) }), then),
   });
-  if (form) await attempt("moved", async () => say(moved(await moveAndAsk(job, { ...moveOf(printer, form), force: true, rest: continues() && !form.has("start_over") || undefined }))));
+  if (form) await attempt("moved", async () => say(moved(await moveAndAsk(job, { ...moveOf(printer, form), force: true, rest: !form.has("start_over") || undefined }))));
 }
 
 const askReason = () => ({

@@ -2,7 +2,7 @@
 
 import { signal } from "@preact/signals";
 import { useState } from "preact/hooks";
-import { allowed, protocols } from "./device-kinds.js";
+import { protocols } from "./device-kinds.js";
 import { atSite, isURI } from "./devices.js";
 import { confirmed } from "./dialog.js";
 import { html } from "./html.js";
@@ -137,7 +137,7 @@ function lacksSize(device) {
 function Unknown({ found, address }) {
   const host = /^[^[]*:.*:/.test(address) ? `[${address}]` : address;
   const socket = found.port ?? found.candidates?.[0]?.device.split("?")[0] ?? `socket://${host}`;
-  const choices = socketKinds.map(({ title, query }) => [title, `${socket}?${allowed(query)}`]);
+  const choices = socketKinds.map(({ title, query }) => [title, `${socket}?${query}`]);
   if (!found.ask && !found.port) choices.unshift(["Office printer (IPP, AirPrint)", `ipp://${host}/ipp/print`]);
   const [device, setDevice] = useState("");
   const labels = lacksSize(device);

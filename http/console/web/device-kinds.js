@@ -1,7 +1,6 @@
 // The kinds of devices that a form offers.
 
 import { socketKinds } from "./printer-languages.js";
-import { cluster } from "./watch.js";
 
 /** @type {Record<string, string>} What people call the scheme of a URI. */
 export const protocols = {
@@ -27,17 +26,11 @@ export const kinds = [
 ];
 
 /**
- * A kind's options without those that the cluster refuses until its upgrade is complete.
- * @param {string} options
- */
-export const allowed = (options) => (cluster.value?.version < 14 ? options.replace("&rewrite=on", "") : options);
-
-/**
  * What follows the address in a URI of a kind. A device that is stored without the kind's resolution or rewriting stays without it.
  * @param {string[]} kind
  * @param {string} stored
  */
 export function endOf([, , end], stored) {
   const bare = end.replace(/&dpi=\d+|&rewrite=on/, "");
-  return stored.endsWith(bare) ? bare : allowed(end);
+  return stored.endsWith(bare) ? bare : end;
 }

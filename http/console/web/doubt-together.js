@@ -10,7 +10,6 @@ import { html } from "./html.js";
 import { secondsOf } from "./job-kept.js";
 import { t } from "./messages.js";
 import { large, Sheet } from "./sheet.js";
-import { cluster } from "./watch.js";
 import { aboutUnit, accident, jobName, unitOf } from "./words.js";
 
 /** @typedef {Record<string, any>} Job */
@@ -36,10 +35,10 @@ export function groupOf(job, open) {
 }
 
 /**
- * Whether a job's time to live is over. From cluster version 14, a missing job of a group then ends without printing.
+ * Whether a job's time to live is over. A missing job of a group then ends without printing.
  * @param {Job} job
  */
-const hasExpired = (job) => cluster.value?.version >= 14 && job.ttl && earliest() >= Date.parse(job.submitted.time) + 1000 * secondsOf(job.ttl);
+const hasExpired = (job) => job.ttl && earliest() >= Date.parse(job.submitted.time) + 1000 * secondsOf(job.ttl);
 
 /** @param {{group: Job[], answer: (job: Job, answer: {came_out: number}) => Promise<void>}} props */
 export function AskTogether({ group, answer }) {

@@ -21,7 +21,7 @@ import { askPartial } from "./unconfirmed.js";
 import { isOnRoll, large, Sheet, sheetLabel } from "./sheet.js";
 import { titleOf } from "./watch.js";
 import { WhoAnswers } from "./who-answers.js";
-import { aboutUnit, accident, doubtOf, hasQuantities, isCounted, jobName, outOf, question, total, unitName, unitOf, upper } from "./words.js";
+import { aboutUnit, accident, doubtOf, isCounted, jobName, outOf, question, total, unitName, unitOf, upper } from "./words.js";
 
 /** Names a question. A job may be in doubt more than once. */
 const keyOf = (job) => `${job.id}/${job.in_doubt.id ?? job.changed}`;
@@ -67,14 +67,9 @@ function Behind({ doubts }) {
     <span>${t("doubt.behind", { job: jobName(job), id: String(job.waits_for) })} <${WhoAnswers} job=${job.waits_for} printer=${printer}/></span></li>`)}</ul>`;
 }
 
-/** Sends an answer. An older server knows only printed, which is the same number unless the job has quantities. */
-function resolve(job, { came_out, partial }) {
-  // An answer that names its doubt is safe to repeat at another server. keepalive lets it outlive the page.
-  const doubt = job.in_doubt.id, send = (body) => post(`/v1/jobs/${job.id}/resolve`, { ...body, doubt }, { repeatable: Boolean(doubt), keepalive: true });
-  if (!job.in_doubt.unit) return send({ printed: came_out });
-  const isOlder = (problem) => problem.status === 400 && !problem.code && !hasQuantities(job);
-  return send({ came_out, partial }).catch((problem) => (isOlder(problem) ? send({ printed: came_out }) : Promise.reject(problem)));
-}
+/** Sends an answer. It names its doubt, so it is safe to repeat at another server. keepalive lets it outlive the page. */
+const resolve = (job, { came_out, partial }) =>
+  post(`/v1/jobs/${job.id}/resolve`, { came_out, partial, doubt: job.in_doubt.id }, { repeatable: Boolean(job.in_doubt.id), keepalive: true });
 
 /** Like aboutUnit, but a label is named with the text that tells it from the others. */
 function aboutLabel(job, unit, texts) {

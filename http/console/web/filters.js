@@ -5,7 +5,7 @@ import "./back.js";
 import { html } from "./html.js";
 import { t } from "./messages.js";
 import { PrinterPicker } from "./printer-picker.js";
-import { cluster, printers } from "./watch.js";
+import { printers } from "./watch.js";
 
 /** @typedef {Record<string, string>} Filter */
 /** @typedef {{target: HTMLInputElement}} Typed */
@@ -52,10 +52,10 @@ export const dayAfter = (day) => new Date(Date.parse(`${day}T00:00Z`) + 86_400_0
 export const periodOf = (first, last) => ({ since: first, until: last && dayAfter(last), tz: Intl.DateTimeFormat().resolvedOptions().timeZone });
 
 /**
- * The parameters for a printer, with what came out there through an alias or a redirect. Older members refuse related.
+ * The parameters for a printer, with what came out there through an alias or a redirect.
  * @param {string | undefined} printer
  */
-export const atPrinter = (printer) => ({ printer, related: Boolean(printer) && cluster.value?.version >= 13 });
+export const atPrinter = (printer) => ({ printer, related: Boolean(printer) });
 
 /**
  * Returns what to show instead of a result if the last day is before the first, and else nothing.

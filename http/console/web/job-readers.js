@@ -13,11 +13,11 @@ const says = (kind, values) => t("job.page", { kind, ...values });
 
 /**
  * Lists each reader with the last time. It says "nobody" only if the log has all of the job.
- * @param {{job: {id: number}, log: {lines: Line[], cut: boolean}}} props
+ * @param {{job: {id: number}, log: {lines: Line[]}}} props
  */
 export function Readers({ job, log }) {
   const readings = new Map(log.lines.filter((line) => isReading(job, line)).map((line) => [`${line.type} ${line.by}`, withoutAutomaticReason(line)]));
-  const whole = !log.cut && log.lines.some((line) => line.job === job.id && ["submit", "create", "reprint", "part"].includes(line.type));
+  const whole = log.lines.some((line) => line.job === job.id && ["submit", "create", "reprint", "part"].includes(line.type));
   return html`<h2>${t("job.fact", { kind: "access" })}</h2>
     <ul class="devices" id="readers">${[...readings].map(
       ([key, line]) => html`<li key=${key}><b>${personOf(line)}</b>

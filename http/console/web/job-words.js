@@ -2,7 +2,6 @@
 
 import { inRow, pageLanguage, t } from "./messages.js";
 import { pauseSentence } from "./pause.js";
-import { cluster } from "./watch.js";
 import { clock, doubtOf, hasQuantities, isAway, lacksDevice, lower, nextOf, outOf, pageOf, total, trouble, unitName, unitOf, upper } from "./words.js";
 
 /** @typedef {Record<string, any>} Job */
@@ -46,14 +45,11 @@ export function outputSoFar(job, n) {
   return outputOf(job) === "printed" ? t("units.out", units) : t("units.sent", { units: t("units.name", units) });
 }
 
-/** Whether a release goes on after what is out. Before cluster version 13, it begins again. */
-export const continues = () => cluster.value?.version >= 13;
-
 /**
  * Where a job begins if it does not continue: where a person last let it go on.
  * @param {Job} job
  */
-export function restart(job) {
+function restart(job) {
   if (hasQuantities(job) && (job.start || job.attempts?.length > 1)) return t("job.from", { kind: "last" });
   return job.start ? unitName(job, job.start + 1) : t("job.from", { kind: unitOf(job) });
 }
@@ -62,7 +58,7 @@ export function restart(job) {
  * Where a held job goes on when it is released.
  * @param {Job} job
  */
-export const resumption = (job) => (continues() && outOf(job) > 0 ? unitName(job, nextOf(job)) : restart(job));
+export const resumption = (job) => (outOf(job) > 0 ? unitName(job, nextOf(job)) : restart(job));
 
 /** What a job is once it has stopped, by its field stopping. */
 export const stoppedAs = { hold: "held", cancel: "canceled", move: "moved" };
@@ -124,7 +120,7 @@ export function holdUp(p) {
  * Whether a restored job cannot be released, because nobody knows where its rest begins.
  * @param {Job} job
  */
-export const needsCount = (job) => continues() && job.restored?.finding === "partly-printed";
+export const needsCount = (job) => job.restored?.finding === "partly-printed";
 
 /**
  * What the printer knows about a job that is held after a restore, as [in a list, in full].
@@ -137,7 +133,7 @@ export function findingOf(job) {
 }
 
 /**
- * The cause of waiting in a few words. An older server sends only a sentence, and a newer one may send a cause that the catalog lacks.
+ * The cause of waiting in a few words. A newer server may send a cause that the catalog lacks.
  * @param {Job} job
  */
 export function causeOf(job) {

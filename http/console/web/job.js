@@ -90,16 +90,9 @@ function JobLink({ id }) {
   return senderOf(job) ? says("from", { job: link, sender: senderOf(job) }) : link;
 }
 
-/** An older server refuses to look into the log, and is asked for what it knows without. */
-const orElse = (older) => (problem) => (problem.status === 400 ? older() : Promise.reject(problem));
+const getJob = (path) => get(`${path}?history=true`);
 
-const getJob = (path) => get(`${path}?history=true`).catch(orElse(() => get(path)));
-
-/** The lines of the log about a job. cut says that they stop at the job's end. */
-function getLines(path) {
-  const read = (from, cut) => call("GET", from, { read: readLines }).then((lines) => ({ lines, cut }));
-  return read(path, false).catch(orElse(() => read(path.split("?")[0], true)));
-}
+const getLines = (path) => call("GET", path, { read: readLines }).then((lines) => ({ lines }));
 
 function summary(job, p, printer) {
   const [, state, why] = stateOf(job, p), is = (kind, values) => t("job.summary", { kind, printer, state, why, ...values });

@@ -1,14 +1,14 @@
 // Jobs: find some, and act on many.
 
 import { useEffect, useRef, useState } from "preact/hooks";
-import { afterMove, askMove, begun, cancel, hold, jobActions, labelOf, mayPrintTwice, move, notYet, obstacle, release, reprint } from "./actions.js";
+import { afterMove, askMove, cancel, hold, jobActions, labelOf, mayPrintTwice, move, notYet, obstacle, release, reprint } from "./actions.js";
 import { attempt, confirmed, failure, say } from "./dialog.js";
 import { useFetched } from "./fetched.js";
 import { atPrinter, Choice, Field, periodOf, PrinterFilter, queryOf, useFilter } from "./filters.js";
 import { html } from "./html.js";
 import { Icon } from "./icons.js";
 import { useReprintBy } from "./job-reprint.js";
-import { continues, stateOf } from "./job-words.js";
+import { stateOf } from "./job-words.js";
 import { useKeys } from "./keys.js";
 import { inRow, t } from "./messages.js";
 import { nextStepOf } from "./next-step.js";
@@ -19,15 +19,12 @@ import { may, mayAnswer, me, onlyPrints, post } from "./server.js";
 import { sayUntilStopped } from "./stopping.js";
 import { isUnconfirmed, moveAndAsk, releaseFromCount } from "./unconfirmed.js";
 import { isolate } from "./text.js";
-import { cluster, printers, titleOf } from "./watch.js";
+import { printers, titleOf } from "./watch.js";
 import { clock, jobName, lower, total, warningOf } from "./words.js";
 
 const says = (kind, values) => t("list", { kind, ...values });
 const stateNames = () => Object.fromEntries(["", ...Object.keys(states)].map((kind) => [kind, t("list.state", { kind })]));
 const states = { waiting: "pending", printing: "processing,stopped", held: "held", ended: "completed,canceled,aborted" };
-
-/** Members before release 0.14 cannot search idempotency keys. */
-const searchParameter = () => (cluster.value?.version < 14 ? "words" : "search");
 
 export function Jobs() {
   const [filter, setFilter] = useFilter();
@@ -35,7 +32,7 @@ export function Jobs() {
   const change = (part) => setFilter({ ...filter, cursor: "", ...part });
   const mine = Boolean(me.value.name) && (filter.person ? filter.person === "me" : onlyPrints());
   const { jobs, cursor, knownFrom, searching, problem } = useJobs({
-    [searchParameter()]: filter.find?.trim().replace(/^(job|auftrag|trabajo|t[aâ]che)\s*#?(?=\d+$)/i, ""), state: states[filter.state], ...atPrinter(filter.printer), owner: mine && me.value.name, cursor: filter.cursor, ...(filter.day && periodOf(filter.day, filter.day)),
+    search: filter.find?.trim().replace(/^(job|auftrag|trabajo|t[aâ]che)\s*#?(?=\d+$)/i, ""), state: states[filter.state], ...atPrinter(filter.printer), owner: mine && me.value.name, cursor: filter.cursor, ...(filter.day && periodOf(filter.day, filter.day)),
   });
   const field = useRef(), answered = Boolean(jobs || problem), finding = filter.find === "" && location.hash === "#/jobs?find";
   useEffect(() => { if (answered && finding) field.current.focus(); }, [answered, finding && filter]);
@@ -67,7 +64,7 @@ export function Jobs() {
 function useJobs(wanted) {
   const path = `/v1/jobs?${queryOf({ ...wanted, limit: 100 })}`;
   const rested = useRested(path);
-  const { data: live, problem } = useFetched(wanted[searchParameter()] ? rested : path);
+  const { data: live, problem } = useFetched(wanted.search ? rested : path);
   const { data, stale } = useReport(wanted.state && wanted.state !== states.ended ? null : `${path}&history=true`);
   const past = stale ? undefined : data;
   if (!live || !past) return { ...live, searching: stale, problem };
@@ -156,9 +153,8 @@ async function actOn(jobs, act) {
     return actOn(able.filter((job) => !isUnconfirmed(job)), act);
   }
   if (able.length < 2) return able.length && act(able[0]);
-  const again = (verb === "move" || verb === "hold") && !continues() && able.some(begun) ? says("restart") : "";
   const twice = verb === "release" && able.some(mayPrintTwice) ? says("twice") : "";
-  const text = verb === "cancel" ? says("dropped") : again || twice;
+  const text = verb === "cancel" ? says("dropped") : twice;
   const about = { kind: verb, n: able.length }, asked = { title: t("bulk.title", about), text, yes: t("bulk.yes", about), no: verb === "cancel" ? says("keep") : undefined };
   let to;
   if (verb === "move") {

@@ -4,7 +4,6 @@ import { placeOf } from "./devices.js";
 import { attempt, confirmed } from "./dialog.js";
 import { getAllJobs } from "./fetched.js";
 import { html } from "./html.js";
-import { continues } from "./job-words.js";
 import { t } from "./messages.js";
 import { languages } from "./printer-languages.js";
 import { saveSettings } from "./save.js";
@@ -28,7 +27,7 @@ export const withoutLanguage = (printer) =>
  * @param {string} name
  */
 async function heldAt(name) {
-  /** @type {{jobs: {id: number, printed: number}[]}} */
+  /** @type {{jobs: {id: number}[]}} */
   const { jobs } = await getAllJobs(`/v1/jobs?printer=${encodeURIComponent(name)}&state=held&reason=${unknownLanguage}`);
   return jobs.filter((job) => may("operate", name) || (owns(job) && may("submit"))).reverse();
 }
@@ -36,7 +35,6 @@ async function heldAt(name) {
 /** @param {string} name */
 export async function askLanguage(name) {
   const printer = await get(`/v1/printers/${encodeURIComponent(name)}`);
-  const begun = !continues() && (await heldAt(name)).some((job) => job.printed > 0);
   const uris = withoutLanguage(printer);
   /** @param {string} uri */
   const field = (uri) => html`<label class="field"><span>${uris.length > 1 ? placeOf(uri) : "Language"}</span><select name=${uri} required>
@@ -53,7 +51,7 @@ export async function askLanguage(name) {
     text: uris.length
       ? "See the printer’s manual or configuration page. The wrong choice gives garbled output."
       : "Somebody has answered already, or it has a print agent. Then add speaks= to the agent’s --device first.",
-    fields: [uris.map(field), begun && html`<p class="asked">A job that has started printing prints from its first page again.</p>`],
+    fields: uris.map(field),
     yes: uris.length ? "Save" : "Try again",
     done: "saved",
     after: may("operate", name)

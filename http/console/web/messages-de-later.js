@@ -484,10 +484,6 @@ export default {
   "release.receipts": { one: "{n} Beleg", other: "{n} Belege" },
   "release.copies": { one: "{n} Exemplar", other: "{n} Exemplare" },
   "release.keptUntil": "gespeichert bis {time}",
-  "release.restarts": {
-    label: "Ein Teil wurde schon an einen Drucker gesendet. Der Druck beginnt wieder beim ersten Etikett.",
-    other: "Ein Teil wurde schon an einen Drucker gesendet. Der Druck beginnt wieder bei der ersten Seite.",
-  },
   "release.resumes": "Ein Teil wurde schon an einen Drucker gesendet. Der Druck beginnt bei {unit}.",
   "release.duplicate": "Vielleicht doppelt gesendet. Dieser Auftrag lässt sich deshalb nur einzeln drucken.",
   "release.restored": "Der IT-Support muss diesen Auftrag zuerst prüfen.",
@@ -686,7 +682,6 @@ export default {
     keySelect: "auswählen",
     keyOpen: "öffnen",
     keyHelp: "alle Tasten",
-    restart: "Begonnene Aufträge werden wieder ab der ersten Seite gedruckt.",
     twice: "Einige sind vielleicht schon gedruckt und kämen doppelt heraus.",
     dropped: "Was noch nicht gedruckt ist, wird nicht mehr gedruckt.",
     keep: "Aufträge behalten",
@@ -786,7 +781,6 @@ export default {
   ask: {
     hold: "„{job}“ anhalten?",
     holdResumes: "Der Druck hat begonnen. Andere Aufträge kommen dann zuerst. Nach der Freigabe geht es an derselben Stelle weiter.",
-    holdRestarts: "Der Druck hat begonnen. Andere Aufträge kommen dann zuerst. Nach der Freigabe beginnt er wieder bei {from}.",
     twice: "„{job}“ wird vielleicht doppelt gedruckt",
     startOver: "„{job}“ von vorn drucken?",
     someSent: "Ein Teil oder alles wurde an den Drucker gesendet.",
@@ -798,11 +792,9 @@ export default {
     move: "„{job}“ auf einen anderen Drucker verschieben",
     moveResumes:
       "Der Druck hat begonnen und geht dort an derselben Stelle weiter. Bestätigt der Drucker keine Seiten, werden Sie zuerst gefragt, wie viele gedruckt wurden.",
-    moveRestarts: "Der Druck hat begonnen. Dort beginnt er wieder bei {from}.",
     moveNow: "„{job}“ verschieben, ohne zu warten?",
     moveRest:
       "Sobald Sie das angegeben haben, wird der Rest auf „{there}“ gedruckt. Schalten Sie zuerst den alten Drucker aus und ein: Er kann noch Seiten haben.",
-    moveAll: "Alles wird auf „{there}“ gedruckt. Seiten können doppelt herauskommen, auch später.",
     reprint: "„{job}“ erneut drucken?",
     elsewhere: "„{job}“ auf einem anderen Drucker erneut drucken",
     foreign: "Der Auftrag gehört jemand anderem. Ihr Grund wird im Audit-Log festgehalten.",

@@ -484,10 +484,6 @@ export default {
   "release.receipts": { one: "{n} recibo", other: "{n} recibos" },
   "release.copies": { one: "{n} copia", other: "{n} copias" },
   "release.keptUntil": "caduca: {time}",
-  "release.restarts": {
-    label: "Ya se envió una parte a una impresora. Se imprimirá desde la primera etiqueta.",
-    other: "Ya se envió una parte a una impresora. Se imprimirá desde la primera página.",
-  },
   "release.resumes": "Ya se envió una parte a una impresora. Se imprimirá desde {unit}.",
   "release.duplicate": "Puede que se haya enviado dos veces, así que solo se imprime con su propio botón.",
   "release.restored": "El soporte técnico debe revisarlo primero.",
@@ -685,7 +681,6 @@ export default {
     keySelect: "seleccionar",
     keyOpen: "abrir",
     keyHelp: "todos los atajos",
-    restart: "Los que ya han empezado se imprimirán de nuevo desde la primera página.",
     twice: "Puede que algunos ya estén impresos y salgan dos veces.",
     dropped: "Lo que aún no ha salido no se imprimirá.",
     keep: "Conservarlos",
@@ -779,7 +774,6 @@ export default {
   ask: {
     hold: "¿Retener «{job}»?",
     holdResumes: "La impresión ya ha empezado. Otros trabajos pasarán primero. Al liberarlo, seguirá donde se detuvo.",
-    holdRestarts: "La impresión ya ha empezado. Otros trabajos pasarán primero. Al liberarlo, se imprimirá de nuevo desde {from}.",
     twice: "«{job}» puede salir dos veces",
     startOver: "¿Imprimir «{job}» desde el principio?",
     someSent: "Ya se envió una parte o todo a la impresora.",
@@ -791,10 +785,8 @@ export default {
     move: "Mover «{job}» a otra impresora",
     moveResumes:
       "La impresión ya ha empezado y allí seguirá donde se detuvo. Si su impresora no confirma las páginas, antes se le preguntará cuántas han salido.",
-    moveRestarts: "La impresión ya ha empezado. Allí se imprimirá de nuevo desde {from}.",
     moveNow: "¿Mover «{job}» sin esperar?",
     moveRest: "Cuando usted lo indique, el resto saldrá en «{there}». Antes, apague y encienda la impresora anterior: aún puede tener páginas.",
-    moveAll: "Todo se imprimirá en «{there}». Pueden salir páginas repetidas, también más tarde.",
     reprint: "¿Reimprimir «{job}»?",
     elsewhere: "Reimprimir «{job}» en otra impresora",
     foreign: "Es de otra persona. Su motivo quedará en el registro de auditoría.",

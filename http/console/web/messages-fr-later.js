@@ -507,10 +507,6 @@ export default {
   "release.receipts": { one: "{n} ticket", other: "{n} tickets" },
   "release.copies": { one: "{n} exemplaire", other: "{n} exemplaires" },
   "release.keptUntil": "expiration : {time}",
-  "release.restarts": {
-    label: "Une partie a déjà été envoyée à une imprimante. L’impression reprend à la première étiquette.",
-    other: "Une partie a déjà été envoyée à une imprimante. L’impression reprend à la première page.",
-  },
   "release.resumes": "Une partie a déjà été envoyée à une imprimante. L’impression reprend à {unit}.",
   "release.duplicate": "Cette tâche a peut-être été envoyée deux fois. Elle ne s’imprime qu’avec son propre bouton.",
   "release.restored": "Le service informatique doit d’abord vérifier cette tâche.",
@@ -709,7 +705,6 @@ export default {
     keySelect: "sélectionner",
     keyOpen: "ouvrir",
     keyHelp: "tous les raccourcis",
-    restart: "Celles qui ont commencé reprendront à leur première page.",
     twice: "Certaines sont peut-être déjà imprimées et sortiraient deux fois.",
     dropped: "Ce qui n’est pas encore sorti ne sera pas imprimé.",
     keep: "Les garder",
@@ -804,7 +799,6 @@ export default {
   ask: {
     hold: "Suspendre « {job} » ?",
     holdResumes: "L’impression a commencé. D’autres tâches passeront d’abord. Une fois libérée, elle reprendra où elle s’est arrêtée.",
-    holdRestarts: "L’impression a commencé. D’autres tâches passeront d’abord. Une fois libérée, elle recommencera depuis {from}.",
     twice: "« {job} » risque de sortir deux fois",
     startOver: "Imprimer « {job} » depuis le début ?",
     someSent: "Tout ou partie a été envoyé à l’imprimante.",
@@ -816,10 +810,8 @@ export default {
     move: "Déplacer « {job} » vers une autre imprimante",
     moveResumes:
       "L’impression a commencé et y reprendra où elle s’est arrêtée. Si son imprimante ne confirme pas les pages, il faudra d’abord dire combien sont sorties.",
-    moveRestarts: "L’impression a commencé. Elle y recommencera depuis {from}.",
     moveNow: "Déplacer « {job} » sans attendre ?",
     moveRest: "Quand vous l’aurez indiqué, le reste sortira sur « {there} ». Redémarrez d’abord l’ancienne imprimante : elle a peut-être encore des pages.",
-    moveAll: "Tout sera imprimé sur « {there} ». Des pages peuvent sortir deux fois, même plus tard.",
     reprint: "Réimprimer « {job} » ?",
     elsewhere: "Réimprimer « {job} » sur une autre imprimante",
     foreign: "La tâche appartient à quelqu’un d’autre. Votre motif est inscrit au journal d’audit.",

@@ -20,7 +20,7 @@ export function People() {
     const timer = setInterval(methods.reload, 15000); // the stream does not tell when a directory fails
     return () => clearInterval(timer);
   }, []);
-  if (!tokens || !(groups.data || groups.problem)) return null; // an older server has neither groups nor methods
+  if (!tokens || !(groups.data || groups.problem)) return null;
   const all = groups.data?.groups ?? [];
   const { directory, provider } = methods.data ?? {};
   if (directory || provider || all.length > 0) return html`<${WithAccounts} tokens=${tokens} groups=${all} methods=${methods.data}/>`;

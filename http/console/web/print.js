@@ -75,7 +75,7 @@ export function Print() {
     }
   };
   const all = t("print.all"), own = p && settings?.name === p.name ? settings : undefined;
-  const holds = Boolean(me.value.name && (p?.held_by || p?.only_holds || own?.hold_for_release)); // older servers do not send held_by
+  const holds = Boolean(me.value.name && (p?.held_by || p?.only_holds));
   return html`<div class="head"><h1>${t("frame.print")}</h1></div>
     <form class="submit" ref=${form} onInput=${follow} onSubmit=${send} onDragOver=${(event) => { event.preventDefault(); setOver(true); }} onDragLeave=${() => setOver(false)} onDrop=${drop}>
       <div class="desk" data-over=${over ? "" : undefined}><div class="bed">${file

@@ -98,7 +98,7 @@ function Side({ p, settings }) {
     <h2>${settings.status.length === 1 ? "Device" : "Devices"}</h2>
     <ul class="devices">${settings.status.map((d) => html`<li key=${d.id}><b>${d.model || placeOf(d.uri)}</b>, ${state(d)}
       ${d.site && html`<span class="note">At the site ${administers() ? html`<a href=${`#/sites/${d.site}`}>${d.site}</a>` : d.site}</span>`}
-      <span class="note">${d.model && `${placeOf(d.uri)}. `}${promiseOf(d.promise_keyword ?? d.class) ?? "Has not answered yet."}</span>
+      <span class="note">${d.model && `${placeOf(d.uri)}. `}${promiseOf(d.promise_keyword) ?? "Has not answered yet."}</span>
       ${d.last_check && html`<span class="note">Printer check: ${checkInWords(d.last_check)}.</span>`}</li>`)}</ul>
   </aside>`;
 }

@@ -3,7 +3,7 @@
 import { t } from "./messages.js";
 import { outOf, total } from "./words.js";
 
-/** By the keyword of a promise, or from older servers by the device's class. @type {Record<string, string>} */
+/** By the keyword of a promise. @type {Record<string, string>} */
 const promises = {
   exact: "Every page is confirmed, even if a server fails.",
   counted: "Pages are confirmed by its counter, and are in doubt only if that cannot tell.",
@@ -15,14 +15,11 @@ const promises = {
   sent: "Pages are only sent, and after a failure the last ones are in doubt.",
 };
 
-/** @type {Record<string, string>} */
-const byClass = { fenced: "exact", blind: "sent" };
-
 /**
  * @param {string} keyword
  * @returns {string | undefined}
  */
-export const promiseOf = (keyword) => promises[byClass[keyword] ?? keyword];
+export const promiseOf = (keyword) => promises[keyword];
 
 /**
  * Describes a job's output. "Confirmed" alone would suggest that all of a held or canceled job has printed.

@@ -5,7 +5,7 @@ import { cancel } from "./actions.js";
 import { attempt, confirmed, failure } from "./dialog.js";
 import { getAllJobs, useFetched } from "./fetched.js";
 import { html } from "./html.js";
-import { continues, outputOf } from "./job-words.js";
+import { outputOf } from "./job-words.js";
 import { State } from "./jobs.js";
 import { t } from "./messages.js";
 import { hasOtherPaper, paperOf } from "./paper.js";
@@ -222,9 +222,7 @@ function summaryOf(job) {
  * @param {Printer} p
  */
 function noteOf(job, p) {
-  if (waits(job) && outOf(job) > 0 && continues()) return t("release.resumes", { unit: unitName(job, nextOf(job)) });
-  if (waits(job) && outOf(job) > 0)
-    return job.start ? t("release.resumes", { unit: unitName(job, job.start + 1) }) : t("release.restarts", { kind: unitOf(job) });
+  if (waits(job) && outOf(job) > 0) return t("release.resumes", { unit: unitName(job, nextOf(job)) });
   if (waits(job)) return job.duplicate_of ? t("release.duplicate") : "";
   if (job.restored) return t("release.restored");
   if (job.failure) return failureOf(job);

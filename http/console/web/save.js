@@ -1,6 +1,6 @@
 // Saves the settings of a printer without overwriting what somebody else has changed.
 
-import { call, changes, Problem, put } from "./server.js";
+import { call, changes, Problem } from "./server.js";
 import { plain } from "./text.js";
 
 /** @typedef {Record<string, any>} Settings */
@@ -28,32 +28,18 @@ function patchOf(settings, part) {
 }
 
 /**
- * Replaces all settings in a cluster before version 5, which takes no patch. It has only these, so the list never grows.
- * A newer setting in the part is sent too, and refused.
- * @param {Settings} settings
- * @param {Settings} part
- */
-function replace(settings, part) {
-  const { devices, in_doubt, pool, ttl, keep, retention, durability, offers, defaults } = settings;
-  return put(pathOf(settings), { devices, in_doubt, pool, ttl, keep, retention, durability, offers, defaults, ...part });
-}
-
-/**
  * Changes a part of a printer's settings, unless they have changed since they were read.
  * @param {Settings} settings
  * @param {Settings} part
- * @param {() => Promise<unknown>} [older] does it in a cluster that takes no patch
  */
-export async function saveSettings(settings, part, older = () => replace(settings, part)) {
-  if (!settings.etag) return older();
+export async function saveSettings(settings, part) {
   try {
     const headers = { "If-Match": tagOf(settings), "Content-Type": "application/merge-patch+json" };
     const saved = await call("PATCH", pathOf(settings), { body: plain(JSON.stringify(patchOf(settings, part))), headers });
     ownTags.set(settings, saved.etag);
     return saved;
   } catch (caught) {
-    const { status, type, code } = /** @type {Settings} */ (caught);
-    if (status === 405 || (status === 409 && !code && type.endsWith("state"))) return await older();
+    const { status } = /** @type {Settings} */ (caught);
     throw status === 412 ? changedMeanwhile() : caught;
   } finally {
     changes.value++;

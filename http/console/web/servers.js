@@ -61,7 +61,7 @@ function Member({ m, known, more = {}, next }) {
     <div class="ticks" style=${`--behind:${m.connected ? Math.min(behind, 60) : 60}`} aria-hidden="true"></div>
     <dl class="facts"><div><dt>Address</dt><dd>${m.http.replace(/:8631$/, "")}</dd></div>
       ${more.lag >= 0 && html`<div><dt>Replication lag</dt><dd>${behind ? `${number(behind)} ${behind === 1 ? "entry" : "entries"}` : "None"}</dd></div>`}
-      ${(more.software || next) && html`<div><dt>Version</dt><dd>${more.software ?? (more.knows_version ? "Older" : "Not known")}${next && more.knows_version && `, ${more.knows_version >= next ? "updated" : "not updated yet"}`}</dd></div>`}</dl>
+      ${(more.software || next) && html`<div><dt>Version</dt><dd>${more.software ?? "Not known"}${next && more.knows_version && `, ${more.knows_version >= next ? "updated" : "not updated yet"}`}</dd></div>`}</dl>
     ${!leads && known.leader > 0 && m.connected && m.voter && administers() && html`<button class="btn" type="button" onClick=${lead}>Make server ${m.id} the leader</button>`}</li>`;
 }
 
@@ -95,11 +95,8 @@ function Backup({ begun }) {
       ${!well && html`<span class="note">An administrator can make one with <code>printq backup</code>, ideally every night.</span>`}</span></li></ul></section>`;
 }
 
-/** An older server refuses the types of line that it does not know, and is asked again without them. */
-const getNews = (path) => getLines(path).catch((problem) => (problem.status === 400 ? getLines(path.replace(/,(check(ed)?|site-[a-z]+)(?=,|$)/g, "")) : Promise.reject(problem)));
-
 function Latest({ backup }) {
-  const { data, problem, reload } = useReport(`/v1/log?order=newest&limit=20&type=${newsTypes}`, getNews, 2000);
+  const { data, problem, reload } = useReport(`/v1/log?order=newest&limit=20&type=${newsTypes}`, getLines, 2000);
   useEffect(() => { if (backup) reload(); }, [backup]);
   return html`<section class="section"><div class="bar"><h2>Audit log</h2><a class="note" href="#/log">Search the audit log</a></div>
     ${problem && html`<${Unread} problem=${problem}/>`}

@@ -35,7 +35,7 @@ const hours = (time) => Number(time?.match(/^(\d+)h/)?.[1] ?? 0);
 const following = (settings, { keep }) => hours(keep) > hours(settings.retention) && { retention: keep };
 
 export function Settings({ p, settings }) {
-  const admin = may("admin", p.name), path = `/v1/printers/${encodeURIComponent(p.name)}`;
+  const admin = may("admin", p.name);
   const save = (part) => saveSettings(settings, { ...part, ...following(settings, part) });
   const [more, setMore] = useState(false), { data: cluster } = useFetched(more ? "/v1/cluster" : null, undefined, 60000);
   const pick = (field, note, { title, values: options } = settingWords[field], now = settings[field] ?? "0s") => html`<${Row} title=${title} value=${options[now] ?? spelled(now)} note=${note} change=${admin && (async () => {
@@ -45,7 +45,7 @@ export function Settings({ p, settings }) {
   const reprintTitle = settingWords.reprint_by.title, operatorsReprint = settings.reprint_by === "operators";
   const describe = () => confirmed({
     title: "Name and location", yes: "Save", done: "changed", after: "The name and location are saved.",
-    work: (form) => saveSettings(settings, Object.fromEntries(form), () => post(`${path}/describe`, Object.fromEntries(form))),
+    work: (form) => saveSettings(settings, Object.fromEntries(form)),
     fields: html`<label class="field"><span>Name</span><input name="info" defaultValue=${settings.info}/></label><label class="field"><span>Location</span><input name="location" defaultValue=${settings.location}/></label>`,
   });
   return html`<section class="section">
@@ -74,7 +74,7 @@ export function Settings({ p, settings }) {
       <${Row} title="Print options" value=${choicesOf(settings.choices)} change=${admin && (() => changeOffers(settings.offers, (offers) => save({ offers })))}/>
       ${settings.devices.length > 1 && pick("pool")}
       ${pick("durability")}
-      <${Row} title="Printing without sign-in" value=${["Programs on a server’s own machine", ...settings.networks ?? []].join(", ")} note=${networksNote(settings)} change=${admin && (() => changeNetworks(settings, path))}/>
+      <${Row} title="Printing without sign-in" value=${["Programs on a server’s own machine", ...settings.networks ?? []].join(", ")} note=${networksNote(settings)} change=${admin && (() => changeNetworks(settings))}/>
     </ul>`}
     ${admin && html`<p class="asked"><button class="word" type="button" onClick=${() => removePrinter(p, settings)}>Remove this printer</button></p>`}</section>`;
 }
@@ -106,15 +106,12 @@ function changeOffers({ sides, media, ...others } = {}, save) {
 const networksNote = ({ plain_networks: plain }) => `Add the addresses of devices and programs that cannot sign in.${plain ? ` Also without encryption: ${plain.join(", ")}.` : ""}`;
 
 /** Changes which networks print without a password. */
-const changeNetworks = (settings, path, old = settings.networks ?? []) => confirmed({
+const changeNetworks = (settings, old = settings.networks ?? []) => confirmed({
   title: "Printing without sign-in", yes: "Save", done: "changed", after: "The addresses are changed.",
   fields: html`<label class="field"><span>Addresses or networks</span><input name="networks" defaultValue=${old.join(", ")} spellcheck="false" placeholder="10.1.0.0/16, 10.2.0.7"/></label>`,
   work: (form) => {
     const wanted = form.get("networks").split(/[\s,;]+/).filter(Boolean);
-    return saveSettings(settings, { networks: wanted }, async () => {
-      for (const network of wanted.filter((n) => !old.includes(n))) await post(`${path}/networks`, { network });
-      for (const network of old.filter((n) => !wanted.includes(n))) await post(`${path}/networks`, { network, end: true });
-    });
+    return saveSettings(settings, { networks: wanted });
   },
 });
 
@@ -157,13 +154,10 @@ const promote = (p, base) => confirmed({
 
 /** Removes a printer, unless its settings have changed since they were read. On success, the page does not read what is gone. */
 async function removeUnchanged(settings) {
-  const send = (headers) => call("DELETE", pathOf(settings), { headers });
   try {
-    await send(settings.etag ? { "If-Match": tagOf(settings) } : {});
+    await call("DELETE", pathOf(settings), { headers: { "If-Match": tagOf(settings) } });
   } catch (caught) {
-    const { status, code } = caught;
-    if (status === 409 && !code) return await send({}); // a cluster before version 5 takes no condition
     changes.value++;
-    throw status === 412 ? changedMeanwhile() : caught;
+    throw caught.status === 412 ? changedMeanwhile() : caught;
   }
 }

@@ -25,7 +25,7 @@ function useMethods(again) {
   useEffect(() => {
     let timer, ended = false;
     const look = async () => {
-      const now = await get("/v1/sign-in").catch((problem) => (isTimeout(problem) ? undefined : null)); // an older server lacks the route
+      const now = await get("/v1/sign-in").catch((problem) => (isTimeout(problem) ? undefined : null));
       if (ended) return;
       if (now === undefined) return look();
       setMethods((known) => now ?? known ?? {});

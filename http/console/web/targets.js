@@ -96,7 +96,7 @@ function addMail() {
         from: textOf(form, "from"),
         to: listOf(form, "to"),
         job_names: form.has("job_names"),
-        supplies: form.has("supplies") || undefined, // older servers refuse the field
+        supplies: form.has("supplies"),
       }),
   });
 }

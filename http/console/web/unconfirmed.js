@@ -75,8 +75,4 @@ export async function releaseFromCount(job) {
  * @param {Job} job
  * @param {object} body
  */
-export function moveAndAsk(job, body) {
-  const path = `/v1/jobs/${job.id}/move`;
-  // An older member refuses the field ask.
-  return post(path, { ...body, ask: true }).catch((/** @type {{status: number}} */ p) => (p.status === 400 ? post(path, body) : Promise.reject(p)));
-}
+export const moveAndAsk = (job, body) => post(`/v1/jobs/${job.id}/move`, { ...body, ask: true });

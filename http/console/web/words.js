@@ -35,7 +35,7 @@ export const jobName = (job) => job.name || t("job.name", { id: String(job.id) }
 
 /**
  * What a person counts of a job: page, sheet, label, receipt, document (a copy that prints in one piece) or batch (a label format
- * that makes an unknown number of labels). In the console, that is a unit. Older servers send no progress.
+ * that makes an unknown number of labels). In the console, that is a unit. A job without a document, or from the audit log, may have no progress.
  */
 export function unitOf(job) {
   if (job.in_doubt?.indivisible?.some(isOpenEnded) && !hasQuantities(job)) return "batch";
