@@ -8,28 +8,17 @@ import (
 
 	"printq/http/api"
 	"printq/http/nodetest"
-	"printq/node"
+	"printq/queue"
 	"printq/queue/queuepb"
 )
 
-// oldCluster is a member of a cluster that has not been upgraded yet.
-type oldCluster struct{ *nodetest.Node }
-
-func (oldCluster) Cluster() node.ClusterStatus { return node.ClusterStatus{Version: 1} }
-
-func TestActionsBeforeTheirVersion(t *testing.T) {
-	n := nodetest.New("p")
-	submitJob(t, n, "p")
-	n.Start("p")
-	n.End("p", &queuepb.Done{Stopped: true, Unclear: true, Failure: "media-jam"})
-	s := newServer(t, oldCluster{n})
-	for action, body := range map[string]string{"step-aside": "", "resolve": `{"done":true,"doubt":5}`} {
-		if a := ask(s, "POST", "/v1/jobs/1/"+action, body); a.Code != 409 || !strings.Contains(a.Body.String(), "needs cluster version 2") {
-			t.Errorf("%s: %d %s", action, a.Code, a.Body)
+// Members of the last release would ignore what is new in a command, so the command is refused until the cluster version has risen.
+func TestCheckVersion(t *testing.T) {
+	for has, refused := range map[uint32]bool{queue.Version - 1: true, queue.Version: false} {
+		err := newServer(t, nodetest.NewAt(has)).member.CheckVersion(t.Context(), queue.Version)
+		if (err != nil) != refused || refused && !strings.Contains(err.Error(), "upgrade all members") {
+			t.Errorf("at cluster version %d: %v", has, err)
 		}
-	}
-	if a := ask(s, "POST", "/v1/jobs/1/resolve", `{"done":true}`, "Idempotency-Key: k"); a.Code != 200 {
-		t.Errorf("with a key: %d %s", a.Code, a.Body)
 	}
 }
 

@@ -12,7 +12,6 @@ import (
 	"printq/http/api"
 	"printq/http/nodetest"
 	"printq/internal/usage"
-	"printq/queue"
 	"printq/queue/queuepb"
 )
 
@@ -112,12 +111,4 @@ func TestJobsPastRetention(t *testing.T) {
 			t.Errorf("a trimmed log knows jobs since %s: %s", got, jobs)
 		}
 	})
-}
-
-func TestHistoryBeforeUsageLines(t *testing.T) {
-	n := nodetest.NewAt(queue.UsageVersion-1, "p")
-	cancelJob(n, holdAs(t, n, "ann", "p"))
-	if list := decodeAs[api.Jobs](t, ask(newServer(t, n), "GET", "/v1/jobs?history", "")); len(list.Jobs) != 1 || !list.KnownSince.IsZero() {
-		t.Errorf("got %+v", list)
-	}
 }

@@ -9,7 +9,6 @@ import (
 
 	"printq/http/api"
 	"printq/http/nodetest"
-	"printq/queue"
 	"printq/queue/queuepb"
 )
 
@@ -38,14 +37,11 @@ func TestSearchByKey(t *testing.T) {
 }
 
 func TestKeyPastRetention(t *testing.T) {
-	for _, c := range []struct {
-		version     uint32
-		names, kept bool
-	}{{queue.OwnerVersion, true, true}, {queue.OwnerVersion, false, false}, {queue.PaperVersion, true, false}} {
-		t.Run(fmt.Sprint(c), func(t *testing.T) {
+	for _, names := range []bool{true, false} {
+		t.Run(fmt.Sprint("job names: ", names), func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
-				n := nodetest.NewAt(c.version, "p")
-				n.Commit(&queuepb.Command{Body: &queuepb.Command_SetLog{SetLog: &queuepb.SetLog{JobNames: &c.names}}})
+				n := nodetest.New("p")
+				n.Commit(&queuepb.Command{Body: &queuepb.Command_SetLog{SetLog: &queuepb.SetLog{JobNames: &names}}})
 				s := newServer(t, n)
 				ask(s, "POST", "/v1/printers/p/jobs?hold=true", "x", "Idempotency-Key: order 1042")
 				cancelJob(n, 1)
@@ -55,7 +51,7 @@ func TestKeyPastRetention(t *testing.T) {
 				time.Sleep(48 * time.Hour)
 				n.Commit(&queuepb.Command{Body: &queuepb.Command_Expire{Expire: &queuepb.Expire{Finished: []uint64{1}}}})
 				job := ask(s, "GET", "/v1/jobs/1?history", "").Body.String()
-				if got := listAll(t, s, "history&with_key=order+1042"); (got == "1*") != c.kept || strings.Contains(job, "order 1042") != c.kept {
+				if got := listAll(t, s, "history&with_key=order+1042"); (got == "1*") != names || strings.Contains(job, "order 1042") != names {
 					t.Errorf("the key finds %q, and the job is %s", got, job)
 				}
 			})

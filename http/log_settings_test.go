@@ -1,7 +1,6 @@
 package http
 
 import (
-	"strings"
 	"testing"
 
 	"printq/http/api"
@@ -15,9 +14,6 @@ func TestLogSettings(t *testing.T) {
 		if a := ask(s, "POST", "/v1/log/settings", body); a.Code != 400 {
 			t.Errorf("%s: %d %s", body, a.Code, a.Body)
 		}
-	}
-	if a := ask(newServer(t, oldCluster{n}), "POST", "/v1/log/settings", `{"job_names":false}`); a.Code != 409 || !strings.Contains(a.Body.String(), "needs cluster version 4") {
-		t.Errorf("in an old cluster: %d %s", a.Code, a.Body)
 	}
 	for _, c := range []struct {
 		body string

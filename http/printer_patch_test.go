@@ -12,7 +12,6 @@ import (
 	"printq/http/api"
 	"printq/http/nodetest"
 	"printq/node"
-	"printq/queue"
 	"printq/queue/queuepb"
 )
 
@@ -129,26 +128,5 @@ func TestPatchLosesNoConcurrentChange(t *testing.T) {
 	tag := ask(s, "GET", "/v1/printers/p", "").Header().Get("ETag")
 	if w := ask(s, "PATCH", "/v1/printers/p", `{"ttl":"1s"}`, "If-Match: "+tag); w.Code != 412 {
 		t.Errorf("with If-Match: %d %s", w.Code, w.Body)
-	}
-}
-
-// A beforeConditions node is in a cluster of version 4.
-type beforeConditions struct{ *nodetest.Node }
-
-func (n beforeConditions) Cluster() node.ClusterStatus {
-	status := n.Node.Cluster()
-	status.Version = queue.FleetVersion - 1
-	return status
-}
-
-// Older members would ignore a condition, so it is refused.
-func TestConditionsNeedTheirVersion(t *testing.T) {
-	s := newServer(t, beforeConditions{nodetest.New("p")})
-	for _, r := range [][3]string{
-		{"PUT", "/v1/printers/p", `{"device":"tray:/p"}`}, {"PATCH", "/v1/printers/p", "{}"}, {"DELETE", "/v1/printers/p", ""}, {"POST", "/v1/printers:check", "{}"},
-	} {
-		if w := ask(s, r[0], r[1], r[2], "If-Match: *"); w.Code != 409 || !strings.Contains(w.Body.String(), "needs cluster version 5") {
-			t.Errorf("%s: %d %s", r, w.Code, w.Body)
-		}
 	}
 }

@@ -8,8 +8,6 @@ import (
 	"printq/http/access"
 	"printq/http/api"
 	"printq/http/nodetest"
-	"printq/node"
-	"printq/queue"
 	"printq/queue/queuepb"
 )
 
@@ -63,23 +61,6 @@ func TestDetectRights(t *testing.T) {
 				t.Errorf("%s: %s", c.body, w.Body)
 			}
 		}
-	}
-}
-
-type beforeDetection struct{ *nodetest.Node }
-
-func (n beforeDetection) Cluster() node.ClusterStatus {
-	status := n.Node.Cluster()
-	status.Version = queue.ConfirmVersion - 1
-	return status
-}
-
-func TestDetectNeedsItsVersion(t *testing.T) {
-	s := newServer(t, beforeDetection{nodetest.New()}, func(o *Options) {
-		o.Detect = func(context.Context, string) (api.Detection, error) { return api.Detection{}, nil }
-	})
-	if w := ask(s, "POST", "/v1/printers:detect", `{"address":"lobby"}`); w.Code != 409 || !strings.Contains(w.Body.String(), "upgrade all members") {
-		t.Errorf("%d %s", w.Code, w.Body)
 	}
 }
 

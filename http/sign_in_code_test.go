@@ -156,9 +156,8 @@ func TestCodeSessionEndsWithToken(t *testing.T) {
 }
 
 func TestSignInCodeRefusals(t *testing.T) {
-	n, old := nodetest.New("p"), nodetest.NewAt(queue.AdoptionVersion-1, "p")
+	n := nodetest.New("p")
 	admin, s, token := newServer(t, n), newServer(t, n, strict(t, n)), ann(n)
-	ann(old)
 	for want, w := range map[string]*httptest.ResponseRecorder{
 		"does not have the role admin": ask(s, "POST", codesPath, "", bearer(token)),
 		"to 90 days":                   ask(admin, "POST", codesPath, `{"lasts":"91d"}`),
@@ -166,7 +165,6 @@ func TestSignInCodeRefusals(t *testing.T) {
 		"must be a time":               ask(admin, "POST", codesPath, `{"lasts":"soon"}`),
 		"at which phones reach":        ask(admin, "POST", codesPath, `{"server":"ward"}`),
 		"no such access token":         ask(admin, "POST", "/v1/tokens/2/codes", ""),
-		"needs cluster version 16":     ask(newServer(t, old), "POST", codesPath, ""),
 		"random nonce":                 ask(s, "POST", "/v1/sign-in/code", `{"code":"A"}`),
 	} {
 		if w.Code < 400 || !strings.Contains(w.Body.String(), want) {

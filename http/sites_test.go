@@ -67,35 +67,31 @@ func TestSiteCodes(t *testing.T) {
 
 func TestSiteRefusals(t *testing.T) {
 	n := nodetest.New()
-	s, old := newServer(t, n), newServer(t, nodetest.NewAt(queue.SiteVersion-1))
+	s := newServer(t, n)
 	joinSite(t, s, n, "shop")
 	for _, c := range []struct {
-		server             *Server
 		request, body, key string
 		status             int
 		detail             string
 	}{
-		{s, "POST /v1/sites", `{"name":"Shop 17"}`, "", 400, "a-z 0-9"},
-		{s, "POST /v1/sites", `{"name":"shop"}`, "", 409, "printq site renew shop"},
-		{s, "POST /v1/sites", `{"name":"a","addresses":["print.invalid"]}`, "", 400, "HOST:PORT"},
-		{s, "POST /v1/sites", `{"name":"a","addresses":["192.0.2.999:443"]}`, "", 400, "0 to 255"},
-		{s, "POST /v1/sites", `{"name":"a","addresses":[` + strings.Repeat(`"h:1",`, 16) + `"h:1"]}`, "", 400, "at most 16"},
-		{s, "POST /v1/sites", `{"name":"a","expires_in":"91d"}`, "", 400, "expires_in"},
-		{s, "POST /v1/sites", `{"name":"a","expires_in":"0s"}`, "", 400, "expires_in"},
-		{s, "POST /v1/sites/none/renew", "", "", 404, api.ProblemNoSite},
-		{s, "GET /v1/sites/none", "", "", 404, api.ProblemNoSite},
-		{s, "GET /v1/sites/%ff", "", "", 400, "a-z 0-9"},
-		{s, "DELETE /v1/sites/none", "", "", 404, api.ProblemNoSite},
-		{s, "POST /v1/sites/shop/renew", "", "k", 201, "pqsite"},
-		{s, "POST /v1/sites/shop/renew", "", "k", 409, api.ProblemRepeated},
-		{s, "DELETE /v1/sites/shop", "", "k", 204, ""},
-		{s, "DELETE /v1/sites/shop", "", "k", 204, ""},
-		{old, "POST /v1/sites", `{"name":"a"}`, "", 409, "needs cluster version 12"},
-		{old, "DELETE /v1/sites/a", "", "", 409, "needs cluster version 12"},
-		{old, "GET /v1/sites", "", "", 200, `{"sites":[]}`},
+		{"POST /v1/sites", `{"name":"Shop 17"}`, "", 400, "a-z 0-9"},
+		{"POST /v1/sites", `{"name":"shop"}`, "", 409, "printq site renew shop"},
+		{"POST /v1/sites", `{"name":"a","addresses":["print.invalid"]}`, "", 400, "HOST:PORT"},
+		{"POST /v1/sites", `{"name":"a","addresses":["192.0.2.999:443"]}`, "", 400, "0 to 255"},
+		{"POST /v1/sites", `{"name":"a","addresses":[` + strings.Repeat(`"h:1",`, 16) + `"h:1"]}`, "", 400, "at most 16"},
+		{"POST /v1/sites", `{"name":"a","expires_in":"91d"}`, "", 400, "expires_in"},
+		{"POST /v1/sites", `{"name":"a","expires_in":"0s"}`, "", 400, "expires_in"},
+		{"POST /v1/sites/none/renew", "", "", 404, api.ProblemNoSite},
+		{"GET /v1/sites/none", "", "", 404, api.ProblemNoSite},
+		{"GET /v1/sites/%ff", "", "", 400, "a-z 0-9"},
+		{"DELETE /v1/sites/none", "", "", 404, api.ProblemNoSite},
+		{"POST /v1/sites/shop/renew", "", "k", 201, "pqsite"},
+		{"POST /v1/sites/shop/renew", "", "k", 409, api.ProblemRepeated},
+		{"DELETE /v1/sites/shop", "", "k", 204, ""},
+		{"DELETE /v1/sites/shop", "", "k", 204, ""},
 	} {
 		method, path, _ := strings.Cut(c.request, " ")
-		if w := ask(c.server, method, path, c.body, api.HeaderKey+": "+c.key); w.Code != c.status || !strings.Contains(w.Body.String(), c.detail) {
+		if w := ask(s, method, path, c.body, api.HeaderKey+": "+c.key); w.Code != c.status || !strings.Contains(w.Body.String(), c.detail) {
 			t.Errorf("%s %.60s: %d %s", c.request, c.body, w.Code, w.Body)
 		}
 	}

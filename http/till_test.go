@@ -7,32 +7,28 @@ import (
 
 	"printq/http/api"
 	"printq/http/nodetest"
-	"printq/queue"
 	"printq/queue/queuepb"
 )
 
 func TestTillOptions(t *testing.T) {
-	const till, now, before = "socket://127.0.0.1?speaks=escpos&status=escpos", queue.DailyVersion, queue.DailyVersion - 1
+	const till = "socket://127.0.0.1?speaks=escpos&status=escpos"
 	for _, c := range []struct {
-		version          uint32
 		submit, document string
 		want             string // the status, the options and the number of warnings
 	}{
-		{now, "till/jobs?cash-drawer=1", "tea", "201 map[cash-drawer:1] 0"},
-		{now, "till/jobs?TmxBuzzerAndDrawer=OpenDrawer2&TmxPaperCut=NoCut", "tea", "201 map[cash-drawer:2 cut:none] 0"},
-		{now, "till/jobs?finishings=none", "tea", "201 map[cut:none finishings:3] 0"},
-		{now, "till/jobs?finishings=none&cut=page", "tea", "201 map[cut:page finishings:3] 0"},
-		{now, "till/jobs?finishings=trim", "tea", "201 map[cut:copy finishings:11] 0"},
-		{now, "till/jobs?finishings=none", "\x1b@tea\n\x1dVB\x00", "201 map[finishings:3] 0"},
-		{now, "till/jobs?cash-drawer=1", "\x1b@tea\n\x1dVB\x00", "201 map[] 1"},
-		{now, "till/jobs?cash-drawer=3", "tea", "400 map[] 0"},
-		{now, "blind/jobs?cash-drawer=1&cut=none", "tea", "201 map[cut:none] 1"},
-		{now, "pool/jobs?cash-drawer=1", "tea", "400 map[] 0"},
-		{now, "pool/jobs?cash-drawer=none", "tea", "201 map[cash-drawer:none] 0"},
-		{before, "till/jobs?finishings=none", "tea", "201 map[finishings:3] 0"},
-		{before, "till/jobs?cash-drawer=1", "tea", "409 map[] 0"},
+		{"till/jobs?cash-drawer=1", "tea", "201 map[cash-drawer:1] 0"},
+		{"till/jobs?TmxBuzzerAndDrawer=OpenDrawer2&TmxPaperCut=NoCut", "tea", "201 map[cash-drawer:2 cut:none] 0"},
+		{"till/jobs?finishings=none", "tea", "201 map[cut:none finishings:3] 0"},
+		{"till/jobs?finishings=none&cut=page", "tea", "201 map[cut:page finishings:3] 0"},
+		{"till/jobs?finishings=trim", "tea", "201 map[cut:copy finishings:11] 0"},
+		{"till/jobs?finishings=none", "\x1b@tea\n\x1dVB\x00", "201 map[finishings:3] 0"},
+		{"till/jobs?cash-drawer=1", "\x1b@tea\n\x1dVB\x00", "201 map[] 1"},
+		{"till/jobs?cash-drawer=3", "tea", "400 map[] 0"},
+		{"blind/jobs?cash-drawer=1&cut=none", "tea", "201 map[cut:none] 1"},
+		{"pool/jobs?cash-drawer=1", "tea", "400 map[] 0"},
+		{"pool/jobs?cash-drawer=none", "tea", "201 map[cash-drawer:none] 0"},
 	} {
-		n := nodetest.NewAt(c.version)
+		n := nodetest.New()
 		n.SetPrinter("till", &queuepb.PrinterSettings{Devices: []string{till}})
 		n.SetPrinter("blind", &queuepb.PrinterSettings{Devices: []string{"socket://127.0.0.2?speaks=escpos"}})
 		n.SetPrinter("pool", &queuepb.PrinterSettings{Devices: []string{

@@ -115,14 +115,6 @@ func TestUsagePeriods(t *testing.T) {
 	}
 }
 
-func TestUsageWhereNothingIsCounted(t *testing.T) {
-	for name, n := range map[string]testNode{"an old cluster": nodetest.NewAt(queue.UsageVersion - 1)} {
-		if u := decodeAs[api.Usage](t, ask(newServer(t, n), "GET", "/v1/usage", "")); u.Complete || !u.CoveredFrom.IsZero() || !slices.Equal(u.Gaps, []api.UsageGap{{Reason: "upgrade"}}) {
-			t.Errorf("%s: %+v", name, u)
-		}
-	}
-}
-
 func TestUsageAsCSV(t *testing.T) {
 	w := ask(newServer(t, newCountingNode()), "GET", "/v1/usage?format=csv&by=user&until=2026-11-05", "")
 	const want = "user,login,id,verified,jobs,sides,labels,sheets,confirmed,sent,unknown,reprints,doubts\n" +

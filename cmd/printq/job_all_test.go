@@ -67,6 +67,10 @@ func TestAllWithoutTheRight(t *testing.T) {
 			next.ServeHTTP(w, r)
 			return
 		}
+		if r.URL.Path == "/v1/jobs:cancel" {
+			_, _ = w.Write([]byte("[]")) // none of the jobs is canceled
+			return
+		}
 		w.Header().Set("Content-Type", "application/problem+json")
 		w.WriteHeader(http.StatusForbidden)
 		_, _ = w.Write([]byte(`{"type":"forbidden","title":"Forbidden","status":403,"detail":"not your job"}`))
@@ -144,19 +148,4 @@ func TestMoveAllAdvisesFlagsThatGoTogether(t *testing.T) {
 		flags, _, _ := strings.Cut(advice, "\n")
 		wantSaid(t, s.must(line+" "+flags, ""), "1 of 1 job moved.")
 	}
-}
-
-func TestCancelAllAtAnOlderServer(t *testing.T) {
-	f := newFakeServer("a")
-	defer f.http.Close()
-	const job = `{"id":7,"printer":"p","state":"pending"}`
-	f.answer("GET /v1/printers/p", fakeAnswer{200, "", `{"name":"p"}`})
-	f.answer("GET /v1/jobs", fakeAnswer{200, "", `{"jobs":[` + job + `]}`})
-	f.answer("POST /v1/jobs:cancel", fakeAnswer{404, "", `{"status":404,"detail":"no such route"}`})
-	f.answer("GET /v1/jobs/7", fakeAnswer{200, "", job})
-	f.answer("POST /v1/jobs/7/cancel", fakeAnswer{200, "", `{"id":7,"printer":"p","state":"canceled"}`})
-	var out strings.Builder
-	a := &cli.App{Stdin: strings.NewReader(""), Stdout: &out, Stderr: &out, Getenv: func(string) string { return "" }}
-	run(t.Context(), a, split("job cancel --all -p p --server "+f.http.Listener.Addr().String()))
-	wantSaid(t, out.String(), "1 of 1 job canceled.")
 }

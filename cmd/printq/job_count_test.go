@@ -17,24 +17,22 @@ func TestTerminalAsksHowManyPrinted(t *testing.T) {
 	for _, c := range []struct {
 		command, typed string
 		terminal       bool
-		version        uint32
 		says           string
 		state          queue.JobState
 		start          uint32
 		warnings       int
 	}{
-		{"release 1", "0\n", true, queue.Version, question, queue.Processing, 0, 0},
-		{"release 1", "2\n-1\n1\n", true, queue.Version, "enter a number from 0 to 1", queue.Processing, 1, 0},
-		{"release 1", "", true, queue.Version, "job 1 stays held", queue.Held, 0, 1},
-		{"release 1 --start-over", "", true, queue.Version, "", queue.Processing, 0, 0},
-		{"release 1", "0\n", false, queue.Version, "warning", queue.Processing, 1, 1},
-		{"move 1 --to q", "0\n", true, queue.Version, question, queue.Pending, 0, 0},
-		{"move 1 --to q", "1\n", true, queue.Version, question, queue.Pending, 1, 0},
-		{"move 1 --to q", "", true, queue.Version, "job 1 stays held", queue.Held, 0, 0},
-		{"move 1 --to q", "0\n", false, queue.Version, "", queue.Pending, 1, 1},
-		{"move 1 --to q", "0\n", true, queue.PaperVersion, "", queue.Pending, 1, 0},
+		{"release 1", "0\n", true, question, queue.Processing, 0, 0},
+		{"release 1", "2\n-1\n1\n", true, "enter a number from 0 to 1", queue.Processing, 1, 0},
+		{"release 1", "", true, "job 1 stays held", queue.Held, 0, 1},
+		{"release 1 --start-over", "", true, "", queue.Processing, 0, 0},
+		{"release 1", "0\n", false, "warning", queue.Processing, 1, 1},
+		{"move 1 --to q", "0\n", true, question, queue.Pending, 0, 0},
+		{"move 1 --to q", "1\n", true, question, queue.Pending, 1, 0},
+		{"move 1 --to q", "", true, "job 1 stays held", queue.Held, 0, 0},
+		{"move 1 --to q", "0\n", false, "", queue.Pending, 1, 1},
 	} {
-		n := nodetest.NewAt(c.version, "p", "q")
+		n := nodetest.New("p", "q")
 		n.Answer(1, &queuepb.Resume{Feedback: uint32(queue.NoFeedback)})
 		n.AddJobs("p", "ann", queue.Pending)
 		s := newSiteOf(t, n, func(w http.ResponseWriter, r *http.Request, next http.Handler) {

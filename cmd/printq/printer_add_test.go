@@ -204,28 +204,6 @@ func TestAddAsJSON(t *testing.T) {
 	}
 }
 
-func TestAddressesInAnOlderCluster(t *testing.T) {
-	s := newSite(t, func(w http.ResponseWriter, r *http.Request, next http.Handler) {
-		if r.URL.Path == "/v1/cluster" {
-			io.WriteString(w, `{"version":10}`)
-			return
-		}
-		next.ServeHTTP(w, r)
-	})
-	for _, c := range []struct{ line, file, want string }{
-		{"printer add a 192.0.2.9", "", "Until then, use printq printer add a URI"},
-		{"printers apply -", "name,device\na,192.0.2.9", "nothing was changed"},
-		{"printers apply -", "name,ip\na,192.0.2.9", "device: socket://192.0.2.9"},
-	} {
-		if said := s.printq(c.line, c.file); !strings.Contains(said, c.want) || !strings.Contains(said, "needs cluster version 11") {
-			t.Errorf("%s: %s", c.line, said)
-		}
-	}
-	if said := s.printq("printer add b tray:/b", ""); !strings.Contains(said, "Added.") || s.lan.takeAsked() != "none" {
-		t.Error(said)
-	}
-}
-
 func TestApplyDetectsSeveralAtOnce(t *testing.T) {
 	const together = 8
 	var mu sync.Mutex

@@ -8,7 +8,6 @@ import (
 	"sync/atomic"
 	"testing"
 
-	"printq/http/nodetest"
 	"printq/queue"
 )
 
@@ -73,18 +72,6 @@ func TestRenameNamesTargets(t *testing.T) {
 	s.must("printer set old --device tray:/a", "")
 	if said := s.must("printer rename old new", ""); !strings.Contains(said, "target desk is not told about new") || strings.Count(said, "warning") != 1 {
 		t.Error(said)
-	}
-}
-
-func TestOlderCluster(t *testing.T) {
-	s := newSiteOf(t, nodetest.NewAt(queue.SessionVersion, "old"), nil)
-	for _, line := range []string{"printer rename old new", "printer edit old --enforce offers", "printer edit old --max-copies 5"} {
-		if said := s.printq(line, ""); !strings.Contains(said, "version 10, and this cluster has 9") || !strings.Contains(said, "printq version release") || !strings.Contains(said, "exit 5") {
-			t.Errorf("%s: %s", line, said)
-		}
-	}
-	if list, err := s.node.Printers(); err != nil || len(list) != 1 {
-		t.Errorf("the printers are %v, %v", list, err)
 	}
 }
 

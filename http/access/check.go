@@ -22,9 +22,6 @@ var (
 	ErrForbidden = fmt.Errorf("%w by any role", ErrDenied)
 	// ErrThrottled is an ErrSignIn after too many wrong passwords. [RetryAfter] says how long it lasts.
 	ErrThrottled = fmt.Errorf("%w later", ErrSignIn)
-	// ErrGivenUp means that the request's deadline has passed in a cluster that is older than queue.SessionVersion. Nothing
-	// was done now, but the member cannot tell whether an earlier try was carried out.
-	ErrGivenUp = errors.New("the deadline has passed")
 	// ErrUnavailable means that the directory cannot check a password now.
 	ErrUnavailable = errors.New("the directory is unavailable")
 )
@@ -167,7 +164,8 @@ func (g *Gate) Allow(ctx context.Context, cmd *queuepb.Command) error {
 	cmd.By = c.Name
 	cmd.Via = uint32(c.Via)
 	cmd.From = c.Addr.AsSlice()
-	return g.limitCommand(c, cmd)
+	c.limit(cmd)
+	return nil
 }
 
 // endsCheck reports whether a command cancels a check, for a caller who may start one there.

@@ -3,10 +3,8 @@ package access
 import (
 	"cmp"
 	"context"
-	"fmt"
 	"time"
 
-	"printq/queue"
 	"printq/queue/queuepb"
 )
 
@@ -22,20 +20,14 @@ func (g *Gate) beforeChange(ctx context.Context) error {
 	return g.CheckSession(ctx)
 }
 
-// limitCommand writes into a command what keeps it from being carried out twice, or late. In an older cluster, only the member
-// itself can look at the deadline.
-func (g *Gate) limitCommand(c *Caller, cmd *queuepb.Command) error {
-	switch {
-	case c.Request == nil && c.Deadline.IsZero():
-	case g.node.Access().Version() >= queue.SessionVersion:
+// limit writes into a command what keeps it from being carried out twice, or late.
+func (c *Caller) limit(cmd *queuepb.Command) {
+	if c.Request != nil {
 		cmd.Request = c.Request
-		if !c.Deadline.IsZero() {
-			cmd.Deadline = c.Deadline.UnixNano()
-		}
-	case c.IsLate():
-		return fmt.Errorf("%w: nothing was done now, but an earlier try may have been carried out", ErrGivenUp)
 	}
-	return nil
+	if !c.Deadline.IsZero() {
+		cmd.Deadline = c.Deadline.UnixNano()
+	}
 }
 
 // IsLate reports whether the caller has given its request up.

@@ -9,7 +9,6 @@ import (
 	"printq/http/nodetest"
 	"printq/internal/directory"
 	"printq/queue"
-	"printq/queue/queuepb"
 )
 
 func TestRecordedPersonKeepsFormerSubject(t *testing.T) {
@@ -31,29 +30,6 @@ func TestRecordedPersonKeepsFormerSubject(t *testing.T) {
 	})
 }
 
-func TestNewSubjectsWaitForAllMembers(t *testing.T) {
-	n := nodetest.NewAt(queue.SessionVersion - 1)
-	gate, err := access.New(access.Options{Node: n})
-	if err != nil {
-		t.Fatal(err)
-	}
-	expect := func(when string, a directory.Account, want string) {
-		t.Helper()
-		a.Source = directory.LDAP
-		if got := gate.Describe(a).Account.Subject; got != want {
-			t.Errorf("%s: subject %q, want %q", when, got, want)
-		}
-	}
-	if err := gate.Record(t.Context(), &queuepb.Account{Source: directory.LDAP, Subject: "recorded"}); err != nil {
-		t.Fatal(err)
-	}
-	expect("before the upgrade", directory.Account{Subject: "new", FormerSubject: "former"}, "former")
-	expect("without a former subject", directory.Account{Subject: "new"}, "new")
-	expect("with a record", directory.Account{Subject: "recorded", FormerSubject: "former"}, "recorded")
-	n.Commit(&queuepb.Command{Body: &queuepb.Command_RaiseVersion{RaiseVersion: &queuepb.RaiseVersion{Version: queue.SessionVersion}}})
-	expect("after the upgrade", directory.Account{Subject: "new", FormerSubject: "former"}, "new")
-}
-
 func TestCheckWarnsOfUnreadableSubjects(t *testing.T) {
 	withZoe(t, func(t *testing.T, w *world) {
 		w.signIn(t, "Zoë")
@@ -66,4 +42,11 @@ func TestCheckWarnsOfUnreadableSubjects(t *testing.T) {
 			t.Errorf("got %q, want a warning about recorded people", got)
 		}
 	})
+}
+
+func TestNewPersonGetsTheNewSubject(t *testing.T) {
+	account := directory.Account{Source: directory.LDAP, Subject: "new", FormerSubject: "former"}
+	if got := nodetest.Open(nodetest.New()).Describe(account).Account.Subject; got != "new" {
+		t.Errorf("the subject is %q", got)
+	}
 }

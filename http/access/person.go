@@ -43,12 +43,9 @@ func (g *Gate) Describe(a directory.Account) *queue.Person {
 	}
 }
 
-// subjectFor returns the subject that a person is recorded by. An existing record keeps its subject. Below
-// queue.SessionVersion, new records get the former subject too: older members cannot look up the new one, and would treat the
-// account as deleted.
+// subjectFor returns the subject that a person is recorded by. An existing record keeps its subject.
 func subjectFor(rules *queue.Access, a directory.Account) string {
-	recorded := func(subject string) bool { return rules.Person(queue.PersonID(a.Source, subject)) != nil }
-	if a.FormerSubject != "" && (recorded(a.FormerSubject) || rules.Version() < queue.SessionVersion && !recorded(a.Subject)) {
+	if a.FormerSubject != "" && rules.Person(queue.PersonID(a.Source, a.FormerSubject)) != nil {
 		return a.FormerSubject
 	}
 	return a.Subject

@@ -79,12 +79,8 @@ func (g *Gate) begin(s *session) error {
 	}
 	now := time.Now()
 	s.ends = now.Add(g.limits.Time).Truncate(time.Second)
-	if g.node.Access().Version() < queue.SessionVersion {
-		s.id = s.derivedID()
-	} else {
-		s.began = now.UnixNano()
-		_, _ = rand.Read(s.id[:]) // never fails
-	}
+	s.began = now.UnixNano()
+	_, _ = rand.Read(s.id[:]) // never fails
 	return nil
 }
 

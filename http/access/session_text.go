@@ -16,8 +16,8 @@ import (
 //	token | ends | until | extension | seal              after sessionPrefix
 //	epoch | person | ends | until | extension | seal     after personPrefix
 //
-// The extension is idleEnds | began | id. Numbers and times have 8 bytes. Below queue.SessionVersion it is left out, because
-// older members would not accept it.
+// The extension is idleEnds | began | id. Numbers and times have 8 bytes. A session that began before release 0.9 lacks it,
+// and stays valid until it ends.
 const (
 	sessionPrefix = "pqs1_"
 	personPrefix  = "pqp1_"
@@ -66,11 +66,8 @@ func (s *session) derivedID() [queue.SessionIDSize]byte {
 func (g *Gate) seal(ctx context.Context, s session) (string, error) {
 	prefix, data := s.head()
 	data = appendTime(data, s.until)
-	l := layout{prefix, s.began != 0 || g.node.Access().Version() >= queue.SessionVersion, s.fromCode}
-	if l.extended {
-		data = append(binary.BigEndian.AppendUint64(appendTime(data, s.idleEnds), uint64(s.began)), s.id[:]...)
-	}
-	mac, err := g.mac(ctx, l, data)
+	data = append(binary.BigEndian.AppendUint64(appendTime(data, s.idleEnds), uint64(s.began)), s.id[:]...)
+	mac, err := g.mac(ctx, layout{prefix, true, s.fromCode}, data)
 	return prefix + encoding.EncodeToString(append(data, mac...)), err
 }
 

@@ -15,8 +15,6 @@ import (
 
 // SignOut ends the sessions that a request shows, as a pass and as a cookie, on all members. It succeeds if they have ended
 // before, and if there are none.
-//
-// Below queue.SessionVersion, it ends all sessions of a person, and can do nothing about that of an access token.
 func (g *Gate) SignOut(ctx context.Context, r *nethttp.Request) error {
 	c := From(ctx)
 	if c.plain {
@@ -41,20 +39,13 @@ func (g *Gate) end(ctx context.Context, c *Caller, s session) error {
 	if !time.Now().Before(s.ends) {
 		return nil
 	}
-	if _, err := g.node.Barrier(ctx); err != nil { // this member may not know the user yet, or the cluster version
+	if _, err := g.node.Barrier(ctx); err != nil { // this member may not know the user yet
 		return cmp.Or(noQuorum(err), err)
 	}
-	cmd := &queuepb.Command{By: g.userOf(s), Via: uint32(c.Via), From: c.Addr.AsSlice()}
-	switch {
-	case g.hasEnded(s) || g.hasLostUser(s):
-		return nil
-	case g.node.Access().Version() >= queue.SessionVersion:
-		cmd.Body = &queuepb.Command_SignOut{SignOut: s.record()}
-	case s.person != "":
-		cmd.Body = &queuepb.Command_SignOutPerson{SignOutPerson: &queuepb.SignOutPerson{Person: s.person}}
-	default:
+	if g.hasEnded(s) || g.hasLostUser(s) {
 		return nil
 	}
+	cmd := &queuepb.Command{By: g.userOf(s), Via: uint32(c.Via), From: c.Addr.AsSlice(), Body: &queuepb.Command_SignOut{SignOut: s.record()}}
 	return g.propose(ctx, cmd)
 }
 

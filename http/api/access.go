@@ -64,7 +64,7 @@ type AllowNetwork struct {
 	// Network is a prefix such as 10.1.0.0/16, or an address.
 	Network string `json:"network"`
 	End     bool   `json:"end,omitempty"`
-	// Plain lets the network use IPP without TLS. False withdraws an earlier permission. It needs cluster version 8.
+	// Plain lets the network use IPP without TLS. False withdraws an earlier permission.
 	Plain bool `json:"plain,omitempty"`
 	Cause
 }

@@ -147,7 +147,7 @@ type PrinterSettings struct {
 	Device  string   `json:"device,omitempty"`
 	Devices []string `json:"devices,omitempty"`
 	// AliasOf makes the printer a further name for the devices of another one, with its own defaults, rights and other
-	// settings. It needs cluster version 5.
+	// settings.
 	AliasOf string `json:"alias_of,omitempty"`
 	// InDoubt is what happens to units that may or may not have been printed: ask a person while other jobs wait (wait)
 	// or go on (hold), reprint them or skip them. A new printer's default is wait; one that has hold or wait keeps it.
@@ -158,7 +158,7 @@ type PrinterSettings struct {
 	// TTL is how long a job may wait to be started. Default: forever.
 	TTL string `json:"ttl,omitempty"`
 	// HoldForRelease holds jobs that have an owner until they are released at a printer, and cancels them if that does not
-	// happen within this time. It needs cluster version 6. Default: they print at once.
+	// happen within this time. Default: they print at once.
 	HoldForRelease string `json:"hold_for_release,omitempty"`
 	// Keep is how long documents are kept after their jobs have ended, for reprints; "none" is stored as 1ns. Default, also
 	// for 0: 1h.
@@ -173,13 +173,13 @@ type PrinterSettings struct {
 	// values are separated by commas, the default first. Clients see these offers and choose among them; the device is
 	// responsible for carrying out the choice.
 	Offers map[string]string `json:"offers,omitempty"`
-	// Defaults are options for jobs that do not set them. They need cluster version 3.
+	// Defaults are options for jobs that do not set them.
 	Defaults map[string]string `json:"defaults,omitempty"`
 	// Enforce is offers if jobs may have only the offered values of each offered option, or none (default). MaxCopies is the
-	// most copies that a job may have; 0: no limit. Both need cluster version 10.
+	// most copies that a job may have; 0: no limit.
 	Enforce   string `json:"enforce,omitempty"`
 	MaxCopies uint32 `json:"max_copies,omitempty"`
-	// ReprintBy is operators if the printer's operators may reprint its jobs there, or owners (default). It needs cluster version 16.
+	// ReprintBy is operators if the printer's operators may reprint its jobs there, or owners (default).
 	ReprintBy string `json:"reprint_by,omitempty"`
 	Cause
 }
@@ -209,14 +209,14 @@ type Cause struct {
 
 // Cancel is the body of POST /v1/jobs/{id}/cancel.
 type Cancel struct {
-	// Only cancels this document, and not the others that were sent with it ([Job.Parts]). It needs cluster version 7.
+	// Only cancels this document, and not the others that were sent with it ([Job.Parts]).
 	Only bool `json:"only,omitempty"`
 	Stop
 }
 
 // Stop is the body of POST /v1/jobs/{id}/hold.
 type Stop struct {
-	// Force stops the job without waiting for its device, as in [Move]. It needs cluster version 7.
+	// Force stops the job without waiting for its device, as in [Move].
 	Force bool `json:"force,omitempty"`
 	Cause
 }
@@ -232,7 +232,7 @@ type Move struct {
 	// StartOver prints the job from its beginning. Without it, the job continues after what is out, or is held in doubt.
 	StartOver bool `json:"start_over,omitempty"`
 	// Ask holds a partly printed job in doubt if its old printer confirms nothing, so that a person can say how much came out.
-	// Without it, the job continues with a warning. Ask is ignored before cluster version 14.
+	// Without it, the job continues with a warning.
 	Ask bool `json:"ask,omitempty"`
 	Cause
 }
@@ -368,7 +368,7 @@ type Member struct {
 	// Lag is the number of log entries that the member is behind the leader, or -1 if that is not known.
 	Lag int64 `json:"lag"`
 	// Software is the version of the member's program, and KnowsVersion the newest cluster version that it knows. Both are what
-	// it told the answering member last. Programs before cluster version 10 do not tell their Software.
+	// it told the answering member last.
 	Software     string `json:"software,omitempty"`
 	KnowsVersion uint32 `json:"knows_version,omitempty"`
 }

@@ -42,7 +42,7 @@ type Job struct {
 	// Waits says in a sentence what the job is waiting for. It is empty after the job's end, and while pages come out.
 	Waits string `json:"waits,omitempty"`
 	// WaitCause is the same as a keyword, and WaitSummary in a few words. Remedies are keywords for what Waits proposes.
-	// docs/reference/job-states.md lists the keywords, and more may be added. Older members send none of these.
+	// docs/reference/job-states.md lists the keywords, and more may be added.
 	WaitCause   string   `json:"wait_cause,omitempty"`
 	WaitSummary string   `json:"wait_summary,omitempty"`
 	Remedies    []string `json:"remedies,omitempty"`
@@ -196,7 +196,7 @@ type Doubt struct {
 	// Why says how the doubt arose, and Code is the same as a keyword.
 	Why  string `json:"why,omitempty"`
 	Code string `json:"code,omitempty"`
-	// ID tells the doubts of a job apart. It is 0 before cluster version 2.
+	// ID tells the doubts of a job apart.
 	ID uint64 `json:"id,omitempty"`
 	// GaveUpAfter is the number of tries after which in_doubt=reprint has given up; 0: it has not.
 	GaveUpAfter uint32 `json:"gave_up_after,omitempty"`

@@ -5,7 +5,7 @@ import "time"
 // ProblemNoSite is the type of the problem that a site does not exist.
 const ProblemNoSite = prefix + "no-site" // 404
 
-// A Site is a place whose printers the members reach through an agent, which connects to them. Sites need cluster version 12.
+// A Site is a place whose printers the members reach through an agent, which connects to them.
 type Site struct {
 	Name string `json:"name"`
 	// State is one of these. More may be added.

@@ -38,7 +38,7 @@ type Mail struct {
 	Delay string `json:"delay,omitempty"`
 	// JobNames includes the names of jobs, and the messages of devices, which may repeat them.
 	JobNames bool `json:"job_names,omitempty"`
-	// Supplies also mails low supplies, each once until it is refilled. It needs cluster version 10.
+	// Supplies also mails low supplies, each once until it is refilled.
 	Supplies bool `json:"supplies,omitempty"`
 	// Link is the URL at which readers reach printq. Default: that of the leader.
 	Link string `json:"link,omitempty"`

@@ -39,8 +39,6 @@ type TailOptions struct {
 	Printer string // only lines about this printer, or about those that match a pattern such as ward4-*; empty: all
 	Job     uint64 // only lines about this job; 0: all
 
-	// Servers of older releases refuse a pattern, and the options below.
-
 	Since, Until time.Time // only lines from Since on, and before Until; zero: no limit
 	User         string    // only lines that this person caused, or about them or their jobs: an id, a login or a name; empty: all
 	People       bool      // only lines that somebody caused
@@ -153,12 +151,7 @@ func (t *tail) outlasts(err error) bool {
 
 // once makes one request. It returns nil at the end of a log that is not followed.
 func (t *tail) once(ctx context.Context, each func(Line) error) error {
-	r := &Request{Method: http.MethodGet, Path: "/v1/log", Query: t.o.query()}
-	resp, err := t.Do(ctx, r)
-	if p, ok := errors.AsType[*api.Problem](err); ok && p.Type == api.ProblemInvalid && t.o.Hash != "" {
-		r.Query.Del("hash") // a member of an older release does not know it
-		resp, err = t.Do(ctx, r)
-	}
+	resp, err := t.Do(ctx, &Request{Method: http.MethodGet, Path: "/v1/log", Query: t.o.query()})
 	if err != nil {
 		return err
 	}

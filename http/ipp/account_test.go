@@ -1,13 +1,11 @@
 package ipp
 
 import (
-	"strings"
 	"testing"
 
 	"github.com/OpenPrinting/goipp"
 
 	"printq/http/access"
-	"printq/http/nodetest"
 	"printq/internal/ticket"
 	"printq/node"
 	"printq/queue"
@@ -46,18 +44,5 @@ func TestAccountIsWithheld(t *testing.T) {
 	(&access.Caller{Name: "bob"}).Hide(j.Job)
 	if got := ticket.Of(j.Options); len(got) != 1 || got[ticket.Sides] == "" {
 		t.Errorf("over HTTP, bob sees %v", got)
-	}
-}
-
-// Before the upgrade the job prints with a warning, which everybody may read.
-func TestAccountInOlderCluster(t *testing.T) {
-	n := nodetest.NewAt(queue.UsageVersion-1, "office")
-	h := handler(t, n)
-	if a := find(ask(t, h, goipp.OpGetPrinterAttributes, "office").Printer, "job-account-id-supported"); a != nil {
-		t.Errorf("the printer says %v", a)
-	}
-	j, _ := n.Job(uint64(printWith(t, h, names(ticket.Account, "oncology"), "a page", false)))
-	if len(j.Warnings) != 1 || j.Warnings[0].Option != ticket.Account || strings.Contains(j.String(), "oncology") {
-		t.Errorf("the job is %v", j.Job)
 	}
 }

@@ -108,9 +108,8 @@ func plainest(name string, supported goipp.Values) goipp.Values {
 // setRendered offers what takes effect because printq can render the pages for all devices.
 func (c *capabilities) setRendered() {
 	for _, o := range ticket.Table {
-		if o.Stage == ticket.Arranging && o.Edition <= c.printer.Edition {
-			tooNew := func(value string) bool { return o.EditionOf(value) > c.printer.Edition }
-			c.offer(o.Name, slices.DeleteFunc(slices.Clone(o.Values), tooNew)...)
+		if o.Stage == ticket.Arranging {
+			c.offer(o.Name, o.Values...)
 		}
 	}
 	// IPP/1.1 has no enum for none, and says so with a default without a value.
@@ -162,9 +161,6 @@ func (c *capabilities) setDefaults() {
 
 // offerAccount says that jobs may name any account (PWG 5100.7).
 func (c *capabilities) offerAccount() {
-	if c.printer.Edition < ticket.Find(ticket.Account).Edition {
-		return
-	}
 	defaults := ticket.Attribute(ticket.Account, c.printer.Defaults[ticket.Account]).Values
 	if len(defaults) == 0 {
 		defaults = outOfBand("", goipp.TagNoValue).Values

@@ -117,21 +117,19 @@ func TestPrinterIsIdleForCUPSBrowsed(t *testing.T) {
 }
 
 func TestResendIsRecorded(t *testing.T) {
-	for version, want := range map[uint32]bool{queue.DailyVersion: false, queue.AdoptionVersion: true} {
-		n := nodetest.NewAt(version, "office")
-		h := handler(t, n)
-		for range 2 {
-			wantStatus(t, ask(t, h, goipp.OpCreateJob, "office"), goipp.StatusOk)
-		}
-		ask(t, h, goipp.OpGetJobAttributes, "office", integers("job-id", 1), keywords("requested-attributes", backendAttributes...))
-		ask(t, h, goipp.OpGetJobAttributes, "office", integers("job-id", 2))
-		if !h.recordSeen(t.Context()) {
-			t.Errorf("version %d refuses the command", version)
-		}
-		told, _ := n.Job(1)
-		other, _ := n.Job(2)
-		if told.ToldToResend != want || other.ToldToResend {
-			t.Errorf("version %d: the backend's job is marked: %t, the other job: %t", version, told.ToldToResend, other.ToldToResend)
-		}
+	n := nodetest.New("office")
+	h := handler(t, n)
+	for range 2 {
+		wantStatus(t, ask(t, h, goipp.OpCreateJob, "office"), goipp.StatusOk)
+	}
+	ask(t, h, goipp.OpGetJobAttributes, "office", integers("job-id", 1), keywords("requested-attributes", backendAttributes...))
+	ask(t, h, goipp.OpGetJobAttributes, "office", integers("job-id", 2))
+	if !h.recordSeen(t.Context()) {
+		t.Error("the command is refused")
+	}
+	told, _ := n.Job(1)
+	other, _ := n.Job(2)
+	if !told.ToldToResend || other.ToldToResend {
+		t.Errorf("the backend's job is marked: %t, the other job: %t", told.ToldToResend, other.ToldToResend)
 	}
 }

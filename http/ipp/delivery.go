@@ -7,13 +7,10 @@ import (
 	nethttp "net/http"
 
 	httpwire "printq/http/internal/wire"
-	"printq/queue"
 )
 
 // followsDelivery reports whether the log can learn if the response has arrived.
-func (q *request) followsDelivery(c *capabilities) bool {
-	return q.sender.state != nil && c.printer.Edition >= queue.Edition(queue.PaperVersion)
-}
+func (q *request) followsDelivery() bool { return q.sender.state != nil }
 
 // deliver writes a response, and has the request's receipt recorded if the client sees it.
 func (h *Handler) deliver(ctx context.Context, w nethttp.ResponseWriter, q *request, a *response) {

@@ -40,7 +40,6 @@ type Node interface {
 	// Barrier returns when everything committed before the call is applied here.
 	Barrier(ctx context.Context) (node.Position, error)
 	Applied() node.Position
-	Access() *queue.Access
 	Job(id uint64) (*node.JobStatus, error)
 	// Jobs returns the newest jobs first.
 	Jobs(f node.JobFilter) ([]*node.JobStatus, error)

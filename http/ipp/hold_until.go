@@ -47,15 +47,13 @@ func (p period) next(now time.Time) time.Time {
 	return at
 }
 
-// setHolds offers the holds that the cluster's version knows.
+// setHolds offers the ways to hold a job.
 func (c *capabilities) setHolds() {
 	list := []string{"no-hold", "indefinite"}
-	if c.printer.Edition >= queue.Edition(queue.ClientVersion) {
-		for _, p := range periods {
-			list = append(list, p.name)
-		}
-		c.template = append(c.template, templateAttribute{name: holdUntilTime, supported: boolean(holdUntilTime+"-supported", true)})
+	for _, p := range periods {
+		list = append(list, p.name)
 	}
+	c.template = append(c.template, templateAttribute{name: holdUntilTime, supported: boolean(holdUntilTime+"-supported", true)})
 	c.template = append(c.template, templateAttribute{holdUntil, keywords(holdUntil+"-default", "no-hold"), keywords(holdUntil+"-supported", list...)})
 }
 

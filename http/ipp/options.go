@@ -52,9 +52,6 @@ func (t *submission) readOption(a goipp.Attribute, c *capabilities) error {
 		t.Ignore(a.Name, err)
 	}
 	for _, o := range options.List() {
-		if err := intake.CheckTextOnly(ticket.Options{o.Name: o.Value}, c.printer.Edition); err != nil {
-			return &failure{goipp.StatusErrorAttributesOrValues, err.Error(), goipp.Attributes{a}}
-		}
 		switch {
 		case c.standsForAuto(o.Name, o.Value):
 			supported = false // the response says so, but the job gets no warning

@@ -37,7 +37,7 @@ func (h *Handler) printJob(ctx context.Context, q *request, t target) (*response
 	m.Priority = job.priority
 	m.Hold = job.hold.held
 	m.HoldUntil = job.hold.until
-	if q.followsDelivery(c) && h.options.DuplicateWindow > 0 {
+	if q.followsDelivery() && h.options.DuplicateWindow > 0 {
 		m.UnseenFor, m.Streak = int64(h.options.DuplicateWindow), h.seen.streak.Load()
 	}
 	a, err := h.commitInTurn(ctx, q, &queuepb.Command{Body: &queuepb.Command_Submit{Submit: m}}, doc.Inline)
@@ -71,7 +71,7 @@ func (h *Handler) validateJob(ctx context.Context, q *request, t target) (*respo
 // createJob makes a job whose document follows in Send-Document. If its outcome is unknown it is safe to repeat, because a
 // job without a document prints nothing and is aborted after a while.
 func (h *Handler) createJob(ctx context.Context, q *request, t target) (*response, error) {
-	job, c, err := h.newSubmission(ctx, q, t)
+	job, _, err := h.newSubmission(ctx, q, t)
 	if err != nil {
 		return nil, err
 	}
@@ -84,9 +84,6 @@ func (h *Handler) createJob(ctx context.Context, q *request, t target) (*respons
 	m := &queuepb.CreateJob{
 		Printer: job.printer, Name: job.name, User: job.user, Copies: job.Copies, Priority: job.priority, Hold: job.hold.held, HoldUntil: job.hold.until,
 		PageRanges: ranges, Options: job.Options.List(), Warnings: ticket.Record(job.Warnings),
-	}
-	if c.printer.Edition == 0 { // an older member may get the document, and needs 5-5 for 5
-		m.PageRanges, m.Warnings = ticket.Typed(ticket.Attribute(ticket.PageRanges, ranges).Values), nil
 	}
 	a, err := h.propose(ctx, &queuepb.Command{Body: &queuepb.Command_CreateJob{CreateJob: m}}, nil)
 	if errors.Is(err, node.ErrUnknown) {

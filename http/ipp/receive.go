@@ -58,11 +58,8 @@ func (h *Handler) receive(ctx context.Context, q *request, c *capabilities, stor
 	if wanted, err := takeCUPSTestPage(q.body, compression); err != nil {
 		return nil, unreadDocument(err)
 	} else if wanted {
-		body, r.Declared = bytes.NewReader(intake.TestPage(c.printer.Name, h.node.Cluster().Version)), document.Text
+		body, r.Declared = bytes.NewReader(intake.TestPage(c.printer.Name)), document.Text
 		r.TestPage = true
-	}
-	if c.printer.Edition == 0 {
-		body = cutPages(body, r)
 	}
 	d, err = c.printer.Receive(r, body, func(r io.Reader) (*node.Document, error) {
 		return store(ration.With(ctx, ration.Claim{Printer: c.printer.Name}), r, h.options.MaxDocument)
@@ -86,21 +83,4 @@ func receiveError(err error) error {
 		return fail(goipp.StatusErrorTemporary, "the document could not be stored (%v): send it again", err)
 	}
 	return err
-}
-
-// cutPages applies page-ranges to an arriving document if its format allows that. Drivers select the pages of an edition 0
-// job only from a PDF.
-func cutPages(body io.Reader, r *intake.Request) io.Reader {
-	ranges := ticket.ParseRanges(r.Options[ticket.PageRanges])
-	if ranges == nil {
-		return body
-	}
-	if format := document.Canonical(r.Declared); format == "" || format == document.OctetStream {
-		r.Declared, body = document.Detect(body)
-	}
-	if selected, ok := document.Pick(r.Declared, body, ranges.Has); ok {
-		delete(r.Options, ticket.PageRanges)
-		return selected
-	}
-	return body
 }

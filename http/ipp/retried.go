@@ -7,7 +7,6 @@ import (
 	"github.com/OpenPrinting/goipp"
 	"google.golang.org/protobuf/proto"
 
-	"printq/http/internal/intake"
 	httpwire "printq/http/internal/wire"
 	"printq/node"
 	"printq/queue/queuepb"
@@ -17,17 +16,17 @@ import (
 // The code in this file prevents both from printing.
 
 // keeps reports whether a job is committed although its client has left.
-func (h *Handler) keeps(d httpwire.Departure) bool {
-	return d == httpwire.NeverWaited || d == httpwire.Unclear && intake.RetryIndex(h.options.Node) != 0
+func keeps(d httpwire.Departure) bool {
+	return d == httpwire.NeverWaited || d == httpwire.Unclear
 }
 
 // commitUnlessRetried commits a Print-Job. Its client may leave while the command is on its way, so the first attempt makes no job
 // if an identical job overtakes it. By the second attempt, it is known whether the client has left.
 func (h *Handler) commitUnlessRetried(ctx context.Context, q *request, cmd *queuepb.Command, payload []byte) (node.Answer, error) {
 	q.sender.gaps.AwaitQueuedClose(q.sender.request.Context())
-	for _, index := range []uint64{intake.RetryIndex(h.options.Node), 0} {
+	for _, index := range []uint64{h.node.Applied().Index, 0} {
 		d := q.sender.departure()
-		if ctx.Err() != nil || d != httpwire.Connected && !h.keeps(d) {
+		if ctx.Err() != nil || d != httpwire.Connected && !keeps(d) {
 			break
 		}
 		attempt := proto.CloneOf(cmd)

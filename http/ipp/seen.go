@@ -66,7 +66,7 @@ func (h *Handler) reportWhenSeen(q *request, job uint64) {
 
 // reportResend records that a job's client is told to send its document again, so that the job raises no alarm when it times out.
 func (h *Handler) reportResend(j *node.JobStatus) {
-	if !j.ToldToResend && h.node.Cluster().Version >= queue.AdoptionVersion {
+	if !j.ToldToResend {
 		h.seen.add(receipt{job: j.Id, resend: true})
 	}
 }
@@ -75,7 +75,7 @@ func (h *Handler) reportResend(j *node.JobStatus) {
 // not told of a hold, and its next job does not overtake this one.
 func (h *Handler) awaitNoDuplicate(ctx context.Context, id uint64) {
 	intake.AwaitJob(ctx, h.node.Job, id, duplicateWait, func(j *node.JobStatus) bool {
-		return j.DuplicateOf == 0 || j.DuplicateOf > id || queue.JobState(j.State) != queue.Held || j.Edition < queue.Edition(queue.PaperVersion)
+		return j.DuplicateOf == 0 || j.DuplicateOf > id || queue.JobState(j.State) != queue.Held || j.Edition < queue.PiecesEdition
 	})
 }
 

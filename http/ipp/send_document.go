@@ -54,7 +54,7 @@ func (h *Handler) sendDocument(ctx context.Context, q *request, t target) (_ *re
 	if j.Bytes != 0 && !j.More {
 		return h.resendDocument(ctx, q, j, c)
 	}
-	defer func() { h.endIfRefused(ctx, j.Job, c.printer.Edition, err) }()
+	defer func() { h.endIfRefused(ctx, j.Job, err) }()
 	asked := c.requestOf(j.Job)
 	doc, err := h.receive(ctx, q, c, h.uploadFor(j.Id), asked)
 	if err != nil {
@@ -68,8 +68,8 @@ func (h *Handler) sendDocument(ctx context.Context, q *request, t target) (_ *re
 	m.UnseenFor = int64(max(h.options.DuplicateWindow, 0))
 	m.Last = bool(last)
 	m.Number = q.documentNumber(j.Id)
-	m.Gather = !m.Last && c.printer.Edition >= queue.Edition(queue.ClientVersion)
-	follows := !m.Last && q.followsDelivery(c)
+	m.Gather = !m.Last
+	follows := !m.Last && q.followsDelivery()
 	if follows && m.Number == 0 && h.wantedAgain(ctx, j, m.Sha256) {
 		m.Number = uint32(len(j.Parts) + 2)
 	}
@@ -98,12 +98,12 @@ func (h *Handler) sendDocument(ctx context.Context, q *request, t target) (_ *re
 // endIfRefused ends a job that has not begun to print when one of its documents cannot be printed. A job that kept waiting for its
 // first document would look like one whose document was lost, and CUPS would send it again without end: see backendMustResend.
 // A job with earlier documents is canceled, as lp does. A CUPS queue does not, so the job would print without that document.
-func (h *Handler) endIfRefused(ctx context.Context, j *queue.Job, edition uint32, err error) {
+func (h *Handler) endIfRefused(ctx context.Context, j *queue.Job, err error) {
 	if err == nil || !intake.Unprintable(err) && errorResponse(err).status != goipp.StatusErrorDocumentFormatNotSupported {
 		return
 	}
 	cause := &queuepb.Cause{Why: clip.UTF8(printable("the document was refused: "+err.Error()), queue.MaxText)}
-	end := &queuepb.Command{Body: &queuepb.Command_CloseJob{CloseJob: &queuepb.CloseJob{Job: j.Id, Cause: cause, Refused: edition >= queue.Edition(queue.DailyVersion)}}}
+	end := &queuepb.Command{Body: &queuepb.Command_CloseJob{CloseJob: &queuepb.CloseJob{Job: j.Id, Cause: cause, Refused: true}}}
 	if j.Bytes != 0 {
 		if now, err := h.node.Job(j.Id); err != nil || queue.JobState(now.State) != queue.Held || len(now.Attempts) > 0 {
 			return

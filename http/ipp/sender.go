@@ -99,7 +99,7 @@ func (h *Handler) watch(q *request) (ctx context.Context, stop func()) {
 			}
 		}
 		h.missResponse(q)
-		if h.keeps(s.departure()) {
+		if keeps(s.departure()) {
 			_ = wait.Sleep(ctx, 2*h.options.CommitTimeout) // for its turn and for its commit
 		}
 	})

@@ -17,7 +17,6 @@ import (
 	"printq/http/nodetest"
 	"printq/internal/wait"
 	"printq/node"
-	"printq/queue"
 	"printq/queue/queuepb"
 )
 
@@ -75,7 +74,7 @@ func TestWaitingJobIsOnRecord(t *testing.T) {
 func TestClientLeavesBeforeResponse(t *testing.T) {
 	for name, c := range map[string]struct {
 		waits, outage          time.Duration
-		reset, elsewhere, old  bool
+		reset, elsewhere       bool
 		cause                  error
 		prints, logged, alarms int
 	}{
@@ -85,16 +84,12 @@ func TestClientLeavesBeforeResponse(t *testing.T) {
 		"gives up":            {waits: time.Second, logged: 2},
 		"reset":               {reset: true, prints: 1},
 		"reset, long outage":  {reset: true, outage: time.Hour, logged: 2, alarms: 2},
-		"reset, old cluster":  {reset: true, old: true, logged: 2, alarms: 2},
 		"reset after waiting": {reset: true, waits: time.Second, logged: 2},
 		"port closes":         {cause: httpwire.ErrPortClosed, logged: 2},
 	} {
 		t.Run(name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
 				n := &electingNode{Node: newNode("office"), outage: c.outage + 5*time.Second}
-				if c.old {
-					n.Node = nodetest.NewAt(queue.PaperVersion, "office")
-				}
 				raw, err := message(goipp.OpPrintJob, "office").EncodeBytes()
 				var log strings.Builder
 				var h *Handler

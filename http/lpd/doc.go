@@ -51,14 +51,12 @@ import (
 	"printq/http/internal/unstored"
 	"printq/http/tcpserver"
 	"printq/node"
-	"printq/queue"
 )
 
 // A Node is the member that takes the jobs.
 type Node interface {
 	tcpserver.Node
 	Applied() node.Position
-	Access() *queue.Access
 	// Ready returns node.ErrDiskFull if the cluster is short of disk space.
 	Ready() error
 	Job(id uint64) (*node.JobStatus, error)

@@ -29,9 +29,6 @@ type retryGuard struct {
 
 // guardRetries returns the node at which to submit a file.
 func (n *session) guardRetries(r *round) Node {
-	if r.index == 0 {
-		return n.options.Node
-	}
 	return &retryGuard{n.options.Node, n, r.firstTry, r.index}
 }
 

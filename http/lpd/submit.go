@@ -38,7 +38,7 @@ func (n *session) submit(ctx context.Context, j *job) (*committed, error) {
 	id := identify(n.Host(), n.printer, j)
 	r := n.sent.next(id, n.options.RepeatWindow)
 	n.gaps.AwaitQueuedClose(ctx)
-	r.firstTry, r.index = j.firstTry, intake.RetryIndex(n.options.Node)
+	r.firstTry, r.index = j.firstTry, n.options.Node.Applied().Index
 	c := &committed{identity: id}
 	var refused error // one unreadable file keeps all from printing
 	for _, p := range j.control.prints {
@@ -70,7 +70,7 @@ type round struct {
 	fixed  bool // the number is certain, because a file of the job has been submitted
 	// When the client began to send the job this time.
 	firstTry time.Time
-	index    uint64 // see intake.RetryIndex
+	index    uint64 // the last applied entry at that time, for Submit.UnlessAfter
 }
 
 // submitFile submits a file, and finds the round of the job unless it is fixed already. If the job of a round is older
@@ -118,8 +118,8 @@ func (n *session) mayBeRetried(ctx context.Context, id uint64, try time.Time) bo
 	return !recordsReceipt(j) || !intake.AwaitJob(ctx, n.options.Node.Job, id, receiptWait, (*node.JobStatus).GetAcknowledged)
 }
 
-// recordsReceipt reports whether the cluster's version lets the log know that the client of a job has its acknowledgement.
-func recordsReceipt(j *node.JobStatus) bool { return j.Edition >= queue.Edition(queue.PaperVersion) }
+// recordsReceipt reports whether the job's edition lets the log know that the client of a job has its acknowledgement.
+func recordsReceipt(j *node.JobStatus) bool { return j.Edition >= queue.PiecesEdition }
 
 // recordReceipt tells the other members that the client of a job has its acknowledgement, or does not wait for it.
 func (n *session) recordReceipt(ctx context.Context, id uint64, m *queuepb.Seen) {

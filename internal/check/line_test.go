@@ -90,9 +90,6 @@ func atSite(o *owner, roundTrip time.Duration) *longLine {
 func TestVariantsAtASite(t *testing.T) {
 	promises := map[string]string{"counted": "exact", "confirmed": "exact", "watched": "relayed", "sent": "relayed"}
 	for _, v := range variants {
-		if strings.HasPrefix(v.name, "escpos-counts") { // the agent may be too old for count=on, so the counter is not read
-			v.query, v.findings = "speaks=escpos&status=escpos", ""
-		}
 		t.Run(v.name, func(t *testing.T) {
 			printer := goodPrinters[v.uri]
 			if v.printer != nil {

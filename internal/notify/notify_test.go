@@ -53,6 +53,8 @@ func (n *fakeNode) Targets() ([]*queue.Target, uint64, error) {
 	return []*queue.Target{proto.CloneOf(n.target)}, 1, nil
 }
 
+func (n *fakeNode) StuckJobs() ([]queue.StuckJob, error) { return nil, nil }
+
 func (n *fakeNode) Leads(uint64) bool { return true }
 
 func (n *fakeNode) Barrier(context.Context) (at node.Position, err error) {

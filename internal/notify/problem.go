@@ -19,14 +19,12 @@ const (
 	kindMember  = "member"  // member/ID
 	kindPrinter = "printer" // printer/NAME
 	kindBackup  = "backup"  // backup/
-	// From cluster version 7 on. Older programs cannot word the end of such a problem.
-	kindJob   = "job"   // job/JOB/NEED
-	kindQueue = "queue" // queue/PRINTER/NEED
-	// From cluster version 10 on. The end of such a problem is not mailed.
+	kindJob     = "job"     // job/JOB/NEED
+	kindQueue   = "queue"   // queue/PRINTER/NEED
+	// The end of such a problem is not mailed.
 	kindSupply = "supply" // supply/DEVICE/HASH, with a hash of the supply's name
-	// From cluster version 12 on.
-	kindSite  = "site"  // site/NAME, which is absent
-	kindClone = "clone" // clone/NAME
+	kindSite   = "site"   // site/NAME, which is absent
+	kindClone  = "clone"  // clone/NAME
 )
 
 func kindOf(key string) string {
@@ -62,13 +60,11 @@ func (w *worker) problems() (map[string]problem, error) {
 	s := w.target.Settings
 	problems := workProblems(s, printers, jobs)
 	cluster := w.Node.Cluster()
-	if cluster.Version >= queue.OutageVersion {
-		stuck, err := w.Node.StuckJobs()
-		if err != nil {
-			return nil, err
-		}
-		addStuckJobs(problems, s, stuck)
+	stuck, err := w.Node.StuckJobs()
+	if err != nil {
+		return nil, err
 	}
+	addStuckJobs(problems, s, stuck)
 	sites, err := w.Node.TroubledSites()
 	if err != nil {
 		return nil, err

@@ -1,7 +1,6 @@
 package ticket
 
 import (
-	"fmt"
 	"slices"
 
 	"printq/printer/document"
@@ -231,7 +230,7 @@ func (j job) obstacle(o *Option) string {
 	case o.Stage == Typesetting && j.Format != document.Text:
 		return "it applies only to plain text"
 	case j.tooOld(o):
-		return fmt.Sprint("it needs cluster version ", queue.FirstWith(o.EditionOf(j.options[o.Name])))
+		return "the job was submitted before the upgrade that added it"
 	case o.Name == NumberUp && j.options.Asks(Booklet) && j.canRender():
 		return "a booklet has two pages on each side"
 	case o.Name == Collate && j.options.Asks(Finishings):

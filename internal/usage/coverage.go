@@ -42,7 +42,7 @@ type Kept struct {
 
 // NewCoverage returns the gaps of a log.
 func NewCoverage(k Kept) Coverage {
-	if k.Version < queue.UsageVersion {
+	if !queue.CountsPaper(k.Version) {
 		return Coverage{{Reason: Upgrade}}
 	}
 	var c Coverage
@@ -59,7 +59,7 @@ func NewCoverage(k Kept) Coverage {
 		case m.Type == "restored":
 			c = append(c, Gap{Restore, m.AsOf, m.Time})
 		// The line does not name the version before. If a record precedes it, the cluster counted already.
-		case m.Version >= queue.UsageVersion && upgraded.IsZero() && (k.First == 0 || k.First > l.Seq):
+		case queue.CountsPaper(m.Version) && upgraded.IsZero() && (k.First == 0 || k.First > l.Seq):
 			upgraded, c = m.Time, Coverage{{Reason: Upgrade, Until: m.Time}}
 		}
 	}

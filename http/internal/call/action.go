@@ -15,7 +15,6 @@ import (
 
 // ProposeAction proposes an action on a job or a printer under the request's idempotency key.
 func (m *Member) ProposeAction(w *Response, r *nethttp.Request, cmd *queuepb.Command) (node.Answer, error) {
-	// The version is checked without the key: cluster version 1 accepts one, and ignores it.
 	if err := m.CheckVersion(r.Context(), queue.VersionOf(cmd)); err != nil {
 		return node.Answer{}, err
 	}

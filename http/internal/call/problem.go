@@ -107,7 +107,6 @@ var kinds = []kind{
 	{node.ErrNotMoved, 500, api.ProblemInternal, "Leadership did not move", api.OutcomeUnknown}, // programs know this status and type
 	{queue.ErrRepeated, 409, api.ProblemRepeated, "Carried out before", api.OutcomeDone},
 	{queue.ErrLate, 409, api.ProblemLate, "Too late", none},
-	{access.ErrGivenUp, 409, api.ProblemLate, "Too late", api.OutcomeUnknown},
 	{node.ErrUnknown, 503, api.ProblemUnknown, "Outcome unknown", api.OutcomeUnknown},
 	{node.ErrNoQuorum, 503, api.ProblemNoQuorum, "No quorum", none},
 	{errNoAuthority, 503, api.ProblemNoQuorum, "No certificate authority", none},

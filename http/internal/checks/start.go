@@ -31,9 +31,6 @@ func (h *Handler) start(w *call.Response, r *nethttp.Request) error {
 	if err != nil {
 		return err
 	}
-	if err := h.CheckVersion(r.Context(), queue.ConfirmVersion); err != nil {
-		return err
-	}
 	if m.Device, err = deviceOf(p, body.Device); err != nil {
 		return err
 	}

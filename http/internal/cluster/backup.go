@@ -158,9 +158,6 @@ func (h *Handler) backupSaved(w *call.Response, r *nethttp.Request) error {
 }
 
 func (h *Handler) recordBackup(w *call.Response, r *nethttp.Request, m *queuepb.RecordBackup) error {
-	if err := h.CheckVersion(r.Context(), queue.BackupVersion); err != nil {
-		return err
-	}
 	answer, err := h.Propose(r.Context(), &queuepb.Command{Body: &queuepb.Command_RecordBackup{RecordBackup: m}}, nil)
 	w.At = answer.Position
 	return err

@@ -69,10 +69,7 @@ func (h *Handler) pinLeader(w *call.Response, r *nethttp.Request) error {
 		}
 	}
 	now := h.membersTime()
-	pin := &queuepb.PinLeader{Until: now.Add(lasts).UnixNano(), Cause: cause}
-	if h.node.Cluster().Version >= queue.PaperVersion {
-		pin.Now = now.UnixNano()
-	}
+	pin := &queuepb.PinLeader{Now: now.UnixNano(), Until: now.Add(lasts).UnixNano(), Cause: cause}
 	return h.change(w, r, &queuepb.Command{Body: &queuepb.Command_PinLeader{PinLeader: pin}})
 }
 

@@ -184,9 +184,6 @@ func (h *Handler) testTarget(w *call.Response, r *nethttp.Request) error {
 // resumeTarget asks the leader to end its pause for a target. The test has succeeded even if that fails.
 func (h *Handler) resumeTarget(ctx context.Context, name string) {
 	cmd := &queuepb.Command{Body: &queuepb.Command_ResumeTarget{ResumeTarget: &queuepb.ResumeTarget{Name: name}}}
-	if h.node.Cluster().Version < queue.VersionOf(cmd) {
-		return
-	}
 	if _, err := h.Propose(ctx, cmd, nil); err != nil {
 		h.Logger.Warn("the leader was not told of a successful test, so the target may stay paused", "target", name, "error", err)
 	}

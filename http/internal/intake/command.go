@@ -14,9 +14,7 @@ func (j *Job) Submit() *queuepb.Submit {
 	d := j.document
 	// An idempotency key covers what the sender asked for. LPD's keys are made from the request itself.
 	var asked ticket.Options
-	if j.printer.Edition == 0 {
-		asked = j.Options
-	} else if j.request.Strict {
+	if j.request.Strict {
 		asked = j.request.Options
 	}
 	copies := max(j.request.Copies, 1)
@@ -31,25 +29,16 @@ func (j *Job) Submit() *queuepb.Submit {
 func (j *Job) Attach(created *queue.Job) *queuepb.AttachDocument {
 	d, has := j.document, ticket.Of(created.Options)
 	delete(has, ticket.PageRanges) // further documents do not inherit it
-	m := &queuepb.AttachDocument{
+	return &queuepb.AttachDocument{
 		Job: created.Id, Upload: d.Upload, Chunks: d.Chunks, Bytes: uint64(d.Bytes), Sha256: bytes.Clone(d.SHA256[:]),
 		Format: d.Original, Pages: j.Pages, Units: j.Units, Intake: j.intake(has, created.Copies),
 	}
-	if m.Intake == nil {
-		m.Options = j.changes(has)
-	}
-	return m
 }
 
 // intake returns how the job differs from one with these options and copies.
 func (j *Job) intake(options ticket.Options, copies uint32) *queuepb.Intake {
-	if j.printer.Edition == 0 {
-		return nil
-	}
 	m := &queuepb.Intake{Edition: j.printer.Edition, Options: j.changes(options), Warnings: ticket.Record(j.Warnings), Selects: j.Selects}
-	if j.printer.Edition >= queue.Edition(queue.ClientVersion) {
-		m.Moot = j.moot()
-	}
+	m.Moot = j.moot()
 	m.Quantities = j.quantities()
 	m.Layered = j.document.Layered
 	m.CutsGroups = j.document.CutsGroups

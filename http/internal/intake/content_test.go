@@ -13,7 +13,7 @@ func TestDownloadToAPoolWarns(t *testing.T) {
 	const logo = "~DGR:LOGO.GRF,1,1,FF"
 	for text, stores := range map[string]bool{logo: true, "^XA^DFR:F.ZPL^FDa^FS^XZ": true, logo + "^XA^XGLOGO^FS^XZ": false, "^XA^MCY^XZ": false} {
 		for devices := 1; devices <= 2; devices++ {
-			p, r := &Printer{Edition: queue.Edition(queue.PaperVersion), Devices: make([]Device, devices)}, new(Request)
+			p, r := &Printer{Edition: queue.Edition(queue.Version), Devices: make([]Device, devices)}, new(Request)
 			d, err := p.Receive(r, strings.NewReader(text+"^XA^XZ"), func(body io.Reader) (*node.Document, error) {
 				_, err := io.Copy(io.Discard, body)
 				return new(node.Document), err
@@ -29,22 +29,19 @@ func TestDownloadToAPoolWarns(t *testing.T) {
 }
 
 func TestIntakeRecordsTheBackground(t *testing.T) {
-	for _, version := range []uint32{queue.AdoptionVersion - 1, queue.AdoptionVersion} {
-		p, r := &Printer{Edition: queue.Edition(version)}, new(Request)
-		d, err := p.Receive(r, strings.NewReader("^XA^MCY^XZ^XA^FDa^FS^MCN^XZ"), func(body io.Reader) (*node.Document, error) {
-			_, err := io.Copy(io.Discard, body)
-			return new(node.Document), err
-		})
-		if err != nil {
-			t.Fatal(err)
-		}
-		j, err := p.Decide(r, d)
-		if err != nil {
-			t.Fatal(err)
-		}
-		use, want := j.intake(nil, 1).BackgroundUse, version == queue.AdoptionVersion
-		if use.GetKeeps() != want || use.GetTolerates() != want || use.GetClears() {
-			t.Errorf("version %d: %v", version, use)
-		}
+	p, r := &Printer{Edition: queue.Edition(queue.Version)}, new(Request)
+	d, err := p.Receive(r, strings.NewReader("^XA^MCY^XZ^XA^FDa^FS^MCN^XZ"), func(body io.Reader) (*node.Document, error) {
+		_, err := io.Copy(io.Discard, body)
+		return new(node.Document), err
+	})
+	if err != nil {
+		t.Fatal(err)
+	}
+	j, err := p.Decide(r, d)
+	if err != nil {
+		t.Fatal(err)
+	}
+	if use := j.intake(nil, 1).BackgroundUse; !use.GetKeeps() || !use.GetTolerates() || use.GetClears() {
+		t.Errorf("got %v", use)
 	}
 }

@@ -29,7 +29,7 @@ type Job struct {
 }
 
 // Decide merges the options of the request, of the document's PJL header and of the printer, in this order of rank, and
-// settles what nobody would carry out. Its errors are queue.ErrInvalid and queue.ErrState, and r.Refused.
+// settles what nobody would carry out. Its errors are queue.ErrInvalid and r.Refused.
 func (p *Printer) Decide(r *Request, d *Document) (*Job, error) {
 	if r.Refused != nil {
 		return nil, r.Refused
@@ -38,7 +38,7 @@ func (p *Printer) Decide(r *Request, d *Document) (*Job, error) {
 		return nil, ErrPIN
 	}
 	j := &Job{Info: d.Info, Copies: max(r.Copies, 1), printer: p, request: r, document: d}
-	j.Warnings = slices.Concat(ticket.Flaws(d.Found), p.blameVersion(r.Warnings), ticket.Unconfirmed(d.Found), p.labelWarnings(r, d.Found))
+	j.Warnings = slices.Concat(ticket.Flaws(d.Found), r.Warnings, ticket.Unconfirmed(d.Found), p.labelWarnings(r, d.Found))
 	if !r.Resubmitted || len(d.Settings) == 0 { // otherwise its copies are those of the PJL header
 		j.Warnings = append(j.Warnings, ticket.MultipliedCopies(r.Copies, d.Format, d.beginning())...)
 	}
@@ -61,31 +61,6 @@ func (p *Printer) Decide(r *Request, d *Document) (*Job, error) {
 	return j, j.settle()
 }
 
-// blameVersion corrects the warnings about options that no printer can have before an upgrade. IPP takes them for unsupported.
-func (p *Printer) blameVersion(warnings []ticket.Warning) []ticket.Warning {
-	warnings = slices.Clone(warnings)
-	for i, w := range warnings {
-		if o := ticket.Find(w.Option); o != nil && o.Edition > p.Edition {
-			warnings[i].Message = fmt.Sprint(o.Name, " is ignored: it needs cluster version ", queue.FirstWith(o.Edition))
-		}
-	}
-	return warnings
-}
-
-func needsNewerVersion(name, value string) error {
-	return refusal{queue.ErrState, fmt.Sprintf("%s=%s needs cluster version %d: upgrade all members, and run printq version release if the version is held",
-		name, value, queue.FirstWith(max(1, ticket.Find(name).EditionOf(value))))}
-}
-
-// CheckTextOnly refuses options that ask for text-only if jobs of the edition cannot have it. Other options that are too new may be
-// ignored with a warning, but that warning would come after the printer has executed the document's commands.
-func CheckTextOnly(options ticket.Options, edition uint32) error {
-	if options.Asks(ticket.TextOnly) && edition < ticket.Find(ticket.TextOnly).Edition {
-		return needsNewerVersion(ticket.TextOnly, options[ticket.TextOnly])
-	}
-	return nil
-}
-
 func invalid(format string, args ...any) error {
 	return refusal{queue.ErrInvalid, fmt.Sprintf(format, args...)}
 }
@@ -103,26 +78,17 @@ func (j *Job) merge() error {
 	j.Warnings = append(j.Warnings, warnings...)
 	j.wanted = header
 	j.Options = ticket.Options{}
-	if p.Edition > 0 {
-		implied := r.implied()
-		maps.Copy(j.Options, p.Defaults)
-		maps.Copy(j.wanted, implied.Options)
-		if j.Format == document.Text {
-			j.Warnings = append(j.Warnings, implied.Warnings...)
-		}
+	implied := r.implied()
+	maps.Copy(j.Options, p.Defaults)
+	maps.Copy(j.wanted, implied.Options)
+	if j.Format == document.Text {
+		j.Warnings = append(j.Warnings, implied.Warnings...)
 	}
 	for name, value := range r.Options {
-		switch {
-		case !p.knows(name, value) && r.Strict:
-			return needsNewerVersion(name, value)
-		case !p.knows(name, value) && !r.Options.Asks(name): // such as the default that lp sends back
-		case !p.knows(name, value):
-			j.Warnings = append(j.Warnings, ticket.Warning{Option: name, Code: ticket.Ignored, Message: name + " is ignored: it needs a newer cluster version"})
-		case p.Edition == 0 && name == ticket.Orientation && !r.Options.Asks(name): // older drivers take none for portrait
-		case value == r.Usual[name]:
+		if value == r.Usual[name] {
 			j.Options[name] = value
 			delete(j.wanted, name)
-		default:
+		} else {
 			j.wanted[name] = value
 		}
 	}
@@ -147,7 +113,7 @@ func (j *Job) mergeTextOnly() {
 		j.Options[ticket.TextOnly] = "true"
 		delete(j.Options, ticket.Raw)
 	case j.Options.Asks(ticket.TextOnly):
-		ignore(ticket.TextOnly, fmt.Sprint("it must be set before the document arrives, and needs cluster version ", queue.AdoptionVersion))
+		ignore(ticket.TextOnly, "it must be set before the document arrives")
 		delete(j.Options, ticket.TextOnly)
 	}
 }
@@ -159,9 +125,9 @@ func isPlain(text []byte) bool {
 
 // selectPages counts the selected pages of a document whose units are pages. A job that reorders them selects them, too.
 func (j *Job) selectPages() error {
-	selecting := slices.DeleteFunc([]string{ticket.PageRanges, ticket.PageSet}, func(name string) bool { return !j.asks(name) })
-	reorders := j.document.Separable && (j.asks(ticket.PageDelivery) || j.asks(ticket.Collate) && j.Copies > 1)
-	if len(selecting) == 0 && !reorders || j.printer.Edition == 0 || j.Format == document.PDF {
+	selecting := slices.DeleteFunc([]string{ticket.PageRanges, ticket.PageSet}, func(name string) bool { return !j.Options.Asks(name) })
+	reorders := j.document.Separable && (j.Options.Asks(ticket.PageDelivery) || j.Options.Asks(ticket.Collate) && j.Copies > 1)
+	if len(selecting) == 0 && !reorders || j.Format == document.PDF {
 		return nil
 	}
 	pages := int(j.Pages)
@@ -169,7 +135,7 @@ func (j *Job) selectPages() error {
 		pages = int(j.Units)
 	}
 	// A text may get more pages when it is rendered, and a booklet gets blank ones.
-	certain := pages > 0 && (j.Format != document.Text && !j.asks(ticket.Booklet) || !slices.ContainsFunc(j.printer.Devices, Device.mayRender))
+	certain := pages > 0 && (j.Format != document.Text && !j.Options.Asks(ticket.Booklet) || !slices.ContainsFunc(j.printer.Devices, Device.mayRender))
 	switch n := queue.Selection(pages, j.Options.Value).Count(); {
 	case n == 0 && j.getsBlankBack(pages):
 	case n == 0 && certain:
@@ -179,7 +145,7 @@ func (j *Job) selectPages() error {
 		j.Units = uint32(n)
 		j.Pages = min(j.Pages, uint32(n))
 		j.warnOfMissingBack(pages)
-	case n == pages && certain && !j.asks(ticket.Booklet):
+	case n == pages && certain && !j.Options.Asks(ticket.Booklet):
 		for _, name := range selecting {
 			delete(j.Options, name)
 		}
@@ -189,13 +155,8 @@ func (j *Job) selectPages() error {
 
 // getsBlankBack reports whether every device can be sent a rendered blank page, for a document that has no even one.
 func (j *Job) getsBlankBack(pages int) bool {
-	return j.asks(ticket.PageSet) && !j.asks(ticket.Raw) && slices.Contains(ticket.Renderable, j.Format) &&
+	return j.Options.Asks(ticket.PageSet) && !j.Options.Asks(ticket.Raw) && slices.Contains(ticket.Renderable, j.Format) &&
 		queue.NewSheets(pages, j.Options.Value).Count() > 0 && !slices.ContainsFunc(j.printer.Devices, func(d Device) bool { return !d.mayRender() })
-}
-
-// asks reports whether the job has an option that asks for something, and that its drivers know.
-func (j *Job) asks(name string) bool {
-	return j.Options.Asks(name) && j.printer.knows(name, j.Options[name])
 }
 
 // warnOfMissingBack warns if the even pages of PostScript are one fewer than the odd ones. printq cannot add a blank page to it.
@@ -214,7 +175,7 @@ func (j *Job) warnOfMissingBack(pages int) {
 // bindBooklet sets the sides of a booklet, unless there will be none.
 func (j *Job) bindBooklet() error {
 	folds := func(d Device) bool { return d.mayRender() || d.Stores && j.Format == document.PDF }
-	if j.asks(ticket.Booklet) && !j.asks(ticket.Raw) && slices.Contains(ticket.Renderable, j.Format) && slices.ContainsFunc(j.printer.Devices, folds) {
+	if j.Options.Asks(ticket.Booklet) && !j.Options.Asks(ticket.Raw) && slices.Contains(ticket.Renderable, j.Format) && slices.ContainsFunc(j.printer.Devices, folds) {
 		j.Options.BindBooklet()
 		j.wanted[ticket.Sides] = j.Options[ticket.Sides]
 		if !j.printer.Limits.Allows(ticket.Sides, j.Options[ticket.Sides]) {

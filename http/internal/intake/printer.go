@@ -20,7 +20,7 @@ import (
 // A Printer is what a member knows of a printer when a request arrives. It does not change.
 type Printer struct {
 	Name string
-	// Edition is that of new jobs. Those of edition 0 can have neither warnings nor defaults.
+	// Edition is that of new jobs.
 	Edition  uint32
 	Defaults ticket.Options
 	Limits   queue.JobLimits
@@ -82,7 +82,7 @@ func (p *Printer) poolPaper() string {
 			own = append(own, d.Drawing.Media)
 		}
 	}
-	if own = slices.CompactFunc(own, ticket.SameSize); len(own) < 2 || p.Edition == 0 {
+	if own = slices.CompactFunc(own, ticket.SameSize); len(own) < 2 {
 		return ""
 	}
 	if offered := p.offers[ticket.Media]; offered != "" { // the first is announced as the default
@@ -98,7 +98,7 @@ func (p *Printer) poolPaper() string {
 
 // MayPrint reports whether a document that is declared to have a format may print, as it is or rendered.
 func (p *Printer) MayPrint(format string) bool {
-	if p.Edition > 0 && strings.HasPrefix(format, "text/") && !document.Foreign(format) {
+	if strings.HasPrefix(format, "text/") && !document.Foreign(format) {
 		format = document.Text
 	}
 	return slices.ContainsFunc(p.Devices, func(d Device) bool {
@@ -109,20 +109,11 @@ func (p *Printer) MayPrint(format string) bool {
 // MayCarry reports whether an option may be carried out, depending on the document.
 func (p *Printer) MayCarry(name, value string) bool {
 	options := ticket.Options{name: value}
-	return p.knows(name, value) && (!options.Asks(name) || p.cutFor(name, value) != "" || slices.ContainsFunc(p.Devices, func(d Device) bool {
+	return ticket.Find(name) != nil && (!options.Asks(name) || p.cutFor(name, value) != "" || slices.ContainsFunc(p.Devices, func(d Device) bool {
 		return slices.ContainsFunc([]string{document.PDF, document.Text}, func(format string) bool {
 			return (d.unheard || !d.awaitsLanguage(format)) && d.warnings(options, ticket.Document{Format: format, Edition: p.Edition, Separable: true}) == nil
 		})
 	}))
-}
-
-// knows reports whether the drivers of all members know an option.
-func (p *Printer) knows(name, value string) bool {
-	if _, isRoll := ticket.RollWidth(value); name == ticket.Media && (isRoll || value == "auto") {
-		return p.Edition > 0
-	}
-	o := ticket.Find(name)
-	return o != nil && o.EditionOf(value) <= p.Edition
 }
 
 // offered reports whether the administrator says that the devices carry out an option by themselves.

@@ -108,7 +108,7 @@ func (p *Printer) Receive(r *Request, body io.Reader, store func(io.Reader) (*no
 	}
 	stored, found, err := document.Read(body, document.Hints{
 		Edition: p.Edition, Declared: r.Declared, Charset: option(ticket.Charset), Raw: option(ticket.Raw) == "true", Speaks: p.speaks,
-		Framed: slices.ContainsFunc(p.Devices, Device.frames), TextOnly: option(ticket.TextOnly) == "true" && p.knows(ticket.TextOnly, "true"),
+		Framed: slices.ContainsFunc(p.Devices, Device.frames), TextOnly: option(ticket.TextOnly) == "true",
 	}, store)
 	if errors.Is(err, document.ErrUnreadable) {
 		if err = r.Refuse(refusal{node.ErrFormat, err.Error()}); err == nil {

@@ -3,17 +3,12 @@ package intake
 import (
 	"bytes"
 	"fmt"
-
-	"printq/queue"
 )
 
-// TestPage returns the same text on every member of a cluster version, because a request that is repeated with its key must
+// TestPage returns the same text on every member, because a request that is repeated with its key must
 // have the same document. So it cannot depend on the device. Its lines fit the 32 columns of a narrow receipt.
-func TestPage(printer string, version uint32) []byte {
-	columns, verdict := 32, "If every line above is complete,\r\nplain text prints here.\r\nThis page does not test PDFs."
-	if version < queue.ConfirmVersion {
-		columns, verdict = 47, "If every line above is complete, this printer works."
-	}
+func TestPage(printer string) []byte {
+	const columns, verdict = 32, "If every line above is complete,\r\nplain text prints here.\r\nThis page does not test PDFs."
 	var page bytes.Buffer
 	fmt.Fprintf(&page, "printq test page\r\n\r\nprinter  %s\r\n\r\n", printer)
 	for c := '!'; c <= '~'; c++ {

@@ -13,7 +13,7 @@ var cuts = map[string]string{"3": "none", "11": "copy", "60": "page", "62": "cop
 func (p *Printer) cutFor(name, value string) string {
 	cut := cuts[value]
 	lacks := func(d Device) bool { return !d.Carries(ticket.Rendered, ticket.Cut, cut) }
-	if name != ticket.Finishings || cut == "" || !p.knows(ticket.Cut, cut) || len(p.Devices) == 0 || slices.ContainsFunc(p.Devices, lacks) {
+	if name != ticket.Finishings || cut == "" || len(p.Devices) == 0 || slices.ContainsFunc(p.Devices, lacks) {
 		return ""
 	}
 	return cut
@@ -24,7 +24,7 @@ func (j *Job) mergeTill() error {
 	p, r := j.printer, j.request
 	// A driverless CUPS queue sends finishings=none with every job, whatever default the printer advertises.
 	meant := r.Options.Asks(ticket.Finishings) || r.Strict || r.Fidelity
-	if cut := p.cutFor(ticket.Finishings, r.Options[ticket.Finishings]); cut != "" && meant && slices.Contains(ticket.Renderable, j.Format) && !j.asks(ticket.Raw) {
+	if cut := p.cutFor(ticket.Finishings, r.Options[ticket.Finishings]); cut != "" && meant && slices.Contains(ticket.Renderable, j.Format) && !j.Options.Asks(ticket.Raw) {
 		delete(j.Options, ticket.Finishings)
 		if r.Options[ticket.Cut] == "" {
 			j.Options[ticket.Cut] = cut

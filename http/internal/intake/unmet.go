@@ -13,7 +13,7 @@ import (
 // settle refuses, leaves out or warns of the options that are not carried out.
 func (j *Job) settle() error {
 	p := j.printer
-	doc := ticket.Document{Format: j.Format, Edition: p.Edition, Separable: j.Selects || j.Format == document.PDF && !j.asks(ticket.Raw), Split: j.Units > 1}
+	doc := ticket.Document{Format: j.Format, Edition: p.Edition, Separable: j.Selects || j.Format == document.PDF && !j.Options.Asks(ticket.Raw), Split: j.Units > 1}
 	doc.OnePage, doc.OneCopy = j.Pages == 1, j.Copies == 1
 	j.Unmet = ticket.Options{}
 	var open []ticket.Warning
@@ -23,7 +23,7 @@ func (j *Job) settle() error {
 		switch asked := j.request.Options[name] == value; {
 		case asked && j.request.Strict && u.essential && !p.offered(name, value):
 			return p.refuse(u, value)
-		case !u.everywhere, p.Edition == 0 && (j.request.Strict || offered): // the driver warns, if it can
+		case !u.everywhere: // the driver warns, if it can
 		case j.wanted[name] == "" && !j.keepsDefault(name):
 			if value == p.Defaults[name] && p.speaks != nil && !p.MayCarry(name, value) { // the administrator's mistake
 				j.Warnings = append(j.Warnings, ticket.Warning{Option: name, Code: ticket.Ignored, Message: "the printer's default " + u.Message})

@@ -44,7 +44,7 @@ func (h *Handler) cancelMany(w *call.Response, r *nethttp.Request) error {
 		cmd.GetCancel().Force = body.Force
 		return cmd
 	}
-	if err := cmp.Or(call.CheckKey(key), call.CheckText("printer", body.Printer), h.CheckVersion(r.Context(), queue.VersionOf(cancelOf(0)))); err != nil {
+	if err := cmp.Or(call.CheckKey(key), call.CheckText("printer", body.Printer)); err != nil {
 		return err
 	}
 	if w.At, err = h.Barrier(r.Context()); err != nil {

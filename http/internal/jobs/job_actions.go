@@ -1,7 +1,6 @@
 package jobs
 
 import (
-	"errors"
 	nethttp "net/http"
 
 	"printq/http/access"
@@ -10,7 +9,6 @@ import (
 	"printq/http/internal/call"
 	"printq/http/internal/view"
 	"printq/node"
-	"printq/queue"
 	"printq/queue/queuepb"
 )
 
@@ -87,13 +85,6 @@ func (h *Handler) move(w *call.Response, r *nethttp.Request) error {
 		if body.Rest && body.StartOver {
 			return nil, call.Invalid("rest and start_over exclude each other")
 		}
-		if body.Ask {
-			if err := h.CheckVersion(r.Context(), queue.OwnerVersion); errors.Is(err, queue.ErrState) {
-				body.Ask = false
-			} else if err != nil {
-				return nil, err
-			}
-		}
 		return &queuepb.Command{Body: &queuepb.Command_Move{
 			Move: &queuepb.Move{Job: id, Printer: h.PrinterNamed(body.Printer), Force: body.Force, StartOver: body.StartOver, Rest: body.Rest, Ask: body.Ask, Cause: c},
 		}}, call.CheckText("printer", body.Printer)
@@ -125,11 +116,6 @@ func (h *Handler) resolve(w *call.Response, r *nethttp.Request) error {
 		answers := 0
 		if body.CameOut != nil {
 			resolve.Answer, resolve.Partial = &queuepb.Resolve_CameOut{CameOut: *body.CameOut}, body.Partial
-			if err := h.CheckVersion(r.Context(), queue.PaperVersion); errors.Is(err, queue.ErrState) { // each unit is one piece
-				resolve.Answer, resolve.Partial = &queuepb.Resolve_Printed{Printed: *body.CameOut}, ""
-			} else if err != nil {
-				return nil, err
-			}
 			answers++
 		}
 		if body.Printed != nil {

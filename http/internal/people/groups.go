@@ -2,10 +2,7 @@ package people
 
 import (
 	"cmp"
-	"context"
 	nethttp "net/http"
-	"slices"
-	"strings"
 
 	"printq/http/access"
 	"printq/http/api"
@@ -36,7 +33,7 @@ func (h *Handler) changeGroupRole(w *call.Response, r *nethttp.Request) error {
 	if err != nil {
 		return err
 	}
-	if err := cmp.Or(call.CheckText("group", body.Group), call.CheckText("role", body.Role), h.CheckVersion(r.Context(), queue.PeopleVersion)); err != nil {
+	if err := cmp.Or(call.CheckText("group", body.Group), call.CheckText("role", body.Role)); err != nil {
 		return err
 	}
 	m := &queuepb.ChangeGroupRole{Group: access.GroupName(body.Group), Role: h.RoleNamed(body.Role), Take: body.Take, Cause: cause}
@@ -46,12 +43,4 @@ func (h *Handler) changeGroupRole(w *call.Response, r *nethttp.Request) error {
 	}
 	w.At = answer.Position
 	return w.JSON(nethttp.StatusOK, groupsOf(h.node.Access()))
-}
-
-// checkPatterns refuses roles for a pattern of printers in a cluster that does not know them yet.
-func (h *Handler) checkPatterns(ctx context.Context, roles ...string) error {
-	if slices.ContainsFunc(roles, func(role string) bool { return strings.HasSuffix(role, "*") }) {
-		return h.CheckVersion(ctx, queue.PeopleVersion)
-	}
-	return nil
 }

@@ -146,7 +146,7 @@ func (h *Handler) actPerson(w *call.Response, r *nethttp.Request, find func(cont
 	if err != nil {
 		return err
 	}
-	if err := cmp.Or(call.CheckText("person", r.PathValue("person")), h.CheckVersion(r.Context(), queue.PeopleVersion), h.Read(w, r, call.ParseQuery(r))); err != nil {
+	if err := cmp.Or(call.CheckText("person", r.PathValue("person")), h.Read(w, r, call.ParseQuery(r))); err != nil {
 		return err
 	}
 	id, err := find(r.Context(), r.PathValue("person"))

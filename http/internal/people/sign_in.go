@@ -107,8 +107,8 @@ func (h *Handler) setUpSteps(r *nethttp.Request, asked []string) (steps []direct
 		steps = []directory.Step{{What: "set-up", Err: errors.New("this member has neither --ldap nor --oidc-issuer, so only access tokens work")}}
 	}
 	n := len(h.node.Access().Groups())
-	groups := directory.Step{What: "groups with roles", Found: fmt.Sprint(n), Err: h.CheckVersion(r.Context(), queue.PeopleVersion)}
-	if groups.Err == nil && n == 0 {
+	groups := directory.Step{What: "groups with roles", Found: fmt.Sprint(n)}
+	if n == 0 {
 		groups.Err = errors.New("none, so nobody can sign in: give a group a role with printq grant --group GROUP submit")
 	}
 	return append(steps, groups)

@@ -45,9 +45,6 @@ func (h *Handler) addCode(w *call.Response, r *nethttp.Request) error {
 	if err != nil {
 		return err
 	}
-	if err := h.CheckVersion(r.Context(), queue.AdoptionVersion); err != nil {
-		return err
-	}
 	code := rand.Text()
 	hash := sha256.Sum256([]byte(code))
 	m := &queuepb.AddSignInCode{Token: id, Sha256: hash[:], Lasts: int64(lasts), Cause: cause}

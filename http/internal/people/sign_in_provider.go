@@ -127,9 +127,6 @@ func (h *Handler) finishSignIn(w *call.Response, r *nethttp.Request) error {
 
 // admitAccount starts a session for somebody whom the provider has vouched for.
 func (h *Handler) admitAccount(w *call.Response, r *nethttp.Request, a directory.Account) error {
-	if err := h.CheckVersion(r.Context(), queue.PeopleVersion); err != nil {
-		return err
-	}
 	if err := h.Access.Admit(r.Context(), access.From(r.Context()), a); err != nil {
 		// The provider cannot be asked about anybody later, so this is where an administrator learns what it calls the groups.
 		return fmt.Errorf("%w; %d groups were received: %.1000s", err, len(a.Groups), fmt.Sprintf("%q", a.Groups))

@@ -1,8 +1,6 @@
 package people
 
 import (
-	"cmp"
-	"errors"
 	"fmt"
 	nethttp "net/http"
 	"time"
@@ -76,9 +74,6 @@ func (h *Handler) addToken(w *call.Response, r *nethttp.Request) error {
 	if err != nil {
 		return err
 	}
-	if err := h.checkPatterns(r.Context(), body.Roles...); err != nil {
-		return err
-	}
 	for i, role := range body.Roles {
 		body.Roles[i] = h.RoleNamed(role)
 	}
@@ -133,9 +128,6 @@ func (h *Handler) changeRole(w *call.Response, r *nethttp.Request) error {
 			ChangeRole: &queuepb.ChangeRole{Token: id, Role: h.RoleNamed(body.Role), Take: body.Take, Cause: c},
 		}}
 	})
-	if errors.Is(err, queue.ErrNoPrinter) {
-		err = cmp.Or(h.checkPatterns(r.Context(), body.Role), err)
-	}
 	if err != nil {
 		return err
 	}

@@ -96,7 +96,7 @@ func (h *Handler) patchCommand(name string, old *queue.Printer, body patch) (*qu
 		return nil, err
 	}
 	if len(v.DeviceSettings) > 0 {
-		if err := v.changeDevices(h.node.Cluster().Version); err != nil {
+		if err := v.changeDevices(); err != nil {
 			return nil, err
 		}
 	}
@@ -148,14 +148,14 @@ func (v *patched) merge(body patch) error {
 }
 
 // changeDevices applies DeviceSettings to a copy of the devices.
-func (v *patched) changeDevices(version uint32) (err error) {
+func (v *patched) changeDevices() (err error) {
 	changed := slices.Clone(v.Devices)
 	for _, device := range slices.Sorted(maps.Keys(v.DeviceSettings)) {
 		i := slices.Index(v.Devices, device)
 		if i < 0 {
 			return call.Invalid("device_settings: the printer has no device %.200q: name each by its whole URI", uri.Redact(device))
 		}
-		if changed[i], err = devicefield.Change(device, v.DeviceSettings[device], version); err != nil {
+		if changed[i], err = devicefield.Change(device, v.DeviceSettings[device]); err != nil {
 			return call.AsInvalid(err)
 		}
 	}

@@ -23,9 +23,6 @@ func (h *Handler) settingsOf(v *api.PrinterSettings, has ...string) (*queuepb.Pr
 	if err != nil {
 		return nil, call.AsInvalid(err)
 	}
-	if err := intake.CheckTextOnly(ticket.Of(settings.Defaults), queue.Edition(h.node.Cluster().Version)); err != nil {
-		return nil, err
-	}
 	settings.AliasOf = h.PrinterNamed(v.AliasOf)
 	if v.Device != "" {
 		if len(v.Devices) > 0 {

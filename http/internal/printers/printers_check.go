@@ -60,9 +60,6 @@ func (h *Handler) checkPrinters(w *call.Response, r *nethttp.Request) error {
 	if err := h.ReadBodyOf(maxChangesJSON, maxChangesValues, w, r, &body); err != nil {
 		return err
 	}
-	if err := h.CheckVersion(r.Context(), queue.FleetVersion); err != nil {
-		return err
-	}
 	rehearsal, err := h.newRehearsal()
 	if err != nil {
 		return err

@@ -50,20 +50,14 @@ func (h *Handler) detectPrinter(w *call.Response, r *nethttp.Request) error {
 	return w.JSON(nethttp.StatusOK, found)
 }
 
-// examine first checks the cluster's version: older members could not drive what is proposed.
+// examine asks the leader, or the agent of a site, what is at an address.
 func (h *Handler) examine(ctx context.Context, site, address string) (api.Detection, error) {
 	switch {
 	case site == "" && h.detect.Local != nil:
-		if err := h.CheckVersion(ctx, queue.ConfirmVersion); err != nil {
-			return api.Detection{}, err
-		}
 		return h.detect.Local(ctx, address)
 	case site != "" && h.detect.AtSite != nil:
 		if err := queue.CheckSiteName(site); err != nil {
 			return api.Detection{}, call.AsInvalid(err)
-		}
-		if err := h.CheckVersion(ctx, queue.SiteVersion); err != nil {
-			return api.Detection{}, err
 		}
 		return h.detect.AtSite(ctx, site, address)
 	}

@@ -45,9 +45,6 @@ func (h *Handler) invite(w *call.Response, r *nethttp.Request, body *api.SiteCod
 	if err := cmp.Or(queue.CheckSiteName(m.Name), err, checkAddresses(body.Addresses)); err != nil {
 		return err
 	}
-	if err := h.CheckVersion(r.Context(), queue.SiteVersion); err != nil {
-		return err
-	}
 	authority, err := h.AwaitAuthority(r.Context())
 	if err != nil {
 		return err

@@ -27,7 +27,7 @@ func (h *Handler) testPrinter(w *call.Response, r *nethttp.Request) error {
 	if err := h.findPrinter(r.Context(), t); err != nil {
 		return err
 	}
-	doc, err := receiveInline(intake.TestPage(t.printer, h.node.Cluster().Version), t)
+	doc, err := receiveInline(intake.TestPage(t.printer), t)
 	if err != nil {
 		return err
 	}

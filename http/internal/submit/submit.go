@@ -76,13 +76,9 @@ func (h *Handler) receiveRequest(w *call.Response, r *nethttp.Request, t *submis
 	return doc, t.noteEnvelope(r, first.head[:first.n], err)
 }
 
-// checkPrinter reports a misspelled printer or an unsupported format before the client has sent a large document.
+// checkPrinter reports a misspelled printer before the client has sent a large document.
 func (h *Handler) checkPrinter(t *submission) error {
-	_, err := h.node.Printer(t.printer)
-	if err == nil && t.to.Edition == 0 { // later editions check the format against the document's first bytes
-		err = h.node.Takes(t.printer, formatOf(t.Declared))
-	}
-	if err != nil {
+	if _, err := h.node.Printer(t.printer); err != nil {
 		return t.Refuse(err)
 	}
 	return nil

@@ -8,15 +8,14 @@ import (
 
 	"printq/http/access"
 	"printq/node"
-	"printq/queue"
 	"printq/queue/queuepb"
 )
 
 // Cancel returns the command that cancels the waiting raw jobs of a user, or of all users if user is empty. It returns nil if the caller
-// may cancel only their own jobs, the user is not an address and so has no raw jobs, or the cluster is too old.
+// may cancel only their own jobs, or if the user is not an address and so has no raw jobs.
 func Cancel(ctx context.Context, p *node.PrinterStatus, user string) *queuepb.Command {
 	_, err := netip.ParseAddr(user)
-	if user != "" && err != nil || p.Edition < queue.Edition(queue.PaperVersion) || !access.From(ctx).MayOperate(p.Name) {
+	if user != "" && err != nil || !access.From(ctx).MayOperate(p.Name) {
 		return nil
 	}
 	return &queuepb.Command{Body: &queuepb.Command_CancelUnstored{CancelUnstored: &queuepb.CancelUnstored{Printer: p.Name, User: user}}}

@@ -21,7 +21,7 @@ type siteQuestion struct {
 	Address string `json:"address"`
 	// Devices are those of this site, as SCHEME://HOST[:PORT]. The agent names one of them as UsedBy.
 	Devices []string `json:"devices,omitempty"`
-	// Version is the cluster's. Older members leave it out.
+	// Version is the cluster's. Without it, an agent of 0.16 would propose only the URIs of the first release.
 	Version uint32 `json:"version,omitempty"`
 }
 
@@ -44,6 +44,6 @@ func (d *Detector) AgentHandler() http.Handler {
 		for _, uri := range q.Devices {
 			devices[uri] = uri
 		}
-		_ = json.NewEncoder(w).Encode(answerOf(d.Detect(r.Context(), q.Address, devices)).forVersion(q.Version)) // the leader notices what is missing
+		_ = json.NewEncoder(w).Encode(answerOf(d.Detect(r.Context(), q.Address, devices))) // the leader notices what is missing
 	})
 }

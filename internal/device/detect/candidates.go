@@ -100,7 +100,7 @@ func (s *survey) directCandidates(device string) []candidate {
 			}
 		case s.speaks().lists("PJL"):
 			c.option("pjl", "listed")
-			c.note("The printer lists PJL, but may be asleep. " + askedAgain)
+			c.note("The printer lists PJL, but may be asleep. It is asked again before a job: once it answers, its pages are counted.")
 		case !uri.Has(c.uri, "pjl"):
 			c.option("pjl", "off")
 		}

@@ -13,7 +13,6 @@ import (
 )
 
 const (
-	// A site has a subject of its own, so that no older leader takes its address for one in the cluster's network.
 	subject, siteSubject = "detect", "detect-at-site"
 	// A member has up to maxRunning detections at the leader. Others wait for at most maxWait.
 	maxRunning = 32
@@ -61,7 +60,7 @@ func NewService(n Node, policy *reach.Policy, agents Agents, checkDevice func(ur
 		if err != nil {
 			return nil, err
 		}
-		return json.Marshal(answerOf(d.Detect(ctx, string(address), devices)).forVersion(n.Cluster().Version))
+		return json.Marshal(answerOf(d.Detect(ctx, string(address), devices)))
 	})
 	n.Answer(siteSubject, func(ctx context.Context, question []byte) ([]byte, error) {
 		var at siteAddress
@@ -72,7 +71,7 @@ func NewService(n Node, policy *reach.Policy, agents Agents, checkDevice func(ur
 		if err != nil {
 			return nil, err
 		}
-		return json.Marshal(a.forVersion(n.Cluster().Version))
+		return json.Marshal(a)
 	})
 	return s
 }

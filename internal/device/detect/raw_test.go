@@ -7,7 +7,6 @@ import (
 	"testing"
 
 	"printq/integration/emulator"
-	"printq/queue"
 )
 
 const (
@@ -123,9 +122,6 @@ func TestZebra(t *testing.T) {
 	want(t, "facts", fmt.Sprint(d.Languages, d.DPI, " ", d.Media), "[zpl] 203 ")
 	wantIn(t, d.Candidates[0].Note, "add &media=WIDTHx155.8mm")
 	wantIn(t, d.Device, "&length=155.8mm")
-	if older := (answer{Detection: d}).forVersion(queue.DailyVersion); strings.Contains(older.Detection.Device, "length") {
-		t.Errorf("a cluster at version %d is offered %s", queue.DailyVersion, older.Detection.Device)
-	}
 	want(t, "length", d.LabelLength, 155.8)
 	wantIn(t, d.Candidates[0].Note, "printq stops using it")
 }

@@ -13,8 +13,6 @@ import (
 // askLanguage is the one value of api.Detection.Ask.
 const askLanguage = "language"
 
-const noPDFs = "With this URI, PDFs are not printed."
-
 const enableZebraPort = "To have labels counted, turn on port 9100 with the printer's setting ip.tcp.enable, and add the printer again."
 
 func (s *survey) result(found bool, summary string) api.Detection {
@@ -76,7 +74,7 @@ func (s *survey) conclude() api.Detection {
 	}
 	for _, c := range all {
 		if len(c.languages) == 0 {
-			c.note(noPDFs)
+			c.note("With this URI, PDFs are not printed.")
 		}
 		d.Candidates = append(d.Candidates, api.Candidate{
 			Device: c.uri, Class: c.class.String(), Promise: c.promise.Keyword(),

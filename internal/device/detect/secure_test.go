@@ -10,7 +10,6 @@ import (
 
 	"printq/integration/emulator"
 	"printq/internal/device/escpos"
-	"printq/queue"
 )
 
 // startEuropean starts a Zebra or an Epson. The printer's URIs begin with the returned text.
@@ -50,7 +49,6 @@ func TestEuropeanZebra(t *testing.T) {
 	d := r.detect("127.0.0.1")
 	want(t, "candidates", candidatesOf(d), device+"&"+options+" counted, "+spooler+" whole-job")
 	wantIn(t, d.Candidates[1].Note, "only sent")
-	want(t, "during an upgrade", answerOf(d, nil).forVersion(queue.DailyVersion-1).Detection.Device, spooler)
 
 	r.Ports.TLS = 1
 	d = r.detect("127.0.0.1")
@@ -110,9 +108,6 @@ func TestSecurePrinting(t *testing.T) {
 				return
 			}
 			want(t, "candidates", candidatesOf(d), device+"&status=escpos&dpi=203&count=on confirmed")
-			want(t, "in a cluster of 0.15", answerOf(d, nil).forVersion(queue.DailyVersion).Detection.Device, device+"&status=escpos&dpi=203")
-			old := answerOf(d, nil).forVersion(queue.DailyVersion - 1).Detection
-			want(t, "during an upgrade", old.Device+candidatesOf(old), "")
 		})
 	}
 }

@@ -10,15 +10,13 @@ import (
 	"printq/internal/device/language"
 	"printq/internal/device/quirk"
 	"printq/internal/device/uri"
-	"printq/queue"
-	"printq/queue/queuepb"
 )
 
 // names lists the settings in the order in which they are applied, because a new language can reset the later ones.
 var names = []string{"address", "language", "media", "dpi"}
 
-// Change applies settings to a device URI. An empty media or dpi restores the default. version is that of the cluster.
-func Change(device string, settings map[string]string, version uint32) (_ string, err error) {
+// Change applies settings to a device URI. An empty media or dpi restores the default.
+func Change(device string, settings map[string]string) (_ string, err error) {
 	for _, name := range slices.Sorted(maps.Keys(settings)) {
 		if !slices.Contains(names, name) {
 			return "", fmt.Errorf("a device has no setting %.64q: use %s", name, strings.Join(names, ", "))
@@ -33,7 +31,7 @@ func Change(device string, settings map[string]string, version uint32) (_ string
 		case !HasOptions(device):
 			err = fmt.Errorf("%s can be set only for socket:, lpd: and file: devices", name)
 		case name == "language":
-			device, err = withLanguage(device, value, version)
+			device, err = withLanguage(device, value)
 		case value == "":
 			device = uri.Without(device, name)
 		default:
@@ -52,7 +50,7 @@ func Compact(typed string) string {
 }
 
 // withLanguage sets the language that pages are rendered in, and removes the options that belong to the former one.
-func withLanguage(device, name string, version uint32) (string, error) {
+func withLanguage(device, name string) (string, error) {
 	kind := kindFor(name)
 	if kind.Language == "" {
 		return "", fmt.Errorf("language must be zebra, epson or one of %s, got %.64q", strings.Join(language.Keywords(), ", "), name)
@@ -80,7 +78,7 @@ func withLanguage(device, name string, version uint32) (string, error) {
 	if old.Keyword == "zpl" && kind.Asked { // polling was off because the printer might have printed the query
 		device = uri.Without(device, "poll")
 	}
-	device, _ = quirk.Apply(uri.WithAll(device, KindOptions(kind, uri.Scheme(device), version)...), "", wanted.Keyword)
+	device, _ = quirk.Apply(uri.WithAll(device, kind.Options(uri.Scheme(device))...), "", wanted.Keyword)
 	return device, nil
 }
 
@@ -93,17 +91,4 @@ func kindFor(name string) language.Kind {
 		}
 	}
 	return language.Kind{Language: l.Keyword}
-}
-
-// KindOptions returns those URI options of a kind of printer that a cluster version accepts, so that printers can be added during an
-// upgrade. The first option names the language.
-func KindOptions(k language.Kind, scheme string, version uint32) []string {
-	options := slices.DeleteFunc(k.Options(scheme), func(option string) bool {
-		set := &queuepb.SetPrinter{Settings: &queuepb.PrinterSettings{Devices: []string{"socket://host?" + option}}}
-		return queue.VersionOf(&queuepb.Command{Body: &queuepb.Command_SetPrinter{SetPrinter: set}}) > version
-	})
-	if len(options) == 0 {
-		return []string{"speaks=" + k.Language}
-	}
-	return options
 }

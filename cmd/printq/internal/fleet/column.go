@@ -16,7 +16,6 @@ const (
 	infoColumn     = "info"
 	aliasColumn    = "alias_of"
 	holdColumn     = "hold_for_release"
-	plainColumn    = "plain_networks"
 	defaultsColumn = "defaults"
 	defaultColumn  = "default"
 )

@@ -5,7 +5,6 @@ import (
 	"testing"
 
 	"printq/http/api"
-	"printq/queue"
 )
 
 func TestRawQueuesAreDetected(t *testing.T) {
@@ -34,7 +33,6 @@ func TestRawQueuesAreDetected(t *testing.T) {
 		"beside its driver": {queue: "socket://zebra\n</Printer>\n<Printer b>\nMakeModel Laser\nDeviceURI socket://zebra", want: "socket://zebra"},
 	} {
 		l := read(t, "<Printer a>\nDeviceURI "+c.queue+"\n</Printer>")
-		l.Version = queue.AdoptionVersion
 		current := map[string]*api.Printer{}
 		if c.stored != "" {
 			current["a"] = &api.Printer{Name: "a", Devices: []string{c.stored}}

@@ -72,7 +72,7 @@ func parseSetting(name, typed string) (map[string]string, error) {
 }
 
 // WithSetting changes one of DeviceSettings in each device whose URI has such options. An empty paper or dpi restores the default.
-func WithSetting(devices []string, name, typed string, version uint32) ([]string, error) {
+func WithSetting(devices []string, name, typed string) ([]string, error) {
 	if !slices.ContainsFunc(devices, field.HasOptions) {
 		return nil, errors.New("only socket:, lpd: and file: devices have this setting; other printers report it themselves")
 	}
@@ -86,7 +86,7 @@ func WithSetting(devices []string, name, typed string, version uint32) ([]string
 		if !field.HasOptions(device) || staysOffice {
 			continue
 		}
-		changed, err := field.Change(device, setting, version)
+		changed, err := field.Change(device, setting)
 		if err != nil {
 			return nil, err
 		}
@@ -121,7 +121,7 @@ func (l *List) applyDeviceSettings(current map[string]*api.Printer) {
 			if cell == "" {
 				continue
 			}
-			changed, err := WithSetting(devices, name, cell, l.Version)
+			changed, err := WithSetting(devices, name, cell)
 			if err == nil && checkDevices(devices) == nil {
 				err = checkDevices(changed)
 			}

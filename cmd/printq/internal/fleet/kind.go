@@ -6,7 +6,6 @@ import (
 	"strings"
 
 	"printq/http/api"
-	"printq/internal/device/field"
 	"printq/internal/device/language"
 	"printq/internal/device/quirk"
 	"printq/internal/device/uri"
@@ -35,7 +34,7 @@ func kindOf(driver string) *language.Kind {
 // withKind adds the options of a driver's kind to a device that was not detected. The driver must have a kind.
 func (l *List) withKind(r *Row, device, driver string) string {
 	k := kindOf(driver)
-	device = uri.WithAll(device, field.KindOptions(*k, uri.Scheme(device), l.Version)...)
+	device = uri.WithAll(device, k.Options(uri.Scheme(device))...)
 	if uri.Get(device, "status") == "escpos" && !quirk.Confirms(driver, k.Language) {
 		device = uri.With(device, "confirm", "off")
 	}
@@ -48,7 +47,7 @@ func (l *List) withKind(r *Row, device, driver string) string {
 // ofKind returns the device of a printer that answers, but does not tell its language.
 func (l *List) ofKind(d *api.Detection, k language.Kind) string {
 	device := uri.Base(d.Candidates[0].Device)
-	device = uri.WithAll(device, field.KindOptions(k, uri.Scheme(device), l.Version)...)
+	device = uri.WithAll(device, k.Options(uri.Scheme(device))...)
 	device, _ = quirk.Apply(device, d.Model, k.Language)
 	return device
 }

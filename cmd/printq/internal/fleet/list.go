@@ -60,8 +60,6 @@ type Row struct {
 // A List is the printers of one or more files.
 type List struct {
 	Rows []*Row
-	// Version is the cluster version, which limits the options that Plan derives from a driver.
-	Version uint32
 	// Problems say why rows cannot be taken, and Warnings what is taken differently or left out.
 	Problems, Warnings []Remark
 }

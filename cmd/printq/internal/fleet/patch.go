@@ -45,16 +45,10 @@ func (r *Row) matches(p *api.Printer) bool {
 // newPrinter returns a printer with nothing set.
 func newPrinter() *api.Printer { return &api.Printer{Accepting: true} }
 
-// newerColumns are in every export, but older clusters refuse their settings, even to reset them.
-var newerColumns = []string{plainColumn, "enforce", "max_copies", "reprint_by"}
-
 // apply adds a cell to a change. A cell has all options of its column, so the others are removed.
 func apply(s *printersetting.Setting, change *api.PrinterChange, text string, old *api.Printer) (err error) {
 	if s.Kind == printersetting.State {
 		return act(s, change, text, old)
-	}
-	if slices.Contains(newerColumns, s.Column) && text+s.Cell(old) == "" {
-		return nil
 	}
 	if change.Patch[s.Name], err = s.Read(text); err != nil {
 		return err

@@ -116,7 +116,7 @@ func (m *Members) advance(ctx context.Context) error {
 	for m.next < len(m.Servers) {
 		var methods api.SignInMethods
 		_, err := m.call(ctx, http.MethodGet, nil, &methods, min(m.share(), answerTime))
-		if p, ok := errors.AsType[*api.Problem](err); ok && p.Type == api.ProblemNoRoute || err == nil && methods.Directory == nil {
+		if err == nil && methods.Directory == nil {
 			err = fmt.Errorf("%s %w", m.Servers[m.next], errNoDirectory)
 		}
 		if err == nil {

@@ -18,7 +18,7 @@ import (
 func (m *Member) watchLostDocuments(ctx context.Context) {
 	wait.NowAndEvery(ctx, 5*time.Second, func() {
 		aborted, err := m.node.Jobs(node.JobFilter{States: []queue.JobState{queue.Aborted}, Limit: 200, Context: ctx})
-		if err == nil && m.node.Cluster().Version >= queue.AdoptionVersion { // older versions do not record who was told to resend
+		if err == nil {
 			m.lostDocuments.Store(new(lostDocumentAlarm(aborted, time.Now())))
 		}
 	})

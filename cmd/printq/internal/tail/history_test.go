@@ -35,7 +35,7 @@ func TestChainAcrossGap(t *testing.T) {
 	}
 }
 
-// A follower resumes with the hash of its last line or bookmark, and without it at a member that does not know hashes.
+// A follower resumes with the hash of its last line or bookmark.
 func TestFollowerResumesWithHash(t *testing.T) {
 	type exchange struct {
 		query  string
@@ -45,8 +45,7 @@ func TestFollowerResumesWithHash(t *testing.T) {
 	exchanges := []exchange{
 		{"follow=true&from=2&hash=a", 200, `{"seq":2,"hash":"b"}`},
 		{"follow=true&from=3&hash=b", 200, `{"bookmark":2}`},
-		{"follow=true&from=3&hash=b", 400, `{"title":"Invalid","type":"` + api.ProblemInvalid + `"}`},
-		{"follow=true&from=3", 200, `{"bookmark":5}`},
+		{"follow=true&from=3&hash=b", 200, `{"bookmark":5}`},
 		{"follow=true&from=6", 200, `{"bookmark":9,"hash":"c"}`},
 		{"follow=true&from=10&hash=c", 409, `{"title":"Other","type":"` + api.ProblemOtherHistory + `"}`},
 	}

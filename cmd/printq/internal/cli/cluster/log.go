@@ -136,7 +136,7 @@ func printLog(ctx context.Context, a *cli.App, f logFlags) error {
 	if f.verify && err == nil {
 		reportChain(a, chain, servers)
 	}
-	return jobs.ExplainOldServer(err)
+	return err
 }
 
 // writer returns the function that writes a line, and at once if the log is followed.

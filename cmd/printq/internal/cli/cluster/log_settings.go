@@ -60,7 +60,7 @@ func logSettings(ctx context.Context, a *cli.App, c *client.Client, change api.L
 		return err
 	}
 	if v.Log == (api.LogSettings{}) {
-		return errors.New("the member does not tell the log's settings: it is starting, or has an older printq")
+		return errors.New("the member is starting, and does not know the log's settings yet")
 	}
 	return cli.PrintOne(a, &v.Log, func(w io.Writer) {
 		cli.Fact(w, "keep", inDays(v.Log.Keep))

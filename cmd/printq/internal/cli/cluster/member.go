@@ -38,11 +38,6 @@ func newMemberListCmd(a *cli.App) *cobra.Command {
 			if err != nil {
 				return err
 			}
-			var views []view
-			if !tellsVersions(v) && len(c.Servers()) > 1 {
-				views = readViews(ctx, c)
-			}
-			completeVersions(ctx, c, v, views)
 			if err := printMembers(a, v); err != nil || a.Flags.Output != "table" || v.Version == 0 {
 				return err
 			}

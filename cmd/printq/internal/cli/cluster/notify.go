@@ -2,12 +2,10 @@ package cluster
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"net/http"
 	"net/url"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -63,9 +61,6 @@ settings.`,
 			}
 			var added api.Target
 			if err := cl.Call(c.Context(), &client.Request{Method: http.MethodPost, Path: targetsPath}, body, &added); err != nil {
-				if p, ok := errors.AsType[*api.Problem](err); ok && body.Supplies && p.Status == http.StatusBadRequest && strings.Contains(p.Detail, `"supplies"`) {
-					return fmt.Errorf("--supplies needs a newer printq on all members: %w", err)
-				}
 				return err
 			}
 			if a.Flags.Output != "table" {

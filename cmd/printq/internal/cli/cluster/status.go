@@ -90,7 +90,6 @@ func readStatus(ctx context.Context, c *client.Client, fromLogin bool) (*status,
 		}
 	}
 	s.completeMembers()
-	completeVersions(ctx, source, s.Cluster, s.views)
 	if err := s.readWork(ctx, source); err != nil {
 		return nil, err
 	}
@@ -111,7 +110,7 @@ func readViews(ctx context.Context, c *client.Client) []view {
 	return views
 }
 
-// insight ranks views. A member that works with a leader knows most, and a newer program more than an older one.
+// insight ranks views. A member that works with a leader knows most.
 func insight(v *api.Cluster) (rank int) {
 	self := memberOf(v, v.ID)
 	if v.Leader != 0 && !self.CutOff {
@@ -123,7 +122,7 @@ func insight(v *api.Cluster) (rank int) {
 	if v.OthersLeader != 0 {
 		rank += 2
 	}
-	if self.Running { // older programs do not say
+	if self.Running { // false while the member does not know the cluster
 		rank++
 	}
 	return rank
@@ -141,7 +140,6 @@ func memberOf(v *api.Cluster, id uint64) api.Member {
 // starting or works with the leader, it is cut off.
 func (s *status) completeMembers() {
 	v := s.Cluster
-	informed := memberOf(v, v.ID).Running
 	for _, own := range s.views {
 		if own.err != nil || own.ID == v.ID || own.Cluster.Cluster != v.Cluster && own.Cluster.Cluster != "" {
 			continue
@@ -155,9 +153,6 @@ func (s *status) completeMembers() {
 		apart := m.Connected && m.Lag < 0 // quarantined, which has its own alarm
 		m.Running = true
 		m.CutOff = v.Leader != 0 && m.ID != v.Leader && !starting && !apart && (own.Leader == 0 || !m.Connected)
-		if m.CutOff && !informed && m.Connected && m.Voter && v.Tolerates > 0 { // an older program has counted it
-			v.Tolerates--
-		}
 	}
 }
 

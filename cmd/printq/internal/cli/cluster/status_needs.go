@@ -36,7 +36,7 @@ func (s *status) workAlarms() (list []string) {
 		}
 		list = append(list, fmt.Sprintf("%s with %s waiting", stopped, cli.Counted(g.jobs, "job")))
 	}
-	if n := max(groups[queue.NeedInDoubt].jobs, s.heldInDoubt()); n > 0 {
+	if n := groups[queue.NeedInDoubt].jobs; n > 0 {
 		list = append(list, cli.Counted(n, "job")+" in doubt: somebody has to look at the paper")
 	}
 	for _, cause := range causes {
@@ -58,9 +58,9 @@ func (s *status) stoppedByFault() (n int) {
 	return n
 }
 
-// needsOf returns the alarms of a printer. An older server has none, but says that a printer is stopped.
+// needsOf returns the alarms of a printer. A paused printer has none, although jobs may wait for it to be adopted.
 func needsOf(p *api.Printer) []api.Need {
-	stopped := isStopped(p) && p.Reason != queue.WaitsForSite // every server that has sites also has alarms
+	stopped := isStopped(p) && p.Reason != queue.WaitsForSite
 	if waiting := p.Pending + p.Stopped; len(p.NeedsPerson) == 0 && stopped && waiting > 0 {
 		return []api.Need{{Cause: string(queue.NeedStopped), Jobs: waiting}}
 	}
@@ -71,7 +71,7 @@ func needsOf(p *api.Printer) []api.Need {
 // [queue.State.PrinterCounts] counts as stopped.
 func isStopped(p *api.Printer) bool {
 	if p.Paused || p.PausedBy != "" || p.OnlyHolds { // then its state says nothing about its devices
-		return needsAdoption(p)
+		return p.ToAdopt != ""
 	}
 	return p.State == "stopped"
 }
@@ -79,20 +79,5 @@ func isStopped(p *api.Printer) bool {
 // hasStoppedDevice reports whether a printer has a device that must be adopted, or that jobs wait for although it cannot print.
 // Other devices of its pool may work.
 func hasStoppedDevice(p *api.Printer) bool {
-	return needsAdoption(p) || slices.ContainsFunc(p.NeedsPerson, func(n api.Need) bool { return queue.Need(n.Cause) == queue.NeedStopped })
-}
-
-// needsAdoption looks at the devices too, since an older server does not set ToAdopt.
-func needsAdoption(p *api.Printer) bool {
-	return p.ToAdopt != "" || slices.ContainsFunc(p.Status, func(d api.Device) bool { return d.Stopped })
-}
-
-// heldInDoubt counts the listed jobs that wait for an answer, for an older server.
-func (s *status) heldInDoubt() (n int) {
-	for _, j := range s.InDoubt {
-		if j.Reason == string(queue.NeedInDoubt) {
-			n++
-		}
-	}
-	return n
+	return p.ToAdopt != "" || slices.ContainsFunc(p.NeedsPerson, func(n api.Need) bool { return queue.Need(n.Cause) == queue.NeedStopped })
 }

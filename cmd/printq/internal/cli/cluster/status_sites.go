@@ -17,9 +17,6 @@ import (
 
 // readSites reads the sites, and finds the printers for which one in trouble stands.
 func (s *status) readSites(ctx context.Context, c *client.Client) error {
-	if s.Cluster.Version < queue.SiteVersion {
-		return nil
-	}
 	var list api.Sites
 	if err := c.Get(ctx, "/v1/sites", url.Values{"consistency": {"stale"}}, &list); err != nil {
 		return err
@@ -57,7 +54,7 @@ func printersBehind(down []api.Site, printers []api.Printer) map[string]string {
 		devices := cmp.Or(byName[p.PrintsAt], p).Status
 		at := slices.IndexFunc(devices, func(d api.Device) bool { return isDown[d.Site] })
 		otherCause := func(d api.Device) bool { return !isDown[d.Site] && queue.Blocking(d.Reason) }
-		if at >= 0 && !needsAdoption(p) && !slices.ContainsFunc(devices, otherCause) {
+		if at >= 0 && p.ToAdopt == "" && !slices.ContainsFunc(devices, otherCause) {
 			behind[p.Name] = devices[at].Site
 		}
 	}

@@ -94,7 +94,7 @@ func TestClosedShopIsNoAlarm(t *testing.T) {
 	}
 }
 
-func TestAbsentSiteIsAnAlarmIfAnOlderMemberCountsNoJobs(t *testing.T) {
+func TestAbsentSiteIsAnAlarmIfItsJobsAreNotCounted(t *testing.T) {
 	s := statusOf(t, absentSites(1))
 	s.Sites[0].WaitingJobs = nil
 	if alarms := s.siteAlarms(true); len(alarms) != 1 || !strings.Contains(alarms[0], "an unknown number of jobs") {

@@ -27,7 +27,9 @@ func TestStatusFitsOnAScreen(t *testing.T) {
 		cluster.Members = append(cluster.Members, api.Member{ID: id + 1, Voter: true, Connected: true, Running: true})
 	}
 	answer("/v1/cluster", cluster)
+	answer("/v1/sites", api.Sites{})
 	printers := []api.Printer{{Name: "lab", State: "stopped", Reason: "media-jam", Held: 1}, {Name: "shop", State: "stopped", Paused: true, Pending: 2}}
+	printers[0].NeedsPerson = []api.Need{{Cause: "in-doubt", Jobs: 1, Job: 7}}
 	for i := range 200 {
 		printers = append(printers, api.Printer{
 			Name: fmt.Sprint("ward-", i), State: "stopped", Reason: "connecting-to-device", Pending: 50,

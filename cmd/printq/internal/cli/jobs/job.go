@@ -46,7 +46,6 @@ func parseJobID(arg string) (uint64, error) {
 }
 
 // PostJob makes a request that changes or makes a job, and prints the job. A request without a key gets a random one.
-// That alone does not make an answer to a doubt repeatable: cluster version 1 ignores its key.
 func PostJob(ctx context.Context, a *cli.App, c *client.Client, r client.Request, body any) error {
 	r.Method, r.Key = http.MethodPost, cmp.Or(r.Key, rand.Text())
 	var job api.Job

@@ -21,8 +21,6 @@ type sweep struct {
 	a   *cli.App
 	c   *client.Client
 	key string
-	// The server cannot cancel many jobs at once, or that is not what is asked.
-	oneByOne bool
 
 	done     []api.Job
 	outcomes []*outcome      // in the order in which they first occurred
@@ -40,7 +38,7 @@ type outcome struct {
 var errStays = &api.Problem{Status: http.StatusConflict, Detail: "jobs are left"}
 
 func actOnAll(ctx context.Context, a *cli.App, c *client.Client, x *jobAction, key string) error {
-	s := &sweep{jobAction: x, a: a, c: c, key: key, oneByOne: x.to != "" || x.only, staying: map[uint64]bool{}}
+	s := &sweep{jobAction: x, a: a, c: c, key: key, staying: map[uint64]bool{}}
 	p, jobs, err := s.list(ctx)
 	if err != nil {
 		return err
@@ -99,18 +97,14 @@ func (s *sweep) list(ctx context.Context) (p *api.Printer, jobs []api.Job, err e
 // cancelUnstored cancels the raw jobs that wait for disk space, which no list shows.
 func (s *sweep) cancelUnstored(ctx context.Context, printer string) error {
 	body := map[string]any{"printer": printer, "jobs": []uint64{}, "unstored": map[string]string{"user": s.whose.user}}
-	err := s.c.Call(ctx, &client.Request{Method: http.MethodPost, Path: "/v1/jobs:cancel", Key: s.key, Repeatable: true}, body, new([]api.BatchItem))
-	if p, ok := errors.AsType[*api.Problem](err); ok && p.Status < 500 { // as from an older server
-		return nil
-	}
-	return err
+	return s.c.Call(ctx, &client.Request{Method: http.MethodPost, Path: "/v1/jobs:cancel", Key: s.key, Repeatable: true}, body, new([]api.BatchItem))
 }
 
 const cancelsAtOnce = 1000
 
-// cancelMany cancels jobs with one request, if it can. Those for which it returns no job are left to take, which finds out why.
+// cancelMany cancels jobs with one request, unless more than a plain cancel is asked. Those for which it returns no job are left to take, which finds out why.
 func (s *sweep) cancelMany(ctx context.Context, printer string, jobs []api.Job) (results []api.BatchItem, err error) {
-	if s.oneByOne {
+	if s.to != "" || s.only {
 		return nil, nil
 	}
 	body := struct {
@@ -122,13 +116,7 @@ func (s *sweep) cancelMany(ctx context.Context, printer string, jobs []api.Job) 
 		body.Jobs = append(body.Jobs, jobs[i].ID)
 	}
 	err = s.c.Call(ctx, &client.Request{Method: http.MethodPost, Path: "/v1/jobs:cancel", Key: s.key, Repeatable: true}, body, &results)
-	if p, ok := errors.AsType[*api.Problem](err); ok && p.Status < 500 { // as from an older server
-		s.oneByOne = true
-		return nil, nil
-	} else if err != nil {
-		return nil, err
-	}
-	return results, nil
+	return results, err
 }
 
 // take acts on a job of the list, as it is by now. It returns only errors after which the other jobs would fail, too.

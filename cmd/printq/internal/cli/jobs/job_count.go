@@ -46,11 +46,7 @@ func needsCount(j *api.Job) bool {
 func (x *jobAction) moveAndAsk(ctx context.Context, a *cli.App, c *client.Client, id uint64, key string) (job api.Job, err error) {
 	body := x.body().(api.Move)
 	body.Ask = true
-	err = c.Call(ctx, x.request(id, key), body, &job)
-	if p, ok := errors.AsType[*api.Problem](err); ok && p.Status == http.StatusBadRequest { // an older server does not know ask
-		err = c.Call(ctx, x.request(id, key), x.body(), &job)
-		return job, err
-	} else if err != nil {
+	if err := c.Call(ctx, x.request(id, key), body, &job); err != nil {
 		return job, err
 	}
 	for began := time.Now(); job.Stopping == "move" && job.State == "processing" && time.Since(began) < stopLimit; {

@@ -25,7 +25,7 @@ func newJobShowCmd(a *cli.App) *cobra.Command {
 		Use: "show ID", Short: "Show a job, and what to do if it is stuck", Example: "  printq job show 17\n  printq job show 17 -o json", Args: cobra.ExactArgs(1),
 		RunE: onJob(a, func(ctx context.Context, c *client.Client, id uint64) error {
 			job := new(api.Job)
-			if err := getWithHistory(func(q url.Values) error { return c.Get(ctx, client.JobPath(id), q, job) }); err != nil {
+			if err := c.Get(ctx, client.JobPath(id), withHistory(), job); err != nil {
 				return err
 			}
 			return cli.PrintOne(a, job, func(w io.Writer) {
@@ -36,14 +36,8 @@ func newJobShowCmd(a *cli.App) *cobra.Command {
 	}
 }
 
-// getWithHistory asks for a job that may be past its retention. A server that is too old for that is asked again without it.
-func getWithHistory(get func(url.Values) error) error {
-	err := get(url.Values{"history": {"true"}})
-	if tooOld(err) {
-		return get(nil)
-	}
-	return err
-}
+// withHistory returns the query that also finds a job past its retention.
+func withHistory() url.Values { return url.Values{"history": {"true"}} }
 
 func jobFacts(w io.Writer, j *api.Job, at places) {
 	cli.Fact(w, "job", j.ID)
@@ -208,15 +202,13 @@ func newJobEventsCmd(a *cli.App) *cobra.Command {
 is available for as long as the audit log keeps those lines.`,
 		Example: "  printq job events 17", Args: cobra.ExactArgs(1),
 		RunE: onJob(a, func(ctx context.Context, c *client.Client, id uint64) error {
-			return getWithHistory(func(q url.Values) error {
-				resp, err := c.Do(ctx, &client.Request{Method: http.MethodGet, Path: client.JobPath(id) + "/events", Query: q})
-				if err != nil {
-					return err
-				}
-				defer resp.Body.Close()
-				_, err = io.Copy(a.JSONOut(), resp.Body)
+			resp, err := c.Do(ctx, &client.Request{Method: http.MethodGet, Path: client.JobPath(id) + "/events", Query: withHistory()})
+			if err != nil {
 				return err
-			})
+			}
+			defer resp.Body.Close()
+			_, err = io.Copy(a.JSONOut(), resp.Body)
+			return err
 		}),
 	}
 }

@@ -57,7 +57,7 @@ func progress(j *api.Job) (printed, all uint64, what string) {
 	return uint64(g.Out), uint64(g.Total), g.Units()
 }
 
-// progressOf returns the progress of a job. A server from before cluster version 13 has only units.
+// progressOf returns the progress of a job. A job without a document, or from the audit log, has only units.
 func progressOf(j *api.Job) queue.Progress {
 	d := cmp.Or(j.InDoubt, new(api.Doubt))
 	if p := j.Progress; p != nil {

@@ -51,7 +51,7 @@ func (w *whose) list(ctx context.Context, a *cli.App, c *client.Client, q url.Va
 	jobs, err := ListJobs(ctx, c, q, math.MaxInt)
 	switch {
 	case err != nil:
-		return nil, ExplainOldServer(err)
+		return nil, err
 	case w.user != "":
 		return jobs, w.checkOnePerson(jobs)
 	case w.noted != "":
@@ -85,9 +85,6 @@ func (w *whose) checkNote(ctx context.Context, a *cli.App, c *client.Client, job
 		return nil
 	}
 	theirs, err := ListJobs(ctx, c, url.Values{"person": {w.noted}}, 1)
-	if tooOld(err) {
-		theirs, err = ListJobs(ctx, c, url.Values{"user": {w.noted}}, 1)
-	}
 	const advice = "--for is only a note for the log, and selects no jobs: add --user %q for those of that user, or --everybody for all"
 	switch {
 	case err != nil:

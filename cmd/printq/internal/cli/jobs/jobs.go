@@ -202,7 +202,7 @@ func (f *jobsFlags) run(ctx context.Context, a *cli.App) error {
 	q := f.query(p)
 	list, err := listJobs(ctx, c, q, f.limit)
 	if err != nil {
-		return ExplainOldServer(err)
+		return err
 	}
 	if csv {
 		err = writeCSV(a.Stdout, list.Jobs)

@@ -2,7 +2,6 @@ package jobs
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"slices"
 	"strings"
@@ -70,18 +69,4 @@ func selectable(ctx context.Context, a *cli.App, c *client.Client, name string) 
 	}
 	fmt.Fprintf(a.Stderr, "printq: no printer is called %q now: printq printers lists them\n", name)
 	return nil
-}
-
-// tooOld reports whether a server has refused a parameter that it does not know.
-func tooOld(err error) bool {
-	p, ok := errors.AsType[*api.Problem](err)
-	return ok && p.Type == api.ProblemInvalid && strings.Contains(p.Detail, "unknown parameter")
-}
-
-// ExplainOldServer adds the cause to the error of a search that the server does not know.
-func ExplainOldServer(err error) error {
-	if tooOld(err) {
-		return fmt.Errorf("this member is too old for such a search: upgrade it, or name a newer one in --server: %w", err)
-	}
-	return err
 }

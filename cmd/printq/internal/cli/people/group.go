@@ -2,7 +2,6 @@ package people
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"net/http"
 	"net/url"
@@ -76,8 +75,7 @@ func noteMissingGroup(ctx context.Context, a *cli.App, c *client.Client, group s
 	defer cancel()
 	var found api.DirectoryGroups
 	err := c.Get(ctx, "/v1/directory/groups", url.Values{"search": {group}, "limit": {"1"}}, &found)
-	switch p, _ := errors.AsType[*api.Problem](err); {
-	case p != nil && p.Type == api.ProblemNoRoute: // an older server, which cannot check
+	switch {
 	case err != nil:
 		fmt.Fprintln(a.Stderr, "printq: the role was given, but the group's name was not checked against the directory: see printq sign-in check")
 	case found.Warning != "":

@@ -7,7 +7,6 @@ import (
 	"fmt"
 	"io"
 	"strings"
-	"time"
 
 	"github.com/spf13/cobra"
 
@@ -114,9 +113,6 @@ func logIn(ctx context.Context, a *cli.App, c *client.Client, named []string, to
 	if err != nil {
 		return err
 	}
-	if who.Members == nil {
-		who.Members = listMembers(ctx, c)
-	}
 	if err := login.Keep(server, token, memberURLs(who.Members)...); err != nil {
 		return err
 	}
@@ -125,19 +121,6 @@ func logIn(ctx context.Context, a *cli.App, c *client.Client, named []string, to
 	}
 	_, err = fmt.Fprintf(a.Stdout, "you are %s at %s\n", cli.Printable(who.Name), server)
 	return err
-}
-
-// listMembers returns the members' addresses from a server that is too old to name them in api.Caller. Members with
-// certificates from the cluster's authority are recognized without this list, so it is left empty if the token may not read it.
-func listMembers(ctx context.Context, c *client.Client) (addrs []string) {
-	v, err := c.Within(5 * time.Second).Cluster(ctx)
-	if err != nil {
-		return nil
-	}
-	for _, m := range v.Members {
-		addrs = append(addrs, connect.MemberAddr(m.HTTP, m.Peer))
-	}
-	return addrs
 }
 
 // memberURLs returns the URLs of the members on other machines.

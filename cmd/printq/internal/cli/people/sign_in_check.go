@@ -158,14 +158,11 @@ func checkMember(ctx context.Context, c *client.Client, body api.CheckSignIn) (c
 }
 
 func whyUnchecked(err error) string {
-	p, _ := errors.AsType[*api.Problem](err)
 	switch {
 	case errors.Is(err, client.ErrNoServer):
 		return "it does not answer"
 	case errors.Is(err, client.ErrUntrusted), errors.Is(err, client.ErrDenied):
 		return "you are not signed in there: use printq login, or run this command on its machine"
-	case p != nil && p.Type == api.ProblemNoRoute:
-		return "its printq is too old for a directory: upgrade it"
 	}
 	return cli.OneLine(err)
 }

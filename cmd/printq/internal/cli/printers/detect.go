@@ -13,19 +13,10 @@ import (
 	"printq/cmd/printq/internal/fleet"
 	"printq/http/api"
 	"printq/http/client"
-	"printq/queue"
 )
 
 // parallelDetections is how many addresses are tried at once. It is half of what the leader takes.
 const parallelDetections = 32
-
-// canDetect returns an error if the cluster is too old to find out what is at an address.
-func canDetect(ctx context.Context, c *client.Client, site string) error {
-	if site != "" {
-		return needVersion(ctx, c, "a printer at a site", queue.SiteVersion)
-	}
-	return needVersion(ctx, c, "finding a printer by its address", queue.ConfirmVersion)
-}
 
 func detect(ctx context.Context, c *client.Client, what api.Detect) (*api.Detection, error) {
 	var d api.Detection
@@ -35,12 +26,6 @@ func detect(ctx context.Context, c *client.Client, what api.Detect) (*api.Detect
 // detectAll is a fleet.Detector. A refusal concerns one address. Any other failure ends it, since it says nothing about the printers.
 func detectAll(ctx context.Context, a *cli.App, c *client.Client, all []api.Detect) ([]fleet.Finding, error) {
 	findings := make([]fleet.Finding, len(all))
-	if tooOld := canDetect(ctx, c, ""); tooOld != nil {
-		for i := range findings {
-			findings[i].Err = tooOld
-		}
-		return findings, nil
-	}
 	if len(all) > parallelDetections {
 		fmt.Fprintf(a.Stderr, "Asking %d addresses, %d at a time. One that does not answer takes some seconds.\n", len(all), parallelDetections)
 	}

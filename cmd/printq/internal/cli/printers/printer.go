@@ -14,7 +14,6 @@ import (
 	"printq/http/api"
 	"printq/http/client"
 	"printq/internal/wait"
-	"printq/queue"
 )
 
 func PrinterCmd(a *cli.App) *cobra.Command {
@@ -100,34 +99,4 @@ func changePrinter(ctx context.Context, a *cli.App, c *client.Client, r *client.
 	}
 	warnAliases(ctx, a, c, change{&p, settings})
 	return printPrinters(a, p)
-}
-
-// needVersion says that the cluster is too old for something. An older member would only say that it does not understand the
-// request. If the version cannot be read, the request itself will show why.
-func needVersion(ctx context.Context, c *client.Client, what string, version uint32) error {
-	if has := clusterVersion(ctx, c); has < version {
-		return conflict("%s needs cluster version %d, and this cluster has %d: upgrade all members, and run printq version release if the version is held",
-			what, version, has)
-	}
-	return nil
-}
-
-// clusterVersion returns the cluster version. If the cluster does not tell, it returns the newest, and leaves the refusal to the server.
-func clusterVersion(ctx context.Context, c *client.Client) uint32 {
-	var cluster api.Cluster
-	if c.Get(ctx, "/v1/cluster", nil, &cluster) != nil {
-		return queue.Version
-	}
-	return cluster.Version
-}
-
-// checkLimits is needVersion for the settings that limit jobs or reprints.
-func checkLimits(ctx context.Context, c *client.Client, patch api.PrinterPatch) error {
-	if patch["reprint_by"] == "operators" {
-		return needVersion(ctx, c, "reprinting by operators", queue.AdoptionVersion)
-	}
-	if patch["enforce"] == nil && patch["max_copies"] == nil {
-		return nil
-	}
-	return needVersion(ctx, c, "a limit on options or copies", queue.UsageVersion)
 }

@@ -113,7 +113,7 @@ func addPrinter(ctx context.Context, a *cli.App, name, address string, patch api
 	if err != nil {
 		return err
 	}
-	if err := cmp.Or(checkUnused(ctx, c, name), checkLimits(ctx, c, patch)); err != nil {
+	if err := checkUnused(ctx, c, name); err != nil {
 		return err
 	}
 	added := addition{dryRun: f.dryRun}
@@ -137,7 +137,7 @@ func addPrinter(ctx context.Context, a *cli.App, name, address string, patch api
 	} else if uri, err = fleet.AtSite(uri, f.site); err != nil {
 		return cli.Usage("%v", err)
 	}
-	if uri, err = completeDevice(ctx, a, c, uri, added.Detection, f); err != nil {
+	if uri, err = completeDevice(ctx, a, uri, added.Detection, f); err != nil {
 		return err
 	}
 	patch["devices"] = []string{uri}
@@ -197,11 +197,6 @@ func detectPrinter(ctx context.Context, a *cli.App, c *client.Client, what api.D
 	}
 	authority := fleet.Authority(address)
 	byURI := fmt.Sprintf("%s, with a URI such as socket://%s or ipp://%s/ipp/print", command, authority, strings.TrimSuffix(authority, ":9100"))
-	if err := canDetect(ctx, c, what.Site); err != nil && what.Site != "" {
-		return nil, err
-	} else if err != nil {
-		return nil, fmt.Errorf("%w. Until then, use %s", err, byURI)
-	}
 	a.Hint("Asking %s ...", cli.Printable(address))
 	d, err := detect(ctx, c, what)
 	advice := windowsPortAdvice(address)

@@ -17,7 +17,6 @@ import (
 	"printq/http/client"
 	"printq/internal/check"
 	"printq/internal/device/uri"
-	"printq/queue"
 )
 
 func newPrinterCheckCmd(a *cli.App) *cobra.Command {
@@ -65,9 +64,6 @@ numbers or documents.`,
 }
 
 func checkPrinter(ctx context.Context, a *cli.App, c *client.Client, name string, body api.CheckRequest, path string) error {
-	if err := needVersion(ctx, c, "a check of a printer", queue.ConfirmVersion); err != nil {
-		return err
-	}
 	var p api.Printer
 	if err := c.Get(ctx, client.PrinterPath(name), nil, &p); err != nil {
 		return err

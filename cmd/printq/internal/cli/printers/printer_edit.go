@@ -98,9 +98,6 @@ func editPrinter(ctx context.Context, a *cli.App, cl *client.Client, c *cobra.Co
 	if err != nil {
 		return err
 	}
-	if err := checkLimits(ctx, cl, patch); err != nil {
-		return err
-	}
 	var old api.Printer
 	conditional := c.Flags().Changed("if-match")
 	devices, _ := patch["devices"].([]string)
@@ -125,7 +122,7 @@ func editPrinter(ctx context.Context, a *cli.App, cl *client.Client, c *cobra.Co
 		if !f.leaveSite && fleet.LeavesSite(old.Devices, devices) {
 			return cli.Usage("printer %s is at the site %s: add --site %[2]s, or --leave-site if the device is on the members' own network", old.Name, queue.SiteOf(old.Device))
 		}
-		if devices, err = withDeviceFlags(ctx, cl, c, devices); err != nil {
+		if devices, err = withDeviceFlags(c, devices); err != nil {
 			return err
 		}
 		patch["devices"] = devices
@@ -150,7 +147,7 @@ func changedDevices(ctx context.Context, cl *client.Client, c *cobra.Command, p 
 	if err != nil {
 		return nil, err
 	}
-	changed, err := withDeviceFlags(ctx, cl, c, moved)
+	changed, err := withDeviceFlags(c, moved)
 	if err != nil || len(addresses) == 0 {
 		return changed, err
 	}
@@ -158,10 +155,10 @@ func changedDevices(ctx context.Context, cl *client.Client, c *cobra.Command, p 
 }
 
 // withDeviceFlags applies --kind, --paper and --dpi to devices.
-func withDeviceFlags(ctx context.Context, cl *client.Client, c *cobra.Command, devices []string) (_ []string, err error) {
+func withDeviceFlags(c *cobra.Command, devices []string) (_ []string, err error) {
 	for _, name := range fleet.DeviceSettings {
 		if flag := c.Flag(name); flag.Changed {
-			if devices, err = fleet.WithSetting(devices, name, flag.Value.String(), clusterVersion(ctx, cl)); err != nil {
+			if devices, err = fleet.WithSetting(devices, name, flag.Value.String()); err != nil {
 				return nil, cli.Usage("--%s: %v", name, err)
 			}
 		}

@@ -11,7 +11,6 @@ import (
 	"printq/cmd/printq/internal/cli"
 	"printq/cmd/printq/internal/fleet"
 	"printq/http/api"
-	"printq/http/client"
 	"printq/internal/device/field"
 	"printq/internal/device/language"
 	"printq/internal/device/quirk"
@@ -33,7 +32,7 @@ func mayBeZebra(d *api.Detection) bool {
 }
 
 // completeDevice returns the URI with what the flags or the person say, and notes that in d, which is nil if a URI was given.
-func completeDevice(ctx context.Context, a *cli.App, c *client.Client, device string, d *api.Detection, f addFlags) (_ string, err error) {
+func completeDevice(ctx context.Context, a *cli.App, device string, d *api.Detection, f addFlags) (_ string, err error) {
 	k, paper := language.KindNamed(f.kind), f.paper
 	switch {
 	case fleet.AsksPerson(d):
@@ -76,7 +75,7 @@ func completeDevice(ctx context.Context, a *cli.App, c *client.Client, device st
 		device = withDPI(device)
 	}
 	if k != nil {
-		options := field.KindOptions(*k, scheme, clusterVersion(ctx, c))
+		options := k.Options(scheme)
 		options = slices.DeleteFunc(options, func(o string) bool { return o == "rewrite=on" && uri.Has(device, "rewrite") })
 		if uri.Has(device, k.Quiet) || uri.Has(device, "status") || k.Asked && (uri.Has(device, "count") || uri.Has(device, "unit")) { // the person has chosen the queries
 			options = options[:1]

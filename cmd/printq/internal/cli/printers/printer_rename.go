@@ -77,9 +77,6 @@ func (r *renaming) run(ctx context.Context, name string) error {
 
 // read fetches all that names the printer. Whoever may read it also has the right to make the changes.
 func (r *renaming) read(ctx context.Context, name string) error {
-	if err := needVersion(ctx, r.c, "renaming", queue.UsageVersion); err != nil {
-		return err
-	}
 	for _, x := range []struct {
 		path string
 		into any

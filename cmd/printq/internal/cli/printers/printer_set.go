@@ -66,9 +66,6 @@ in each zone (see printq serve --zone). If that takes more than 5 seconds, a maj
 		if len(body.Devices) == 0 && body.AliasOf == "" && body.HoldForRelease == "" {
 			return cli.Usage("--device is missing: say where the printer is, such as --device socket://10.0.0.7")
 		}
-		if err := checkLimits(ctx, cl, patch); err != nil {
-			return err
-		}
 		return setPrinter(ctx, a, cl, name, body, patch)
 	})
 	for _, s := range printersetting.Stored {

@@ -163,7 +163,7 @@ func planPrinters(ctx context.Context, a *cli.App, c *client.Client, list *fleet
 	}
 	if list.UsesSites() {
 		all, err := sites.List(ctx, c)
-		if err != nil && !isProblem(err, api.ProblemNoRoute) { // an older server has no sites
+		if err != nil {
 			return nil, err
 		}
 		list.CheckSites(all)
@@ -172,7 +172,6 @@ func planPrinters(ctx context.Context, a *cli.App, c *client.Client, list *fleet
 	if !f.noDetect {
 		detector = func(all []api.Detect) ([]fleet.Finding, error) { return detectAll(ctx, a, c, all) }
 	}
-	list.Version = clusterVersion(ctx, c)
 	return list.Plan(current.Printers, f.prune, detector, func(changes []api.PrinterChange) ([]api.PrinterCheck, error) {
 		return checkChanges(ctx, c, changes)
 	})

@@ -7,8 +7,6 @@ import (
 
 	"printq/cmd/printq/internal/cli"
 	"printq/http/api"
-	"printq/internal/device/supply"
-	"printq/queue"
 )
 
 var supplyColumns = []cli.Column[api.Printer]{
@@ -20,37 +18,7 @@ var supplyColumns = []cli.Column[api.Printer]{
 
 // printLowSupplies prints those of the printers that have a low supply.
 func printLowSupplies(a *cli.App, printers []api.Printer) error {
-	for i := range printers {
-		if p := &printers[i]; p.LowSupplies == nil {
-			p.LowSupplies = lowByConditions(p)
-		}
-	}
 	return cli.PrintList(a, slices.DeleteFunc(printers, func(p api.Printer) bool { return len(p.LowSupplies) == 0 }), supplyColumns)
-}
-
-// lowByConditions applies the servers' rule, for a member that is too old to do so.
-func lowByConditions(p *api.Printer) (low []api.LowSupply) {
-	for _, d := range p.Status {
-		if d.Condition == nil {
-			continue
-		}
-		c := &queue.Condition{Reasons: d.Condition.Reasons}
-		for _, s := range d.Condition.Supplies {
-			level := int32(-1)
-			if s.Level != nil {
-				level = *s.Level
-			}
-			c.Supplies = append(c.Supplies, &queue.Supply{Name: s.Name, Type: s.Type, Color: s.Color, Level: level})
-		}
-		for _, s := range supply.Low(c) {
-			shown := api.Supply{Name: s.Name, Type: s.Type, Color: s.Color}
-			if s.Level >= 0 {
-				shown.Level = &s.Level
-			}
-			low = append(low, api.LowSupply{Supply: shown, Device: d.ID})
-		}
-	}
-	return low
 }
 
 // lowInWords names the low supplies, and in a pool their devices.

@@ -3,8 +3,6 @@ package sites
 
 import (
 	"context"
-	"errors"
-	"fmt"
 	"net/http"
 	"net/url"
 	"time"
@@ -42,7 +40,7 @@ func sitePath(name string) string { return sitesPath + "/" + url.PathEscape(name
 // List reads all sites.
 func List(ctx context.Context, c *client.Client) ([]api.Site, error) {
 	var list api.Sites
-	err := call(ctx, c, &client.Request{Method: http.MethodGet, Path: sitesPath}, nil, &list)
+	err := c.Call(ctx, &client.Request{Method: http.MethodGet, Path: sitesPath}, nil, &list)
 	return list.Sites, err
 }
 
@@ -52,16 +50,7 @@ func Get(ctx context.Context, c *client.Client, name string) (*api.Site, error) 
 		return nil, cli.Usage("%v", err)
 	}
 	s := new(api.Site)
-	return s, call(ctx, c, &client.Request{Method: http.MethodGet, Path: sitePath(name)}, nil, s)
-}
-
-// call is [client.Client.Call], and explains the response of a server that knows no sites.
-func call(ctx context.Context, c *client.Client, r *client.Request, body, answer any) error {
-	err := c.Call(ctx, r, body, answer)
-	if p, ok := errors.AsType[*api.Problem](err); ok && p.Type == api.ProblemNoRoute {
-		return fmt.Errorf("sites need a newer printq on all members: %w", err)
-	}
-	return err
+	return s, c.Call(ctx, &client.Request{Method: http.MethodGet, Path: sitePath(name)}, nil, s)
 }
 
 // localTime is empty for the zero time.

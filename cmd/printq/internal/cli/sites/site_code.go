@@ -78,7 +78,7 @@ func codeFlags(a *cli.App, c *cobra.Command, body *api.SiteCodeRequest) {
 func printCode(ctx context.Context, a *cli.App, c *client.Client, path string, body any, wish *api.SiteCodeRequest) error {
 	var code api.SiteCode
 	// If a response is lost, the second code replaces one that nobody has seen.
-	if err := call(ctx, c, &client.Request{Method: http.MethodPost, Path: path, Repeatable: true}, body, &code); err != nil {
+	if err := c.Call(ctx, &client.Request{Method: http.MethodPost, Path: path, Repeatable: true}, body, &code); err != nil {
 		return err
 	}
 	if err := cli.PrintOne(a, code, func(w io.Writer) { fmt.Fprintln(w, cli.Printable(code.Code)) }); err != nil {

@@ -29,7 +29,7 @@ give those printers another device, or until a site with the same name joins.`,
 			if err != nil {
 				return err
 			}
-			if err := call(ctx, cl, &client.Request{Method: http.MethodDelete, Path: sitePath(name)}, cause, nil); err != nil {
+			if err := cl.Call(ctx, &client.Request{Method: http.MethodDelete, Path: sitePath(name)}, cause, nil); err != nil {
 				return err
 			}
 			if len(s.Printers) > 0 {

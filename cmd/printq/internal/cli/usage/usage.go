@@ -3,7 +3,6 @@ package usage
 
 import (
 	"context"
-	"errors"
 	"net/http"
 	"net/url"
 	"time"
@@ -86,9 +85,7 @@ func (r *request) run(ctx context.Context, a *cli.App) error {
 	}
 	u := new(api.Usage)
 	err = c.Call(ctx, &client.Request{Method: http.MethodGet, Path: "/v1/usage", Query: query, Wait: reportTime}, nil, u)
-	if p, ok := errors.AsType[*api.Problem](err); ok && p.Type == api.ProblemNoRoute {
-		return errors.New("the member has an older printq, which does not report usage: upgrade all members")
-	} else if err != nil {
+	if err != nil {
 		return err
 	}
 	a.Hint("From %s until %s, in %s:", stamp(u.Since, zone), stamp(u.Until, zone), zone)
