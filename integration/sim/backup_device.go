@@ -68,6 +68,7 @@ func (t *tray) handOver(next *World) {
 		return
 	}
 	p.w, p.serving, p.waiting, p.idleWaiters, p.printing, p.outOfPaper, p.inUse = next, nil, nil, nil, false, false, false
+	p.flaw = counterFlaw{} // the backup may be older than the distrust
 	for _, j := range p.jobs.jobs {
 		if j.attempt > old.skippedEntries { // jobTitle names the first cluster
 			j.title = device.Job{Cluster: old.state.Cluster(), ID: j.job, Attempt: j.attempt}.Title()

@@ -32,6 +32,7 @@ type plainPrinter struct {
 	nextDeliveries []delivery // what happens to the next units
 	jobs           jobList
 	restarts       restarts
+	flaw           counterFlaw
 	mechanics
 }
 

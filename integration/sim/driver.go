@@ -35,6 +35,7 @@ type deviceHandler struct {
 	previous *execution // from an earlier term
 	link     *link      // the connection to a printer without a fence
 	laser    laserWatch
+	till     tillWatch
 	// The core's last step has asked for nothing; it has proposed something; the last operation has found no tunnel.
 	asleep, proposes, waitsForSite bool
 }

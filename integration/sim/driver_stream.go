@@ -93,13 +93,14 @@ func (s *simDriver) dial(h *deviceHandler, x *execution, p *plainPrinter, r requ
 				result.State.Drain = drained()
 				result.State.Drain.Intact = intact()
 				p.tellRestart(h, op.Opening, &result.State)
-				p.recount(op.Opening, &result.State)
+				p.openTill(h, op.Opening, &result)
 				p.checkDue(op.Opening.Batch, &result.State)
 			} else if p.distrusted && h.drive.Class == queue.Counted {
 				result.Err = fmt.Errorf("%w: the label count is no longer trusted", device.ErrRefused)
 			} else if result.Err = cmp.Or(p.tray.checkRoll(op), p.tray.checkPort(op.Work.Torn, op.Work.TornFormat)); result.Err == nil {
 				result = p.ready(op)
 				l.countDue, l.bootID = p.counter, result.Ready.BootID
+				p.testTill(h, op, &result)
 			}
 			l.sendBack(func() { s.finish(h, x, result) })
 		}

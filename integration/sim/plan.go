@@ -26,6 +26,8 @@ type Plan struct {
 	Lasers bool `json:",omitempty"`
 	// Receipts makes the blind printers receipt printers with a counter. It needs the newest Version.
 	Receipts bool `json:",omitempty"`
+	// UnsoundCounters shares the receipt printers with another host, or makes them count late.
+	UnsoundCounters bool `json:",omitempty"`
 	// Rolls makes blind printers and heads Brother QLs, and each job needs one of three rolls. It needs the newest Version.
 	Rolls bool `json:",omitempty"`
 	// Ports puts blind printers and those of heads at ports, where only a restart clears a torn job. It needs the newest Version.
