@@ -60,7 +60,7 @@ func (l *loop) claimNext() {
 
 // expectSite lets a site's agent connect before other agents, if w's device is at that site and has work to do.
 func (l *loop) expectSite(w *worker) {
-	if sites, ok := l.options.Sites.(interface{ Expect(site string) }); ok && w.core.leads && w.core.urgent() && l.siteDisconnected(w) {
-		sites.Expect(w.core.options.site)
+	if w.core.leads && w.core.urgent() && l.siteDisconnected(w) {
+		l.options.Sites.Expect(w.core.options.site)
 	}
 }

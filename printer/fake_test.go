@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"context"
 	"crypto/sha256"
+	"errors"
 	"fmt"
 	"log/slog"
 	"strings"
@@ -308,3 +309,5 @@ func driveAt(t *testing.T, version uint32, printers int, adjust func(*fakeLog, *
 		test(l, devices)
 	})
 }
+
+func (*fakeDevice) Poll(context.Context) (*queue.Condition, error) { return nil, errors.ErrUnsupported }

@@ -17,6 +17,7 @@ import (
 	"printq/printer/render"
 	"printq/printer/render/raster"
 	"printq/printer/render/rendertest"
+	"printq/queue"
 )
 
 // A drawnPaper lists what came out of a device by the codes of its pages. A dash is a blank page, and a bar ends a unit.
@@ -100,6 +101,7 @@ func (p *drawnPaper) add(side *image.Gray) {
 type plainDevice struct {
 	drawnPaper
 	state  device.State
+	traits queue.Traits
 	before func(unit int) error // is called before a unit is printed, which an error prevents; may be nil
 }
 
@@ -178,3 +180,7 @@ func (d *plainSpooler) Follow(ctx context.Context, j device.RemoteJob) (device.O
 func (d *plainSpooler) Cancel(context.Context, device.RemoteJob) (device.Outcome, error) {
 	return device.Outcome{End: device.Canceled, Known: true}, nil
 }
+
+func (*drawnPaper) Poll(context.Context) (*queue.Condition, error) { return nil, errors.ErrUnsupported }
+
+func (d *plainDevice) Traits() queue.Traits { return d.traits }

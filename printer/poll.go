@@ -94,8 +94,8 @@ func (l *loop) startPolls() {
 	}
 	slices.SortFunc(due, func(a, b *worker) int { return a.polling.ended.Compare(b.polling.ended) })
 	for _, w := range due {
-		if p, ok := w.device.(device.Poller); ok && l.polls[w.core.lane()] < maxPolls {
-			l.startPoll(w, p)
+		if w.device != nil && l.polls[w.core.lane()] < maxPolls {
+			l.startPoll(w, w.device)
 		}
 	}
 }

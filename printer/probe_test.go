@@ -72,6 +72,8 @@ type silentSites struct{}
 
 func (silentSites) Reaches(string) bool { return true }
 
+func (silentSites) Expect(string) {}
+
 func (silentSites) RoundTrip(string, *http.Request) (*http.Response, error) {
 	return nil, os.ErrDeadlineExceeded
 }

@@ -25,6 +25,8 @@ type Sites interface {
 	RoundTrip(site string, r *http.Request) (*http.Response, error)
 	// Reaches reports whether the site has a tunnel now. After a tunnel is established, Driver.SiteArrived must be called.
 	Reaches(site string) bool
+	// Expect lets the site's agent connect before other agents.
+	Expect(site string)
 }
 
 // An agent is the http.RoundTripper of one site.
@@ -63,6 +65,8 @@ func (x Opener) openAt(site string, s scheme, u uri.URI) (device.Device, error) 
 	}
 	return d, err
 }
+
+var _ head.Printer = (*stream.Device)(nil)
 
 // remoteStream checks the URI of a socket or file at a site, and returns a device that can describe it.
 func remoteStream(u uri.URI) (*stream.Device, error) {

@@ -23,6 +23,8 @@ type fakeSites struct{ down atomic.Bool }
 
 func (s *fakeSites) Reaches(string) bool { return !s.down.Load() }
 
+func (*fakeSites) Expect(string) {}
+
 func (*fakeSites) RoundTrip(string, *http.Request) (*http.Response, error) {
 	return nil, errors.ErrUnsupported
 }

@@ -135,3 +135,5 @@ func TestWatchdog(t *testing.T) {
 	}}, 7, 0), ".....!!")
 	expect(t, watchJob(t, slowDevice{class: queue.WholeJob, work: hangs}, 7, 5), "...!!!!") // a new leader is no progress
 }
+
+func (slowDevice) Traits() queue.Traits { return 0 }

@@ -155,7 +155,7 @@ func TestHalfOfATwoSidedJob(t *testing.T) {
 		if sent, err := j.print(t.Context(), job); err != nil || sent.NoPaper {
 			t.Errorf("a whole job: %+v, %v", sent, err)
 		}
-		j.openWith(device.Opening{Traits: device.TraitsOf(j.device)})
+		j.openWith(device.Opening{Traits: j.device.Traits()})
 		j.cancelAfter(2)
 		if sent, err := j.print(t.Context(), job); !errors.Is(err, device.ErrUnclear) {
 			t.Errorf("the second half job: %+v, %v", sent, err)

@@ -6,7 +6,7 @@ import (
 	"printq/queue"
 )
 
-// A Poller is a device that can be asked for its status while it has no job.
+// A Poller asks a device for its status while it has no job.
 type Poller interface {
 	// Poll returns the device's condition. It prints nothing and changes nothing that the other methods use. When its
 	// context ends, it closes its connection and returns within [PollGrace]. Only Release may be called meanwhile.

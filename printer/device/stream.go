@@ -21,6 +21,8 @@ type Stream interface {
 	// unless Window.Stop, Window.Pass or ErrLate has ended the window early. ErrUnreachable means that nothing of the window was sent.
 	// After an error, the driver sends no more of the attempt under this claim.
 	Send(context.Context, Window) (Sent, error)
+	// Traits returns those from Opening.Traits, updated by what printing has shown since. It must not run concurrently with another call.
+	Traits() queue.Traits
 }
 
 // Readiness is a device's answer before a job. Counter is valid if Counts is set.
@@ -176,13 +178,4 @@ type Sent struct {
 	Broken bool
 	// Counter is the count after a window that is out (Readiness.Labels and Receipts). Only Send's result sets it.
 	Counter uint64
-}
-
-// TraitsOf returns a stream's current traits: those from Opening.Traits, updated by what printing has shown since. It returns 0 if the
-// stream has no method Traits. It must not run concurrently with another call of the stream.
-func TraitsOf(s Stream) queue.Traits {
-	if t, ok := s.(interface{ Traits() queue.Traits }); ok {
-		return t.Traits()
-	}
-	return 0
 }

@@ -13,6 +13,7 @@ import (
 
 	"printq/internal/check"
 	"printq/internal/site/tunnel"
+	"printq/printer/internal/unsent"
 	"printq/queue"
 )
 
@@ -128,6 +129,8 @@ func (c *borrowed) Write(p []byte) (int, error) { return c.conn.Write(p) }
 
 // Discard lets the head drop what the printer has not received.
 func (c *borrowed) Discard() { c.reset.Do(func() { _ = c.conn.Close() }) }
+
+var _ unsent.Port = (*borrowed)(nil)
 
 // Close waits until the head has passed everything on and closed the printer's connection, so that the next one does not overlap it.
 func (c *borrowed) Close() error {

@@ -42,18 +42,10 @@ type checkGreeting struct {
 	Speaks []string `json:"speaks,omitempty"`
 }
 
-// A checkable is a printer that a check can talk to, such as a stream.Device.
-type checkable interface {
-	Dial(context.Context) (io.ReadWriteCloser, error)
-	Languages() []string
-	Uptime(context.Context) time.Duration
-	QLStatus(context.Context) []byte
-}
-
 // A loan is the printer while a check has it.
 type loan struct {
 	claim   claim
-	printer checkable
+	printer Printer
 	ctx     context.Context // ends with the check
 	uses    chan struct{}   // a token for each request under way
 	using   sync.WaitGroup
@@ -90,16 +82,12 @@ func (s *Server) lend(w http.ResponseWriter, r *http.Request, c claim) error {
 	if err := s.use(s.uriOf(r)); err != nil {
 		return err
 	}
-	printer, ok := s.printer.(checkable)
-	if !ok {
-		return errors.New("this printer cannot be checked")
-	}
 	s.opened = false
 	s.ready = readiness{} // what the printer has said will not hold afterwards
 	_ = s.printer.Release()
 
 	ctx, cancel := context.WithCancel(r.Context())
-	l := &loan{claim: c, printer: printer, ctx: ctx, uses: make(chan struct{}, maxUses)}
+	l := &loan{claim: c, printer: s.printer, ctx: ctx, uses: make(chan struct{}, maxUses)}
 	s.setLoan(l)
 	defer func() {
 		s.setLoan(nil)
@@ -114,7 +102,7 @@ func (s *Server) lend(w http.ResponseWriter, r *http.Request, c claim) error {
 		}
 		cancel()
 	})
-	greeting, _ := json.Marshal(checkGreeting{printer.Languages()}) // it has only texts
+	greeting, _ := json.Marshal(checkGreeting{s.printer.Languages()}) // it has only texts
 	echoes, pings := io.Pipe()
 	tunnel.Splice(w, r.WithContext(ctx), echo{io.MultiReader(bytes.NewReader(append(greeting, '\n')), echoes), pings, echoes})
 	return nil

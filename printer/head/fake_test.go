@@ -2,6 +2,7 @@ package head
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"io"
 	"net/http/httptest"
@@ -17,6 +18,7 @@ import (
 
 // A fakePrinter is blind, or counts its pages. It calls at before each step.
 type fakePrinter struct {
+	noPort
 	traits queue.Traits
 
 	mu     sync.Mutex
@@ -85,6 +87,10 @@ func (p *fakePrinter) Send(ctx context.Context, w device.Window) (device.Sent, e
 }
 
 func (p *fakePrinter) Traits() queue.Traits { return p.traits }
+
+func (*fakePrinter) Poll(context.Context) (*queue.Condition, error) {
+	return nil, errors.ErrUnsupported
+}
 
 func (p *fakePrinter) Release() error { return nil }
 

@@ -2,15 +2,18 @@ package head
 
 import (
 	"context"
+	"errors"
 	"os"
 	"testing"
 	"testing/synctest"
 
 	"printq/printer/device"
+	"printq/queue"
 )
 
 // A manualPrinter blocks in Send, so that a test can call the window's functions and choose the result.
 type manualPrinter struct {
+	noPort
 	state               device.State
 	ready               device.Readiness
 	readyErr            error
@@ -126,4 +129,10 @@ func (r *manualRig) deliver(u Unit) *task {
 func (r *manualRig) endSend(sent device.Sent, err error) {
 	r.results <- sendResult{sent, err}
 	synctest.Wait()
+}
+
+func (*manualPrinter) Traits() queue.Traits { return 0 }
+
+func (*manualPrinter) Poll(context.Context) (*queue.Condition, error) {
+	return nil, errors.ErrUnsupported
 }

@@ -86,12 +86,8 @@ func (s *Server) askPrinter(ctx context.Context, uri string) *polled {
 	}
 	defer close(own.done)
 	defer s.printing.Unlock()
-	printer, ok := s.printer.(device.Poller)
-	if !ok {
-		return polledOf(nil, errors.ErrUnsupported)
-	}
 	s.ready, _ = readiness{}, s.printer.Release() // a printer may serve one connection at a time
-	found, err := printer.Poll(ctx)
+	found, err := s.printer.Poll(ctx)
 	if ctx.Err() != nil {
 		err = device.ErrUsed
 	}

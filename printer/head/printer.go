@@ -31,7 +31,7 @@ func (s *Server) use(uri string) error {
 	_ = s.printer.Release() // what it has taken is recorded
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	s.printer = next
+	s.printer = printerOf(next)
 	s.uri = uri
 	s.opened = false
 	return nil
@@ -65,7 +65,7 @@ func (s *Server) openPrinter(ctx context.Context, o device.Opening) error {
 			return err
 		}
 	}
-	said, traits := encodeAnswer(s.uri, about), device.TraitsOf(s.printer)
+	said, traits := encodeAnswer(s.uri, about), s.printer.Traits()
 	if about.Learned == o.Learned && s.store.record.Traits == traits && s.store.record.Answer == said {
 		return nil
 	}
@@ -84,7 +84,7 @@ func (s *Server) openPrinter(ctx context.Context, o device.Opening) error {
 func (s *Server) saveTraits() {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if r, traits := s.store.record, device.TraitsOf(s.printer); traits != r.Traits {
+	if r, traits := s.store.record, s.printer.Traits(); traits != r.Traits {
 		r.URI = s.uri
 		r.Learned = s.about.Learned
 		r.Traits = traits

@@ -58,27 +58,19 @@ func (s *Server) release() {
 	}
 }
 
-// A watcher follows the pages inside a laser without a counter, as stream.Device does.
-type watcher interface {
-	Watches(attempt uint64) bool
-	LeftBehind(attempt uint64) (unreported, endangered bool)
-}
-
-// isWatching reports whether the current attempt's connection to such a laser is still open. The caller holds printing and mu.
+// isWatching reports whether the current attempt's connection to a laser without a counter is still open. The caller holds printing and mu.
 func (s *Server) isWatching() bool {
-	w, ok := s.printer.(watcher)
-	return ok && w.Watches(s.store.record.Mark.Attempt)
+	return s.printer.Watches(s.store.record.Mark.Attempt)
 }
 
 // noteStranded raises a doubt if the laser may lose the pages inside. If the job is still wanted, any unreported page raises one.
 // r is the record from before the attempt was closed. The caller holds printing and mu.
 func (s *Server) noteStranded(r record, wanted bool) {
-	w, ok := s.printer.(watcher)
-	if !ok || !r.midwayAtLaser(s.awaitsPages) {
+	if !r.midwayAtLaser(s.awaitsPages) {
 		return
 	}
 	f := risk.Facts{Event: risk.Released, Unwanted: !wanted}
-	f.Unreported, f.Endangered = w.LeftBehind(r.Mark.Attempt)
+	f.Unreported, f.Endangered = s.printer.LeftBehind(r.Mark.Attempt)
 	if level := risk.After(f); level != risk.None {
 		s.noteLabels(r.Mark.Attempt, device.Sent{Risk: level})
 	}

@@ -32,25 +32,15 @@ func (s *Server) noteExitResets(resets bool) {
 	}
 }
 
-// A lingerer closes its sockets in the background, as stream.Device does.
-type lingerer interface {
-	ClosedWhileSettling() bool
-	RecordReset()
-	Lingering() bool
-	Undelivered(attempt uint64) bool
-	EndLingering()
-}
-
 // releaseExposed returns an error until the connection to such a printer has ended. A held or moved job continues after the pages
 // that were sent, and a crash no longer puts them in doubt once their attempt is closed. The caller holds mu.
 func (s *Server) releaseExposed(c Close) error {
-	p, ok := s.printer.(lingerer)
 	continues := !c.Discard || c.Hold || c.Move
-	if r := &s.store.record; !ok || !continues || r.Mark.Attempt != c.Attempt {
+	if r := &s.store.record; !continues || r.Mark.Attempt != c.Attempt {
 		return nil
 	} else if !r.exposedToReset() {
 		if s.printing.TryLock() {
-			p.RecordReset()
+			s.printer.RecordReset()
 			s.printing.Unlock()
 		}
 		s.noteUndelivered()
@@ -59,7 +49,7 @@ func (s *Server) releaseExposed(c Close) error {
 	if s.printing.TryLock() {
 		defer s.printing.Unlock()
 		s.ready, _ = readiness{}, s.printer.Release()
-		if !p.Lingering() { // what it has taken is recorded
+		if !s.printer.Lingering() { // what it has taken is recorded
 			s.noteUndelivered()
 			return nil
 		}
@@ -70,7 +60,7 @@ func (s *Server) releaseExposed(c Close) error {
 // noteUndelivered puts the pages of an unfinished job in doubt if their connection did not end in order. The caller holds mu.
 func (s *Server) noteUndelivered() {
 	r := &s.store.record
-	if p, ok := s.printer.(lingerer); ok && r.midway() && p.Undelivered(r.Mark.Attempt) {
+	if r.midway() && s.printer.Undelivered(r.Mark.Attempt) {
 		s.noteLabels(r.Mark.Attempt, device.Sent{Risk: risk.After(risk.Facts{Event: risk.WasReset})})
 	}
 }

@@ -44,7 +44,7 @@ type Options struct {
 type Server struct {
 	maxJobs   int // in the printer at once
 	options   Options
-	printer   device.Stream
+	printer   Printer
 	identity  string
 	boot      string // hostBoot
 	stopwatch stopwatch
@@ -99,7 +99,7 @@ func NewServer(identity string, o Options) (*Server, error) {
 		return nil, errors.Join(err, st.close())
 	}
 	EraseUnits(o.Dir)
-	s := &Server{options: o, printer: o.Printer, uri: o.URI, maxJobs: maxJobsOf(o.URI), identity: identity, store: st, after: o.After}
+	s := &Server{options: o, printer: printerOf(o.Printer), uri: o.URI, maxJobs: maxJobsOf(o.URI), identity: identity, store: st, after: o.After}
 	s.boot = cmp.Or(hostBoot(), rand.Text()) // if boots cannot be told apart, each start counts as one
 	s.stopwatch = stopwatch{rand.Text(), time.Now()}
 	if s.after == nil {
@@ -172,8 +172,8 @@ func (s *Server) Close() error {
 	s.printing.Lock()
 	defer s.printing.Unlock()
 	err := s.printer.Release()
-	if p, ok := s.printer.(lingerer); ok && unsent.CrashResets {
-		p.EndLingering()
+	if unsent.CrashResets {
+		s.printer.EndLingering()
 	}
 	s.mu.Lock()
 	defer s.mu.Unlock()

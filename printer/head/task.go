@@ -289,11 +289,7 @@ type readiness struct {
 // hungUp reports whether the printer has closed its connection while the next unit was awaited, as many do when they are idle. Some
 // close their side at once and still read, so units that follow each other keep the connection. The caller holds printing.
 func (s *Server) hungUp() bool {
-	if p, ok := s.printer.(lingerer); ok && p.ClosedWhileSettling() {
-		return true
-	}
-	p, ok := s.printer.(interface{ HungUp() bool })
-	return ok && time.Since(s.ready.used) > time.Second && p.HungUp()
+	return s.printer.ClosedWhileSettling() || time.Since(s.ready.used) > time.Second && s.printer.HungUp()
 }
 
 // prepare makes the printer ready, once per attempt as long as nothing fails. It returns the unit with the

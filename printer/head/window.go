@@ -43,7 +43,7 @@ func (s *Server) newWindow(t *task, u Unit) *window {
 	if !u.inRun() || u.Run.Alone || ready.Single || !w.admits(u.Run) {
 		return w
 	}
-	w.size = ready.SlidingSize(s.about.Window, device.TraitsOf(s.printer))
+	w.size = ready.SlidingSize(s.about.Window, s.printer.Traits())
 	if !w.labels { // further labels join as they arrive
 		w.to = ready.WindowEnd(s.about.Window, w.from, total)
 	}

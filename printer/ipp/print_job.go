@@ -11,7 +11,11 @@ import (
 	"printq/printer/document"
 	"printq/printer/internal/collate"
 	"printq/printer/internal/motion"
+	"printq/queue"
 )
+
+// Traits implements device.Stream. An IPP printer has none, because it describes itself.
+func (*Printer) Traits() queue.Traits { return 0 }
 
 // Ready implements device.Stream: it checks that the printer accepts jobs.
 func (p *Printer) Ready(ctx context.Context, j device.Job) (device.Readiness, error) {

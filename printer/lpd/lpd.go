@@ -49,7 +49,10 @@ type Queue struct {
 	number     uint64         // of the last LPD job; 0: none yet
 }
 
-var _ device.Stream = (*Queue)(nil)
+var (
+	_ device.Stream = (*Queue)(nil)
+	_ stream.Outlet = (*dataFile)(nil)
+)
 
 // Parse returns the device of the URI "lpd:" + address + "?" + options. Its errors say what to write instead.
 func Parse(address string, options url.Values, policy *reach.Policy) (*Queue, error) {
@@ -138,6 +141,9 @@ func (q *Queue) Poll(ctx context.Context) (*queue.Condition, error) {
 		return &queue.Condition{Source: device.ByConnect}, nil
 	})
 }
+
+// Traits implements device.Stream. Printing shows nothing about an LPD server.
+func (*Queue) Traits() queue.Traits { return 0 }
 
 // Ready implements device.Stream.
 func (q *Queue) Ready(ctx context.Context, j device.Job) (device.Readiness, error) {

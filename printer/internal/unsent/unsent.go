@@ -17,12 +17,15 @@ const PacketsLost = "data does not reach the printer: if it is on and plugged in
 // The printer must be opened again, so that it also drops the labels that it has received.
 var ErrLabelsDropped = errors.New("printq ended the connection to stop the remaining labels")
 
+// A Port is a connection other than a socket that can discard what the printer has not received.
+type Port interface{ Discard() }
+
 // Drop discards what the printer has not received yet. The caller closes the connection next, which resets a socket.
 func Drop(conn io.Closer) {
 	if tcp, ok := conn.(interface{ SetLinger(int) error }); ok {
 		_ = tcp.SetLinger(0) // it fails only if the connection is closed
 	}
-	if port, ok := conn.(interface{ Discard() }); ok {
+	if port, ok := conn.(Port); ok {
 		port.Discard()
 	}
 }

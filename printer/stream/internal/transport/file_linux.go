@@ -6,6 +6,8 @@ import (
 	"os"
 
 	"golang.org/x/sys/unix"
+
+	"printq/printer/internal/unsent"
 )
 
 const (
@@ -103,3 +105,5 @@ func decodeLines(status int) (reason, detail string) {
 	}
 	return "", ""
 }
+
+var _ unsent.Port = (*file)(nil)
