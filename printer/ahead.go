@@ -102,7 +102,7 @@ func (p *planner) recordAhead() bool {
 	case !known, !p.riskAheadRecorded():
 	case o.End == device.Completed:
 		p.end(w, &queuepb.Done{Units: 1, OnlySent: o.PassedOn})
-	case o.End == device.Untouched: // PartAtMost is 0: nothing printed. An older cluster ignores that, and records a doubt
+	case o.End == device.Untouched: // PartAtMost is 0: nothing printed
 		p.end(w, &queuepb.Done{Stopped: true, Unclear: true, Failure: truncate(o.Detail), PartAtMost: new(uint32(0))})
 	default:
 		p.end(w, &queuepb.Done{Stopped: true, Unclear: true, Failure: truncate(o.Detail), Cleared: o.Cleared})

@@ -82,7 +82,7 @@ func TestRenderedLabelsHaveNoBackground(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	l := printAs(t, uri, d, Options{Renderer: testrenderer.Borrow(t), Dir: t.TempDir(), Version: func() uint32 { return queue.Version }})
+	l := printAs(t, uri, d, Options{Renderer: testrenderer.Borrow(t), Dir: t.TempDir()})
 	x := &route{zebraRig: &zebraRig{fakeLog: l}}
 	edition := queue.Edition(queue.Version)
 	x.submitZPL(keepsBackground)

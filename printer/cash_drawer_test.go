@@ -51,7 +51,7 @@ func TestCutAndDrawer(t *testing.T) {
 					t.Cleanup(func() { agent.Close() })
 					d = head.AtSite(head.Site{Name: "shop", Agent: directLine{agent}, URI: uri, Describe: local.Describe})
 				}
-				l := printAs(t, uri, d, Options{Renderer: testrenderer.Borrow(t), Dir: t.TempDir(), Version: func() uint32 { return queue.Version }})
+				l := printAs(t, uri, d, Options{Renderer: testrenderer.Borrow(t), Dir: t.TempDir()})
 				for i, c := range []struct{ options, cuts, drawers string }{
 					{"finishings=3", "-x-x", "[]"},
 					{"cash-drawer=2", "-x-x", "[2]"},

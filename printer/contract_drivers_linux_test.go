@@ -7,7 +7,6 @@ import (
 	"time"
 
 	"printq/integration/testsize"
-	"printq/queue"
 )
 
 // TestDriverLabelShifts interrupts labels from drivers, which have a time to live, and checks the paper after each event.
@@ -32,7 +31,7 @@ func TestDriverLabelShifts(t *testing.T) {
 					if seed%3 == 2 {
 						p.uri = strings.Replace(p.uri, "count=on", "window=auto", 1)
 					}
-					atStation(t, p, way, queue.Version, uint64(seed), func(s *station) {
+					atStation(t, p, way, uint64(seed), func(s *station) {
 						s.order(2, false) // the printer shows how it counts
 						s.finishJobs()
 						s.keepBusy()

@@ -25,7 +25,7 @@ func TestLaserCounterIsTestedOnce(t *testing.T) {
 		for _, way := range []string{direct, atShop} {
 			p := defaultPrinterNamed("laser")
 			p.model.CounterLag = c.lag
-			atStation(t, p, way, queue.Version, 1, func(s *station) {
+			atStation(t, p, way, 1, func(s *station) {
 				for _, pages := range c.earlier {
 					s.order(pages, false)
 					s.finishJobs()
@@ -67,7 +67,7 @@ func TestLongLaserJobShifts(t *testing.T) {
 		t.Run(e.name, func(t *testing.T) {
 			attended := 0
 			for seed := range e.count {
-				atStation(t, defaultPrinterNamed("laser"), []string{direct, atShop}[seed%2], queue.Version, uint64(seed), func(s *station) {
+				atStation(t, defaultPrinterNamed("laser"), []string{direct, atShop}[seed%2], uint64(seed), func(s *station) {
 					s.order(first, false)
 					s.finishJobs()
 					s.restartLeader()

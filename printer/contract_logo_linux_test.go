@@ -143,7 +143,7 @@ func TestLogoShifts(t *testing.T) {
 					if seed%3 == 2 {
 						p.uri = strings.Replace(p.uri, "count=on", "window=auto", 1)
 					}
-					atStation(t, p, way, queue.Version, uint64(seed), func(s *station) {
+					atStation(t, p, way, uint64(seed), func(s *station) {
 						s.order(3, false) // the printer shows how it counts
 						s.finishJobs()
 						s.order(14, false)

@@ -7,7 +7,6 @@ import (
 
 	"printq/integration/emulator"
 	"printq/printer/document"
-	"printq/queue"
 )
 
 // slowPeelTime is how long each label waits to be taken. It is longer than a planned restart waits for a printer.
@@ -23,7 +22,7 @@ func atPeelingTSC(t *testing.T, name string, scenario func(s *station, restart f
 	p.model.Thermal.PeelTime = slowPeelTime
 	for _, way := range []string{direct, atShop} {
 		t.Run(name+"/"+way, func(t *testing.T) {
-			atStation(t, p, way, queue.Version, 1, func(s *station) {
+			atStation(t, p, way, 1, func(s *station) {
 				restart := s.restartLeader
 				if way == atShop {
 					restart = s.restartAgent

@@ -14,12 +14,12 @@ import (
 )
 
 // atTill runs a scenario at a receipt printer that has printed twice, so that a sound counter is trusted. change may be nil.
-func atTill(t *testing.T, name, way string, version uint32, change func(*defaultPrinter), scenario func(*station)) {
+func atTill(t *testing.T, name, way string, change func(*defaultPrinter), scenario func(*station)) {
 	p := defaultPrinterNamed(name)
 	if change != nil {
 		change(&p)
 	}
-	atStation(t, p, way, version, 1, func(s *station) {
+	atStation(t, p, way, 1, func(s *station) {
 		s.order(1, false)
 		s.order(1, false)
 		s.finishJobs()
@@ -30,7 +30,7 @@ func atTill(t *testing.T, name, way string, version uint32, change func(*default
 // atTills is like atTill, for an Epson and a Star.
 func atTills(t *testing.T, name, way string, change func(*defaultPrinter), scenario func(*station)) {
 	for _, printer := range []string{"receipts", "star"} {
-		t.Run(name+"/"+printer+"/"+way, func(t *testing.T) { atTill(t, printer, way, queue.Version, change, scenario) })
+		t.Run(name+"/"+printer+"/"+way, func(t *testing.T) { atTill(t, printer, way, change, scenario) })
 	}
 }
 
@@ -128,7 +128,7 @@ func (s *station) moveCounter(to byte) {
 func TestContractReceiptAroundZero(t *testing.T) {
 	t.Parallel()
 	for _, first := range []byte{246, 247, 248, 249} {
-		atTill(t, "star", direct, queue.Version, nil, func(s *station) {
+		atTill(t, "star", direct, nil, func(s *station) {
 			s.moveCounter(first)
 			for range 6 {
 				s.during(1)
@@ -146,7 +146,7 @@ func TestContractReceiptRaisesCounterItself(t *testing.T) {
 		for _, way := range []string{direct, atShop} {
 			for first := byte(240); first < 245; first++ { // the receipts reach the end of the counter from every distance
 				t.Run(fmt.Sprintf("%d queries/%s/from %d", queries, way, first), func(t *testing.T) {
-					atTill(t, "star", way, queue.Version, change, func(s *station) {
+					atTill(t, "star", way, change, func(s *station) {
 						s.moveCounter(first)
 						for range 5 {
 							s.during(1)
@@ -163,7 +163,7 @@ func TestContractReceiptRaisesCounterItself(t *testing.T) {
 // The document's own query raises the counter by one, as the query after a whole plain receipt would.
 func TestContractReceiptIsTornAfterItsOwnQuery(t *testing.T) {
 	t.Parallel()
-	atTill(t, "star", direct, queue.Version, func(p *defaultPrinter) { p.sheet = ownQuery + "<\n" + p.sheet }, func(s *station) {
+	atTill(t, "star", direct, func(p *defaultPrinter) { p.sheet = ownQuery + "<\n" + p.sheet }, func(s *station) {
 		s.tearAfter("<\n")
 		s.startLeader()
 		time.Sleep(time.Minute)
@@ -238,10 +238,10 @@ func TestContractReceiptCountIsNotUsed(t *testing.T) {
 		"counts, and unknown": {"star", sheet(ownQuery + "\x1b\x7f\nsheet%d\n\x1bd3")},
 		"clears the counter":  {"star", sheet("\x1b\x1d\x03\x02\x00\x00sheet%d\n\x1bd3")},
 	} {
-		t.Run(name, func(t *testing.T) { atTill(t, c.printer, direct, queue.Version, c.change, inDoubt) })
+		t.Run(name, func(t *testing.T) { atTill(t, c.printer, direct, c.change, inDoubt) })
 	}
 	t.Run("wrong reading", func(t *testing.T) {
-		atTill(t, "receipts", direct, queue.Version, nil, func(s *station) {
+		atTill(t, "receipts", direct, nil, func(s *station) {
 			s.zebra.AddCuts(1)
 			inDoubt(s)
 		})
@@ -264,7 +264,7 @@ func TestContractTornReceiptIsNotCounted(t *testing.T) {
 	} {
 		for _, end := range []string{"<\n", "[\xff"} {
 			t.Run(fmt.Sprintf("%s/%q", printer, end), func(t *testing.T) {
-				atTill(t, printer, direct, queue.Version, func(p *defaultPrinter) { p.sheet = sheet }, func(s *station) {
+				atTill(t, printer, direct, func(p *defaultPrinter) { p.sheet = sheet }, func(s *station) {
 					s.tearAfter(end)
 					s.startLeader()
 					time.Sleep(time.Minute)

@@ -100,7 +100,7 @@ func TestContractLateReceiptCounter(t *testing.T) {
 		printer := defaultPrinterNamed("receipts")
 		printer.model.CounterLag = 150 * time.Millisecond
 		t.Run("busy queue/"+way, func(t *testing.T) {
-			atStation(t, printer, way, queue.Version, 1, func(s *station) {
+			atStation(t, printer, way, 1, func(s *station) {
 				s.printSome(2)
 				for range 4 {
 					s.order(1, false)
@@ -110,7 +110,7 @@ func TestContractLateReceiptCounter(t *testing.T) {
 			})
 		})
 		t.Run("seen after a crash/"+way, func(t *testing.T) {
-			atStation(t, printer, way, queue.Version, 1, func(s *station) {
+			atStation(t, printer, way, 1, func(s *station) {
 				s.printSome(2)
 				s.during(1)
 				s.crash(20 * time.Millisecond)
@@ -197,7 +197,7 @@ func TestContractFeedFollowsReceipt(t *testing.T) {
 	for _, feed := range []string{"\n", "\r\n", "\x1bd\x03", "\x1bJ\x40"} {
 		for _, way := range []string{direct, atShop} {
 			t.Run(fmt.Sprintf("%q/%s", feed, way), func(t *testing.T) {
-				atTill(t, "receipts", way, queue.Version, func(p *defaultPrinter) { p.sheet += feed }, func(s *station) {
+				atTill(t, "receipts", way, func(p *defaultPrinter) { p.sheet += feed }, func(s *station) {
 					s.wantCounted()
 					s.during(2)
 					s.crash(20 * time.Millisecond)

@@ -43,7 +43,7 @@ func (s *station) submitCoded(first, pages int) {
 	if s.printer.drawer {
 		options += fmt.Sprint(" cash-drawer=", drawerOf(uint64(first/100)))
 	}
-	s.submitNew(queue.Edition(s.version()), document.PDF, rendertest.Coded(numbers...), 1, 1, options)
+	s.submitNew(queue.Edition(queue.Version), document.PDF, rendertest.Coded(numbers...), 1, 1, options)
 }
 
 // drawerOf returns the cash drawer that a job opens. Neighbors differ, so that a second pulse cannot stand in for a missing one.

@@ -201,16 +201,18 @@ type shopLine struct {
 	line *line
 }
 
+func (shopLine) Expect(string) {}
+
 func (s shopLine) Reaches(string) bool {
 	s.line.mu.Lock()
 	defer s.line.mu.Unlock()
 	return !s.line.down
 }
 
-func atStation(t *testing.T, p defaultPrinter, way string, version uint32, seed uint64, test func(*station)) {
+func atStation(t *testing.T, p defaultPrinter, way string, seed uint64, test func(*station)) {
 	synctest.Test(t, func(t *testing.T) {
 		s := &station{printer: p}
-		s.route = &route{zebraRig: newFakeLogAt(t, version).listen(), way: way, uri: p.uri, dir: t.TempDir()}
+		s.route = &route{zebraRig: newFakeLog(t).listen(), way: way, uri: p.uri, dir: t.TempDir()}
 		s.random, s.ledUntil = rand.New(rand.NewPCG(seed, 0)), map[uint64]time.Time{}
 		if p.onWiFi {
 			s.wiFi = newStalls(seed)
@@ -257,15 +259,9 @@ func (s *station) switchOn() io.Closer {
 	return s.zebra
 }
 
-func (s *station) version() uint32 {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	return s.state.Version()
-}
-
 func (s *station) startLeader() {
 	own := s.newLine()
-	o := Options{Member: 1, Version: s.version, Sites: shopLine{line: own}, Renderer: s.renderer}
+	o := Options{Member: 1, Sites: shopLine{line: own}, Renderer: s.renderer}
 	if s.renderer != nil {
 		o.Dir = s.t.TempDir()
 	}
@@ -354,7 +350,7 @@ func (s *station) order(sheets int, batch bool) {
 	if s.printer.job != nil {
 		data = s.printer.job(int(first), int(first)+sheets-1)
 	}
-	intake := &queuepb.Intake{Edition: queue.Edition(s.version())}
+	intake := &queuepb.Intake{Edition: queue.Edition(queue.Version)}
 	_, found, err := document.Read(strings.NewReader(data), document.Hints{Edition: intake.Edition, Speaks: []string{s.printer.format}}, io.ReadAll)
 	if err != nil {
 		s.t.Fatal(err)

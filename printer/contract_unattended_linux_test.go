@@ -90,7 +90,7 @@ func (e routineEvent) measure(t *testing.T, p defaultPrinter, way string) {
 	}
 	attended, sheets := 0, 0
 	for seed := range e.count / perShift {
-		atStation(t, p, way, version, uint64(seed), func(s *station) {
+		atStation(t, p, way, uint64(seed), func(s *station) {
 			s.keepBusy() // a printer in daily use has printed before
 			s.finishJobs()
 			for range perShift {
@@ -196,7 +196,7 @@ const slowLaserSeed = 14
 
 func TestAgentStopsWhileLaserWarmsUp(t *testing.T) {
 	t.Parallel()
-	atStation(t, defaultPrinterNamed("uncounted"), atShop, queue.Version, slowLaserSeed, func(s *station) {
+	atStation(t, defaultPrinterNamed("uncounted"), atShop, slowLaserSeed, func(s *station) {
 		s.order(6, false)
 		time.Sleep(300 * time.Millisecond)
 		s.restartAgent()
@@ -209,7 +209,7 @@ func TestAgentStopsWhileLaserWarmsUp(t *testing.T) {
 // Leadership moves again while the laser still prints the pages of the first leader.
 func TestHandoversInQuickSuccession(t *testing.T) {
 	t.Parallel()
-	atStation(t, defaultPrinterNamed("laser"), direct, queue.Version, slowLaserSeed, func(s *station) {
+	atStation(t, defaultPrinterNamed("laser"), direct, slowLaserSeed, func(s *station) {
 		s.keepBusy()
 		s.finishJobs()
 		for range 3 {

@@ -75,7 +75,7 @@ func (c *Core) abandonUnused(w *queue.Work, d queue.Drive) {
 }
 
 // abandonedCanceled reports whether all jobs that the log has ended were also canceled at the spooler. If not, it cancels the next such
-// job. From queue.PaperVersion on, the log remembers each such job, also for the next leader, until the driver records the cancel.
+// job. The log remembers each such job, also for the next leader, until the driver records the cancel.
 func (p *planner) abandonedCanceled() bool {
 	if p.abandoned != nil && p.drive.Class == queue.WholeJob {
 		if p.op != nil && !p.op.aborted {

@@ -40,11 +40,8 @@ type fakeLog struct {
 	latest    chan struct{} // closed when the last of them has had its turn
 }
 
-func newFakeLog(t *testing.T) *fakeLog { return newFakeLogAt(t, queue.Version) }
-
-// newFakeLogAt returns a log with an older cluster version.
-func newFakeLogAt(t *testing.T, version uint32) *fakeLog {
-	return &fakeLog{t: t, state: queue.NewAt("c", version), records: records{}, index: 1, documents: map[uint64]string{}, cancel: func() {}}
+func newFakeLog(t *testing.T) *fakeLog {
+	return &fakeLog{t: t, state: queue.NewAt("c", queue.Version), records: records{}, index: 1, documents: map[uint64]string{}, cancel: func() {}}
 }
 
 // commit applies an entry; l.mu is held.
@@ -277,13 +274,8 @@ func drive(t *testing.T, printers int, test func(*fakeLog, []*fakeDevice)) {
 
 // driveWith is drive with options that adjust has changed.
 func driveWith(t *testing.T, printers int, adjust func(*fakeLog, *Options), test func(*fakeLog, []*fakeDevice)) {
-	driveAt(t, queue.Version, printers, adjust, test)
-}
-
-// driveAt is driveWith in a cluster of the given version.
-func driveAt(t *testing.T, version uint32, printers int, adjust func(*fakeLog, *Options), test func(*fakeLog, []*fakeDevice)) {
 	synctest.Test(t, func(t *testing.T) {
-		l := newFakeLogAt(t, version)
+		l := newFakeLog(t)
 		devices := make([]*fakeDevice, printers)
 		l.driver = New(l, Options{Member: 1, Logger: slog.New(slog.NewTextHandler(&l.warned, nil)), Open: func(uri string) (device.Device, error) {
 			var n int

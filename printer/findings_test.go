@@ -37,7 +37,7 @@ func TestPaddingFitsTheRenderedLabel(t *testing.T) {
 		d.state.Formats = []string{document.TSPL}
 		d.state.Drawing.Setup = encode.Setup{Format: document.TSPL, DPI: 300, Width: 10000, Height: height}
 		l := print(t, d, Options{Renderer: r, Dir: t.TempDir()})
-		l.submitNew(queue.Edition(queue.OwnerVersion), document.PDF, rendertest.Coded(1), 1, 1, "print-scaling=fit")
+		l.submitNew(queue.LayersEdition, document.PDF, rendertest.Coded(1), 1, 1, "print-scaling=fit")
 		size := <-d.size
 		l.awaitJob(1, "held in-doubt 0")
 		l.mu.Lock()

@@ -32,16 +32,16 @@ func (c *Core) watchedLaser() bool   { return c.session.state.RiskKind() == risk
 
 // noteRisk records the risk that an event poses to the units of an attempt, and returns that risk.
 func (c *Core) noteRisk(w *queue.Work, f risk.Facts) risk.Level {
-	f.Printer, f.OldCluster = c.session.state.RiskKind(), !w.Watched
+	f.Printer = c.session.state.RiskKind()
 	level := risk.After(f)
 	c.risk.Raise(w.Attempt, level)
 	return level
 }
 
-// dropped reports whether the current attempt has to end in doubt. An older cluster only gets the warning.
+// dropped reports whether the current attempt has to end in doubt.
 func (c *Core) dropped() bool {
 	w := c.drive.Work
-	return w != nil && w.Watched && c.risk.Of(w.Attempt) == risk.Dropped
+	return w != nil && c.risk.Of(w.Attempt) == risk.Dropped
 }
 
 // seemsOff reports whether an error is that of a printer which cannot be reached, and may have lost power.
@@ -95,7 +95,7 @@ func (c *Core) inheritRisk(o device.Opening) {
 	case !c.watchedLaser() || out <= lastRest(w) || marked && out >= lastUnit(w):
 	case off == w.Attempt:
 		c.noteRisk(w, risk.Facts{Event: risk.Returned})
-	case s.Reports && w.Watched && o.AwaitsPages() && !c.dropped():
+	case s.Reports && o.AwaitsPages() && !c.dropped():
 		c.session.rested = true
 	case s.Reports, marked && (s.Mark.Unclear || w.Holding || w.Moving):
 		c.noteRisk(w, risk.Facts{Event: risk.Left})
@@ -109,7 +109,7 @@ func (c *Core) holdsReports() bool { return c.leads && c.uncountedLaser() && c.s
 // owesRest reports whether a handover must wait until the log shows that the laser has no pages inside (see holdsReports).
 func (c *Core) owesRest() bool {
 	w := c.drive.Work
-	return c.drain && w != nil && w.Watched && !c.drive.Stopped && c.holdsReports() && c.unitsOut() > lastRest(w) &&
+	return c.drain && w != nil && !c.drive.Stopped && c.holdsReports() && c.unitsOut() > lastRest(w) &&
 		c.session.unclear != w.Attempt
 }
 
@@ -118,18 +118,6 @@ func (p *planner) awaitRest(w *queue.Work, units int) {
 	p.interruption = &interruption{token: p.drive.Token, attempt: w.Attempt, units: units, sent: units, clear: true, stopped: true}
 	p.session.broken = true
 	p.wake(p.now)
-}
-
-// leaveLastUnit applies before cluster version 13. At a handover, it ends a job as soon as an uncounted laser has received all of it.
-func (p *planner) leaveLastUnit(w *queue.Work) {
-	sends := p.op != nil && p.op.Kind == SendWindow
-	if !p.drain || !sends || w == nil || w.Watched || !p.awaitsLastPage(w) {
-		return
-	}
-	if !p.allOut() && !queue.Blocking(p.trouble.reason) {
-		p.noteRisk(w, risk.Facts{Event: risk.Left})
-		p.session.printed.raise(w.Attempt, lastUnit(w))
-	}
 }
 
 // noteAbandoned records a risk if a job ends early at a stopped laser without a counter. Some units that count as printed may still be
@@ -149,7 +137,7 @@ func (p *planner) awaitsPages(w *queue.Work, units int) bool {
 		return false
 	}
 	switch {
-	case !w.Watched, !p.watchedLaser(), p.dropped(), p.session.unclear == w.Attempt:
+	case !p.watchedLaser(), p.dropped(), p.session.unclear == w.Attempt:
 	case w.Moving && queue.Blocking(p.drive.Reason): // the printer may never resume, so a person has to check the pages
 		p.session.unclear = w.Attempt
 	default:
@@ -175,14 +163,14 @@ func (c *Core) askPages(o *device.Opening) {
 	switch {
 	case c.drive.Class == queue.Fenced:
 		o.InFlight = continues && (interrupted && i.stopped || w.Printed > w.Start)
-	case c.drive.Class == queue.Blind && w.Watched && out > lastRest(w):
+	case c.drive.Class == queue.Blind && out > lastRest(w):
 		o.Delivered, o.Ending = w.Attempt, w.Stopping && !w.Holding && !continues
 		o.InFlight = o.InFlight && !(interrupted && i.stopped) // after awaitRest, the announced units are known not to have been sent
 	}
 }
 
 // riskRecorded reports whether the log has the warning about the current attempt's risk, and proposes the warning if not. The warning must
-// precede any command that may end the attempt, even Resume. An older cluster accepts warnings only after Resume.
+// precede any command that may end the attempt, even Resume.
 func (p *planner) riskRecorded() bool {
 	if !p.riskAheadRecorded() {
 		return false
@@ -191,7 +179,7 @@ func (p *planner) riskRecorded() bool {
 	if w == nil || !p.risk.For(w.Attempt).Warns() {
 		return true
 	}
-	if w.Edition == 0 || p.session.token != p.drive.Token || !p.drive.Resumed && !w.Watched {
+	if w.Edition == 0 || p.session.token != p.drive.Token {
 		return true
 	}
 	return p.recorded(w, p.withRisk(w, slices.Clone(w.Warnings)))
@@ -199,7 +187,7 @@ func (p *planner) riskRecorded() bool {
 
 // riskAheadRecorded is like riskRecorded, for the jobs ahead.
 func (p *planner) riskAheadRecorded() bool {
-	if !p.drive.WarnsAhead || p.session.token != p.drive.Token {
+	if p.session.token != p.drive.Token {
 		return true
 	}
 	for _, w := range p.streamedAhead() {

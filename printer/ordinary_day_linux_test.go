@@ -392,7 +392,7 @@ func (p dayPrinter) spendDay(t *testing.T, way string, seed uint64, counts map[s
 	}
 	p.model.Thermal.CountsSpoiled = seed%2 == 0 // Zebra's guide leaves that open
 	p.onWiFi = true
-	atStation(t, p.defaultPrinter, way, queue.Version, seed, func(s *station) {
+	atStation(t, p.defaultPrinter, way, seed, func(s *station) {
 		d := &day{station: s, dayPrinter: p}
 		ctx, cancel := context.WithCancel(s.t.Context())
 		defer cancel()
@@ -561,7 +561,7 @@ func TestZebraThatAlwaysAnswersLate(t *testing.T) {
 	p := defaultPrinterNamed("zebra")
 	p.onWiFi = true
 	for _, seed := range []uint64{1, 4} { // see newStalls
-		atStation(t, p, direct, queue.Version, seed, func(s *station) {
+		atStation(t, p, direct, seed, func(s *station) {
 			s.order(1, false)
 			s.order(12, false)
 			s.finishJobs()

@@ -68,12 +68,7 @@ func (p *poll) interrupt() (wait func()) {
 
 // tickPolls makes the loop poll until the leadership ends.
 func (d *Driver) tickPolls(ctx context.Context) {
-	allowed := false
-	wait.Every(ctx, min(d.options.Poll/confirmShare, maxPollTick), func() {
-		if allowed = allowed || d.options.Version() >= queue.FleetVersion; allowed {
-			d.post((*loop).startPolls)
-		}
-	})
+	wait.Every(ctx, min(d.options.Poll/confirmShare, maxPollTick), func() { d.post((*loop).startPolls) })
 }
 
 // startPolls polls the devices that are due, first those that have waited longest.

@@ -74,17 +74,17 @@ func (d polledDevice) Print(ctx context.Context, u device.Unit) error {
 	return d.fakeDevice.Print(ctx, u)
 }
 
-// watch drives devices that are polled, in a cluster of the given version.
-func watch(t *testing.T, printers int, version uint32, test func(*fakeLog, *panel)) {
+// watch drives devices that are polled.
+func watch(t *testing.T, printers int, test func(*fakeLog, *panel)) {
 	p := &panel{level: 80}
-	watchDevices(t, printers, version, func(_ string, d *fakeDevice) device.Device { return polledDevice{d, p, t} }, func(l *fakeLog) { test(l, p) })
+	watchDevices(t, printers, func(_ string, d *fakeDevice) device.Device { return polledDevice{d, p, t} }, func(l *fakeLog) { test(l, p) })
 }
 
 // watchDevices is watch with the devices that wrap returns.
-func watchDevices(t *testing.T, printers int, version uint32, wrap func(uri string, d *fakeDevice) device.Device, test func(*fakeLog)) {
-	driveAt(t, version, printers, func(_ *fakeLog, o *Options) {
+func watchDevices(t *testing.T, printers int, wrap func(uri string, d *fakeDevice) device.Device, test func(*fakeLog)) {
+	driveWith(t, printers, func(_ *fakeLog, o *Options) {
 		open := o.Open
-		o.Poll, o.Version = pollEvery, func() uint32 { return version }
+		o.Poll = pollEvery
 		o.Open = func(uri string) (device.Device, error) {
 			d, err := open(uri)
 			return wrap(uri, d.(*fakeDevice)), err
@@ -120,7 +120,7 @@ func (l *fakeLog) expectAfter(d time.Duration, proposed int, seen string) {
 }
 
 func TestOnlyNewsIsRecorded(t *testing.T) {
-	watch(t, 1, queue.FleetVersion, func(l *fakeLog, p *panel) {
+	watch(t, 1, func(l *fakeLog, p *panel) {
 		l.expectAfter(time.Second, 1, "Black 80")
 		p.set(76, "")
 		l.expectAfter(time.Hour, 1, "Black 80")
@@ -143,7 +143,7 @@ func TestOnlyNewsIsRecorded(t *testing.T) {
 }
 
 func TestFlappingIsDamped(t *testing.T) {
-	watch(t, 1, queue.FleetVersion, func(l *fakeLog, p *panel) {
+	watch(t, 1, func(l *fakeLog, p *panel) {
 		l.after(time.Second)
 		for range 1000 { // too short to be seen twice
 			p.set(80, queue.Offline)
@@ -165,7 +165,7 @@ func TestFlappingIsDamped(t *testing.T) {
 }
 
 func TestJobInterruptsPoll(t *testing.T) {
-	watch(t, 1, queue.FleetVersion, func(l *fakeLog, p *panel) {
+	watch(t, 1, func(l *fakeLog, p *panel) {
 		p.with(func() { p.slow = true })
 		l.after(time.Second)
 		l.submit("p0", "a\f")
@@ -178,7 +178,7 @@ func TestJobInterruptsPoll(t *testing.T) {
 }
 
 func TestJobDisprovesOffline(t *testing.T) {
-	watch(t, 1, queue.FleetVersion, func(l *fakeLog, p *panel) {
+	watch(t, 1, func(l *fakeLog, p *panel) {
 		p.set(80, queue.Offline)
 		l.expectAfter(pollEvery/2, 1, queue.Offline)
 		p.with(func() { p.slow = true })
@@ -191,7 +191,7 @@ func TestJobDisprovesOffline(t *testing.T) {
 
 func TestPollsAreSpreadAndBounded(t *testing.T) {
 	const printers = 300
-	watch(t, printers, queue.FleetVersion, func(l *fakeLog, p *panel) {
+	watch(t, printers, func(l *fakeLog, p *panel) {
 		p.with(func() { p.slow = true })
 		l.expectAfter(pollEvery, printers, "Black 80")
 		p.with(func() { p.begun = nil })
@@ -219,13 +219,12 @@ func TestNoPolls(t *testing.T) {
 			t.Errorf("%d polls", len(p.begun))
 		}
 	}
-	watch(t, 1, queue.BackupVersion, none)
-	watch(t, 1, queue.FleetVersion, func(l *fakeLog, p *panel) {
+	watch(t, 1, func(l *fakeLog, p *panel) {
 		l.after(time.Second)
 		l.lose()
 		none(l, p)
 	})
-	watch(t, 1, queue.FleetVersion, func(l *fakeLog, p *panel) {
+	watch(t, 1, func(l *fakeLog, p *panel) {
 		l.after(time.Second)
 		l.printer("p0", "tray:/0?poll=off")
 		l.lead()
@@ -258,7 +257,7 @@ func (l *fakeLog) until(want string, limit time.Duration) time.Duration {
 // CUPS sends the jobs of a class to no printer that is stopped, so no job comes to correct the state.
 func TestRefillShowsSoon(t *testing.T) {
 	for _, c := range []struct{ stop, then string }{{"media-empty", ""}, {"media-empty", "media-low-warning"}, {queue.Offline, ""}} {
-		watch(t, 1, queue.FleetVersion, func(l *fakeLog, p *panel) {
+		watch(t, 1, func(l *fakeLog, p *panel) {
 			began := time.Now()
 			l.after(time.Second)
 			for range 3 * newsBurst {
@@ -276,7 +275,7 @@ func TestRefillShowsSoon(t *testing.T) {
 
 func TestStoppedDevicesAddNothingToTheLog(t *testing.T) {
 	const printers = 300
-	watch(t, printers, queue.FleetVersion, func(l *fakeLog, p *panel) {
+	watch(t, printers, func(l *fakeLog, p *panel) {
 		p.with(func() { p.slow, p.reason = true, "media-jam" })
 		l.expectAfter(2*pollEvery, printers, "Black 80 media-jam")
 		p.with(func() { p.begun, p.most = nil, 0 })
@@ -304,7 +303,7 @@ func (offDevice) Poll(ctx context.Context) (*queue.Condition, error) {
 
 func TestPrintersThatAreOffDelayNoRefill(t *testing.T) {
 	p := &panel{level: 80, reason: "media-empty"}
-	watchDevices(t, 4*maxPolls, queue.FleetVersion, func(uri string, d *fakeDevice) device.Device {
+	watchDevices(t, 4*maxPolls, func(uri string, d *fakeDevice) device.Device {
 		if uri == "tray:/0" {
 			return polledDevice{d, p, t}
 		}
@@ -336,7 +335,7 @@ func TestPollEndsTheReasonOfAJob(t *testing.T) {
 }
 
 func TestRecoveriesDelayNoStop(t *testing.T) {
-	watch(t, 1, queue.FleetVersion, func(l *fakeLog, p *panel) {
+	watch(t, 1, func(l *fakeLog, p *panel) {
 		l.after(time.Second)
 		for i := range 3 * newsBurst {
 			limit := 2 * pollEvery // to find it and to confirm it
@@ -353,7 +352,7 @@ func TestRecoveriesDelayNoStop(t *testing.T) {
 
 func TestSecondPollIsNotLate(t *testing.T) {
 	const printers = 100
-	watch(t, printers, queue.FleetVersion, func(l *fakeLog, p *panel) {
+	watch(t, printers, func(l *fakeLog, p *panel) {
 		l.expectAfter(time.Second, printers, "Black 80")
 		p.set(50, "")
 		l.expectAfter(pollEvery+pollEvery/10+time.Second, 2*printers, "Black 50")

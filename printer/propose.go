@@ -99,7 +99,7 @@ func (c *Core) shownTrouble() trouble {
 
 // recordTraits proposes to record the printer's traits, if they have changed.
 func (p *planner) recordTraits() {
-	if !p.drive.KeepsTraits || p.traits == p.drive.Traits {
+	if p.traits == p.drive.Traits {
 		p.proposals[traits] = proposal{}
 		return
 	}

@@ -48,7 +48,7 @@ func networkQL(t *testing.T, way string) (*emulator.JetDirect, *fakeLog) {
 	uri := "socket://" + must(p.Start()) + "?status=ql&snmp=" + port
 	d, err := Opener{Policy: reach.Unlimited()}.Open(uri)
 	must("", err)
-	x := &route{zebraRig: newFakeLogAt(t, queue.Version).listen(), way: way, dir: t.TempDir()}
+	x := &route{zebraRig: newFakeLog(t).listen(), way: way, dir: t.TempDir()}
 	if way != direct {
 		x.startAgentFor(uri, d.(device.Stream))
 		t.Cleanup(func() { x.server.Load().Close() })
@@ -66,7 +66,7 @@ func networkQL(t *testing.T, way string) (*emulator.JetDirect, *fakeLog) {
 		d, uri = head.New(s.Listener.Addr().String(), "secret", "", reach.Unlimited()), "head://"+s.Listener.Addr().String()
 	}
 	return p, printAs(t, uri, d, Options{
-		Renderer: testrenderer.Borrow(t), Dir: t.TempDir(), Poll: 400 * time.Millisecond, Version: func() uint32 { return queue.Version },
+		Renderer: testrenderer.Borrow(t), Dir: t.TempDir(), Poll: 400 * time.Millisecond,
 	})
 }
 

@@ -244,7 +244,6 @@ func (x *route) connectTo(t *testing.T, model emulator.Options, test func(*route
 	var opened device.Device
 	way, o := x.way, x.options
 	driveWith(t, 0, func(_ *fakeLog, driver *Options) {
-		driver.Version = func() uint32 { return queue.Version }
 		driver.Open = func(uri string) (device.Device, error) {
 			if uri == spareURI {
 				return x.newStream("spare", x.spare.dial), nil

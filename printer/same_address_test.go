@@ -9,7 +9,6 @@ import (
 	"printq/printer/device"
 	"printq/printer/document"
 	"printq/printer/stream"
-	"printq/queue"
 	"printq/queue/queuepb"
 )
 
@@ -24,7 +23,6 @@ func (d atOneAddress) Open(ctx context.Context, o device.Opening) (device.State,
 func TestSecondNameWaitsForAJobInDoubt(t *testing.T) {
 	x := new(route)
 	driveWith(t, 0, func(_ *fakeLog, o *Options) {
-		o.Version = func() uint32 { return queue.Version }
 		o.Open = func(uri string) (device.Device, error) {
 			return atOneAddress{stream.New(uri, x.dial, withPJL)}, nil
 		}

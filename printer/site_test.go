@@ -69,7 +69,7 @@ func driveAtSite(t *testing.T, test func(*fakeLog, *fakeSites, *fakeDevice, *pan
 	sites, p := new(fakeSites), &panel{level: 80}
 	d := &fakeDevice{fence: device.NewFence("e", "c")}
 	driveWith(t, 0, func(_ *fakeLog, o *Options) {
-		o.Sites, o.Poll, o.Version = sites, pollEvery, func() uint32 { return queue.Version }
+		o.Sites, o.Poll = sites, pollEvery
 		o.Open = func(string) (device.Device, error) { return distantDevice{polledDevice{d, p, t}, sites}, nil }
 	}, func(l *fakeLog, _ []*fakeDevice) {
 		settle()

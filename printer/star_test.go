@@ -43,7 +43,7 @@ func TestStarRenders(t *testing.T) {
 			t.Errorf("the poll returns %v, %v", c, err)
 		}
 		p.PaperIn()
-		l := printAs(t, uri, d, Options{Renderer: testrenderer.Borrow(t), Dir: t.TempDir(), Version: func() uint32 { return queue.Version }})
+		l := printAs(t, uri, d, Options{Renderer: testrenderer.Borrow(t), Dir: t.TempDir()})
 		l.submitPDF(rendertest.Coded(1, 2), 2)
 		await(t, func() string { return fmt.Sprint(len(p.Pages())) }, "4")
 		for i, page := range p.Pages() {
@@ -76,7 +76,7 @@ func TestStarDrawer(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		l := printAs(t, uri, d, Options{Renderer: testrenderer.Borrow(t), Dir: t.TempDir(), Version: func() uint32 { return queue.Version }})
+		l := printAs(t, uri, d, Options{Renderer: testrenderer.Borrow(t), Dir: t.TempDir()})
 		hints := document.Hints{Edition: queue.Edition(queue.Version), Speaks: d.(*stream.Device).Describe(nil, "").Formats}
 		var drawers []int
 		var slips int

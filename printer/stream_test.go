@@ -18,7 +18,7 @@ type streamCase struct {
 }
 
 func newStreamCase() *streamCase {
-	c := &streamCase{planner{Core: NewCore(1, 1)}, &queue.Work{Attempt: 1, Format: document.PCL, Units: 10, Copies: 2, Edition: setsEdition, Watched: true}}
+	c := &streamCase{planner{Core: NewCore(1, 1)}, &queue.Work{Attempt: 1, Format: document.PCL, Units: 10, Copies: 2, Edition: setsEdition}}
 	c.Lead(1, queue.Drive{Token: queue.Token{Term: 1, Index: 1}, Class: queue.Counted, Work: c.w})
 	c.session = session{token: c.drive.Token, state: device.State{Window: 4, Reports: true}}
 	c.session.ready = readiness{attempt: 1, Readiness: device.Readiness{Counts: true}}

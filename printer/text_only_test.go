@@ -49,7 +49,7 @@ func TestTextOnlySendsNoCommands(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			l := printAs(t, uri, d, Options{Renderer: testrenderer.Borrow(t), Dir: t.TempDir(), Version: func() uint32 { return queue.Version }})
+			l := printAs(t, uri, d, Options{Renderer: testrenderer.Borrow(t), Dir: t.TempDir()})
 			format, want := document.Text, "completed"
 			if strings.HasPrefix(c.document, "%PDF") {
 				format = document.PDF

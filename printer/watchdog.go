@@ -92,7 +92,7 @@ func (p *planner) watch() {
 	g, w := &p.watchdog, p.drive.Oldest()
 	switch {
 	case w == nil && p.drive.OutOfOrder: // the job that was given back may return
-	case w == nil || !w.Watched:
+	case w == nil || w.Check:
 		*g = watchdog{}
 	case w.Job != g.job:
 		inherited := g.job == 0 && p.drive.Stalled // the previous leader recorded the stall

@@ -17,7 +17,7 @@ import (
 func (op *Operation) awaitFinding(ctx context.Context, warnings []ticket.Warning, size int64) error {
 	f := &finding{warnings: warnings}
 	streamed := op.Kind == SendWindow || op.Kind == PrintUnit
-	if streamed && op.recordsLabelSize(op.Drawing.Format) && size > op.Work.LabelBytes {
+	if streamed && recordsLabelSize(op.Drawing.Format) && size > op.Work.LabelBytes {
 		f.labelBytes = size
 	}
 	if len(f.warnings) == 0 && f.labelBytes == 0 {
@@ -28,15 +28,15 @@ func (op *Operation) awaitFinding(ctx context.Context, warnings []ticket.Warning
 
 // awaitTestLabel is like awaitFinding for the labels that a printer check renders.
 func (op *Operation) awaitTestLabel(ctx context.Context) error {
-	if !op.recordsLabelSize(op.testPages.Format) {
+	if !recordsLabelSize(op.testPages.Format) {
 		return nil
 	}
 	return op.awaitLog(ctx, &finding{labelBytes: check.SheetSize(*op.testPages)})
 }
 
 // recordsLabelSize reports whether the log needs the size of labels that are rendered in this format.
-func (op *Operation) recordsLabelSize(format string) bool {
-	return op.Work.KeepsTorn && language.Of(format).Clear != ""
+func recordsLabelSize(format string) bool {
+	return language.Of(format).Clear != ""
 }
 
 func (op *Operation) awaitLog(ctx context.Context, f *finding) error {

@@ -14,11 +14,6 @@ func (m *model) shown(l *driver, d queue.Drive) queue.Drive {
 	if m.bug == adoptsFirst && d.Recall != nil {
 		d.Adopt = true
 	}
-	if m.bug == lastIsAlone && d.Work != nil && d.Work.Batch != nil {
-		d.Work = new(*d.Work)
-		d.Work.Batch = new(*d.Work.Batch)
-		d.Work.Batch.Due = 0
-	}
 	if d.Work == nil || !d.Resumed {
 		return d
 	}

@@ -76,7 +76,6 @@ const (
 	confirmsPrefix // a page counter that is short confirms the first jobs
 	ignoresDue     // a label count is reported whatever has arrived
 	keepsDue       // the due count stays while the next label arrives
-	lastIsAlone    // the due count is not read for a follower whose jobs ahead have ended
 	keepsCounter   // the counter that a follower expects holds although a job ahead has ended in doubt
 	neverTorn      // a broken connection tears no job ahead
 	// Bugs of a site (R23, R24).

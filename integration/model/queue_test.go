@@ -1,7 +1,6 @@
 package model
 
 import (
-	"cmp"
 	"encoding/binary"
 	"fmt"
 	"maps"
@@ -86,7 +85,7 @@ func (l *library) apply(n *node, term uint64, c *queuepb.Command) *node {
 	}
 	s, err := queue.Load(l.recordsWithBug(n, c).each)
 	if n.index == 0 {
-		s, err = queue.NewAt("c", cmp.Or(l.version, queue.Version)), nil
+		s, err = queue.NewAt("c", queue.Version), nil
 	}
 	if err == nil {
 		_, err = s.Apply(queue.Entry{Index: n.index + 1, Term: term, Data: data}, n)

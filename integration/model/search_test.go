@@ -11,7 +11,6 @@ import (
 // bounds say what may happen, and how often.
 type bounds struct {
 	terms    int
-	version  uint32   // of the cluster; default: the newest
 	printers []layout // default: one printer p with one tray
 	jobs     commands // submitted at the start
 	facts    commands // each once, at any time
@@ -278,10 +277,4 @@ func (s *search) liveness() {
 		}
 		s.report.stuck++
 	}
-}
-
-// at returns the bounds for an older cluster version.
-func (b bounds) at(version uint32) bounds {
-	b.version = version
-	return b
 }

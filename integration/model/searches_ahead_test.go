@@ -61,12 +61,10 @@ var aheadSearches = atBoth([]searchCase{
 	{"larger: ahead, forced move of the last", bounds{terms: 1, printers: pairOf(queue.Counted), facts: commands{force(2, "q")}}},
 })
 
-var heldBehindRepeat = zebra.with(bounds{terms: 2, repeats: 1, facts: commands{hold(2)}})
-
 // bufferSearches are those that make sense for only one mechanism.
 var bufferSearches = []searchCase{
 	{"ahead, torn", laser.with(bounds{terms: 1, lost: 1, tears: true})},
-	{"ahead, a repeated label, hold", heldBehindRepeat},
+	{"ahead, a repeated label, hold", zebra.with(bounds{terms: 2, repeats: 1, facts: commands{hold(2)}})},
 	{"ahead, blind", zebra.with(bounds{terms: 2, printers: blind})},
 	{"ahead, blind, lost", zebra.with(bounds{terms: 1, printers: blind, lost: 1, facts: commands{cancel(2)}})},
 	{"labels slide, dropped", zebra.with(bounds{terms: 2, jobs: one, drops: 1})},
@@ -92,8 +90,6 @@ var (
 		{"ahead: a follower keeps its counter after a doubt", keepsCounter, falseRecord, zebra.with(bounds{terms: 1, drops: 1, facts: commands{byForce(cancel(1))}})},
 		{"ahead: the last page is never torn", neverTorn, falseRecord, laser.with(bounds{terms: 1, lost: 1, tears: true})},
 		{"ahead: the due count is not voided", keepsDue, falseRecord, zebra.with(bounds{terms: 1, drops: 1, lost: 1})},
-		// From version 14, the hold alone puts that label in doubt.
-		{"ahead: a follower has no due count", lastIsAlone, falseRecord, heldBehindRepeat.at(queue.PaperVersion)},
 		{"ahead: torn just before a failover, and not promised", none, falseRecord, laser.with(bounds{terms: 2, lost: 1, tears: true})},
 		{"ahead: a repeated label hides a dropped one, unless each is seen in the buffer", none, falseRecord, zebra.with(bounds{terms: 1, drops: 1, repeats: 1})},
 	}

@@ -30,7 +30,7 @@ func (w *World) watchStalls() {
 			d, s := h.state.Drive(j.Device), stays[j.Device]
 			first := d.Oldest()
 			if first == nil { // the job is parked
-				first = &queue.Work{Job: j.Id, Printed: int(j.Printed), Watched: true}
+				first = &queue.Work{Job: j.Id, Printed: int(j.Printed)}
 			}
 			if first.Job != j.Id { // it waits for that one
 				continue
@@ -41,7 +41,7 @@ func (w *World) watchStalls() {
 				}
 				s = stay{place: now, arrived: w.now, silent: w.now}
 			}
-			if w.now-s.seen > time.Second || !first.Watched || d.Token.Term != s.term || h.state.NeedsPerson(j.Id) || h.siteAlarm(j) {
+			if w.now-s.seen > time.Second || first.Check || d.Token.Term != s.term || h.state.NeedsPerson(j.Id) || h.siteAlarm(j) {
 				s.term, s.silent = d.Token.Term, w.now
 			}
 			s.seen = w.now

@@ -24,9 +24,10 @@ type Run struct {
 	// OneLabel means that the unit may join a window of single labels (Readiness.SingleLabels).
 	OneLabel bool `json:"one_label,omitempty"`
 	// Settings replaces OneLabel for a label with settings that take effect on arrival. The label may begin such a window, or join
-	// one that began with the same Settings. Older heads print it alone.
+	// one that began with the same Settings.
 	Settings string `json:"settings,omitempty"`
-	// WarnsAhead is as in queue.Drive. Without it, a head ignores Readiness.SharesPrinter.
+	// WarnsAhead means that the printer is a laser without a counter, whose jobs ahead the driver can give a warning.
+	// Without it, a head ignores Readiness.SharesPrinter.
 	WarnsAhead bool `json:"warns_ahead,omitempty"`
 	// Begin and End are how many bytes at each end of the unit are its Job.Frame.
 	Begin int64 `json:"begin,omitempty"`

@@ -28,7 +28,7 @@ func Describe(learned string) device.State {
 }
 
 func (d description) state() device.State {
-	d.Drawing, _ = d.Drawing.Loaded(d.Drawing.Media) // older heads report the size as it was typed
+	d.Drawing, _ = d.Drawing.Loaded(d.Drawing.Media) // a stored description may have the size as it was typed
 	p := setting.Printer{Drawing: d.Drawing, PJL: d.PJL}
 	s := device.State{Formats: d.Formats, Drawing: d.Drawing, Options: device.Choices{PJL: d.PJL, Pulses: d.Pulses, Resolutions: p.Resolutions()}}
 	s.Options.Carries = func(format, name, value string) bool {

@@ -25,17 +25,11 @@ func TestDescribe(t *testing.T) {
 	}
 }
 
-// An older member reads only Drawing, and would render for such a printer in a format that it prints as junk.
-func TestColumnsAreHiddenFromOlderMembers(t *testing.T) {
+func TestColumnsReachTheMember(t *testing.T) {
 	impact := device.Drawing{Setup: encode.Setup{Format: document.ESCPOS, DPI: 80, Width: 6350, Columns: true}}
-	s, d := start(t, t.TempDir(), &fakePrinter{drawing: impact})
+	_, d := start(t, t.TempDir(), &fakePrinter{drawing: impact})
 	opened, err := d.Open(t.Context(), opening(5))
 	if err != nil || opened.Drawing != impact {
 		t.Errorf("the member renders as %+v: %v", opened.Drawing, err)
-	}
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	if seen := s.state().Drawing; seen.Format != "" {
-		t.Errorf("an older member renders as %+v", seen)
 	}
 }

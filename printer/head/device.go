@@ -145,10 +145,13 @@ func (d *Device) Open(ctx context.Context, o device.Opening) (device.State, erro
 	default:
 		d.expect(identity)
 	}
+	if err := d.checkRelease(ctx, &s); err != nil {
+		return device.State{}, err
+	}
 	var state device.State
 	if d.site != nil {
 		state = d.site.state(&s)
-		state.Options.Pulses = s.Pulses // an older agent ignores a pulse
+		state.Options.Pulses = s.Pulses
 	} else {
 		state = description{s.Formats, cmp.Or(s.ColumnDrawing, s.Drawing), s.Options, s.PJL, s.Pulses}.state()
 		state.Identity, state.About = identityPrefix+d.reached(), "a print head: "+s.About
@@ -158,8 +161,8 @@ func (d *Device) Open(ctx context.Context, o device.Opening) (device.State, erro
 	state.Epoch = s.Epoch
 	state.Cluster = s.Cluster
 	state.High = s.Token.queue()
-	state.Relays = s.Confirms != nil
-	state.Confirms = s.Confirms != nil && *s.Confirms
+	state.Relays = true
+	state.Confirms = s.Confirms
 	state.Drain = s.Drain
 	state.NoPaper = s.NoPaper
 	state.TakesAhead = s.TakesAhead

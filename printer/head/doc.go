@@ -73,15 +73,15 @@ type Open struct {
 	Renew   string `json:"renew,omitempty"`
 	// Printable is device.Opening.Printable.
 	Printable bool `json:"printable,omitempty"`
-	// Ending means that the attempt is about to be closed, so the head need not ask its printer. Older heads ignore it.
+	// Ending means that the attempt is about to be closed, so the head need not ask its printer.
 	Ending bool `json:"ending,omitempty"`
-	// InFlight is as in device.Opening, for units in the mark of a laser without a counter. It overrides Ending there. Older heads ignore it.
+	// InFlight is as in device.Opening, for units in the mark of a laser without a counter. It overrides Ending there.
 	InFlight bool `json:"in_flight,omitempty"`
 	// Discard, Force and Hold are as in Close, for a unit of an older token.
 	Discard bool `json:"discard,omitempty"`
 	Force   bool `json:"force,omitempty"`
 	Hold    bool `json:"hold,omitempty"`
-	// TornBytes and MayLack are as in device.Opening. Older heads ignore them.
+	// TornBytes and MayLack are as in device.Opening.
 	TornBytes int64 `json:"torn_bytes,omitempty"`
 	MayLack   int64 `json:"may_lack,omitempty"`
 	// Unwanted is as in device.Opening.
@@ -93,7 +93,7 @@ type Close struct {
 	Token   Token  `json:"token"`
 	Epoch   string `json:"epoch"`
 	Attempt uint64 `json:"attempt"`
-	// Discard, Force, Hold and Move are as in device.Closing. A unit that is cut off is unclear. Older heads let it finish.
+	// Discard, Force, Hold and Move are as in device.Closing. A unit that is cut off is unclear.
 	Discard bool `json:"discard,omitempty"`
 	Force   bool `json:"force,omitempty"`
 	Hold    bool `json:"hold,omitempty"`
@@ -117,13 +117,13 @@ type Unit struct {
 	Options string `json:"options,omitempty"`
 	// Confirmed says that the unit will count as confirmed. It is refused if the printer no longer confirms.
 	Confirmed bool `json:"confirmed,omitempty"`
-	// Torn, TornBytes, TornFormat, KeepsTorn and Limited are as in device.Unit. Older heads ignore them.
+	// Torn, TornBytes, TornFormat, KeepsTorn and Limited are as in device.Unit.
 	Torn       bool   `json:"torn,omitempty"`
 	TornBytes  int64  `json:"torn_bytes,omitempty"`
 	TornFormat string `json:"torn_format,omitempty"`
 	KeepsTorn  bool   `json:"keeps_torn,omitempty"`
 	Limited    bool   `json:"limited,omitempty"`
-	// Run is set only for a head that has State.TakesAhead.
+	// Run is as in device.Unit.
 	Run device.Run `json:"run,omitzero"`
 }
 
@@ -141,6 +141,9 @@ type Mark struct {
 
 // State is the response to Open and Close.
 type State struct {
+	// Protocol is the version of this protocol. Agents up to 0.16 leave it out, and name their release only in Status.
+	Protocol int `json:"protocol"`
+
 	Mark    Mark     `json:"mark"`
 	Epoch   string   `json:"epoch"`
 	Cluster string   `json:"cluster"`
@@ -149,31 +152,30 @@ type State struct {
 	Formats []string `json:"formats,omitempty"`
 	// Drawing says how the printer gets the pages of documents in other formats.
 	Drawing device.Drawing `json:"drawing,omitzero"`
-	// ColumnDrawing replaces a Drawing that has Columns. An older member would ignore that field, and send images that print as junk.
-	// Without a Drawing, it holds the jobs that need rendering.
+	// ColumnDrawing is where an agent of 0.16 puts a Drawing that has Columns.
 	ColumnDrawing device.Drawing `json:"column_drawing,omitzero"`
 	// Options says that the head passes a unit's job options on to its printer, and PJL that the printer understands PJL.
 	Options bool `json:"options,omitempty"`
 	PJL     bool `json:"pjl,omitempty"`
-	// Confirms says whether the printer itself says when a unit is out. Older heads leave it out.
-	Confirms *bool `json:"confirms,omitempty"`
+	// Confirms says whether the printer itself says when a unit is out.
+	Confirms bool `json:"confirms"`
 	// Learned is device.State.Learned of the printer.
 	Learned string `json:"learned,omitempty"`
-	// Drain is what the printer has shown of the unit after an unclear mark. Older heads leave it out.
+	// Drain is what the printer has shown of the unit after an unclear mark.
 	Drain device.Drain `json:"drain,omitzero"`
-	// NoPaper is the last attempt of which a unit is out without evidence of paper. Older heads leave it out.
+	// NoPaper is the last attempt of which a unit is out without evidence of paper.
 	NoPaper uint64 `json:"no_paper,omitempty"`
 	// Unwatched is the last such attempt for which the head has gone by a counter after an interruption.
 	Unwatched uint64 `json:"unwatched,omitempty"`
-	// Risk is as in device.State. Older heads leave it out.
+	// Risk is as in device.State.
 	Risk risk.Note `json:"risk,omitzero"`
-	// Address is as in device.State. Older heads leave it out.
+	// Address is as in device.State.
 	Address string `json:"address,omitempty"`
-	// TakesAhead is as in device.State. Older heads leave it out.
+	// TakesAhead is as in device.State.
 	TakesAhead bool `json:"takes_ahead,omitempty"`
-	// SlidesLabels is as in device.State. Older heads leave it out.
+	// SlidesLabels is as in device.State.
 	SlidesLabels bool `json:"slides_labels,omitempty"`
-	// Pulses is as in device.Choices. Older heads leave it out.
+	// Pulses is as in device.Choices.
 	Pulses bool `json:"pulses,omitempty"`
 	// Recent is as in device.State.
 	Recent []device.JobMark `json:"recent,omitempty"`

@@ -12,7 +12,7 @@ import (
 	"printq/queue"
 )
 
-// labelsHeader has a labelReport in a response, if there is anything to report. Older heads leave it out.
+// labelsHeader has a labelReport in a response, if there is anything to report.
 const labelsHeader = "Printq-Labels"
 
 // A labelReport is what the printer has said about the latest unit beyond the mark, as in device.Sent. It is not saved: without

@@ -19,7 +19,7 @@ import (
 )
 
 // resumeHeader has the number of bytes that a unit's request leaves out, and their SHA-256 in hex. If the number is 0 and the head has a part
-// of the unit, it answers with Problem.Has. Older members send no such header, and older heads ignore it.
+// of the unit, it answers with Problem.Has.
 const resumeHeader = "Printq-Resume"
 
 // errOfferAgain makes the driver repeat a request at once.

@@ -35,10 +35,10 @@ func (r *record) updateRecent() {
 }
 
 // setDiscarded sets device.JobMark.Discarded.
-func (r *recent) setDiscarded(attempt uint64, discarded bool) {
+func (r *recent) setDiscarded(attempt uint64) {
 	for i := range r {
 		if r[i].Attempt == attempt {
-			r[i].Discarded = discarded
+			r[i].Discarded = true
 		}
 	}
 }
@@ -46,7 +46,7 @@ func (r *recent) setDiscarded(attempt uint64, discarded bool) {
 // noteDiscarded saves that the printer has dropped a job before it began to print. The caller holds mu.
 func (s *Server) noteDiscarded(attempt uint64) {
 	r := s.store.record
-	r.Recent.setDiscarded(attempt, true)
+	r.Recent.setDiscarded(attempt)
 	_ = s.save(r) // after an error the server stops
 }
 
@@ -95,7 +95,7 @@ func (s *Server) awaitAhead(r *http.Request) error {
 func (d *Device) Await(ctx context.Context, u device.Unit) error {
 	err := d.call(ctx, "/v1/ahead", Unit{Token: tokenOf(u.Token), Epoch: u.Epoch, Attempt: u.Attempt}, nil)
 	if err == nil && len(d.Recent(u.Token)) == 0 || err != nil && ctx.Err() == nil && !errors.Is(err, device.ErrUnreachable) {
-		return errors.Join(device.ErrRefused, err) // it may have restarted, even as an older release, which does not know the request
+		return errors.Join(device.ErrRefused, err) // it may have restarted
 	}
 	return err
 }

@@ -17,7 +17,7 @@ import (
 // This file takes the units of a device.Run ahead of the paper (rule R37). window.go sends them.
 
 const (
-	// intakeHeader has an intake in the responses. Older heads leave it out.
+	// intakeHeader has an intake in the responses.
 	intakeHeader = "Printq-Intake"
 	// maxHeld is how many unsent units a task holds. None joins one of more than largeUnit bytes.
 	maxHeld, largeUnit = 2, 4 << 20

@@ -193,17 +193,13 @@ func (s *Server) Ping() { s.status() }
 // state returns the record as a response. The caller holds mu.
 func (s *Server) state() *State {
 	f := s.store.record.fence()
-	state := &State{
+	return &State{
 		Mark: markOf(f.Mark), Epoch: f.Epoch, Cluster: f.Cluster, Token: s.store.record.High, About: s.about.About,
 		Formats: s.about.Formats, Drawing: s.about.Drawing, Options: true, TakesAhead: true, PJL: s.about.Options.PJL, SlidesLabels: s.about.SlidesLabels,
-		Confirms: new(confirms(s.about)), Learned: s.about.Learned, Drain: s.about.Drain, NoPaper: s.store.record.NoPaper,
+		Confirms: confirms(s.about), Learned: s.about.Learned, Drain: s.about.Drain, NoPaper: s.store.record.NoPaper,
 		Unwatched: s.store.record.Unwatched, Risk: s.store.record.Risk, Recent: s.store.record.Recent.list(), Address: s.about.Address,
-		Pulses: s.about.Options.Pulses,
+		Pulses: s.about.Options.Pulses, Protocol: protocol,
 	}
-	if state.Drawing.Columns {
-		state.Drawing, state.ColumnDrawing = device.Drawing{}, state.Drawing
-	}
-	return state
 }
 
 // confirms reports whether a printer itself says when a unit is out.

@@ -65,13 +65,13 @@ type begun struct {
 	Unit Unit `json:"unit"` // the first
 	// Flight is set if that is in a run.
 	Flight device.Flight `json:"flight,omitzero"`
-	// Follows means that the printer had other jobs, and Ahead is how many of them were not out. Older heads did not save Ahead.
+	// Follows means that the printer had other jobs, and Ahead is how many of them were not out. Old records lack Ahead.
 	Follows bool `json:"follows,omitempty"`
 	Ahead   int  `json:"ahead,omitempty"`
 	// Counter is the printer's page counter before the unit. It is valid if Counts is set.
 	Counts  bool   `json:"counts,omitempty"`
 	Counter uint64 `json:"counter,omitempty"`
-	// At is when the unit was begun, and Boot is hostBoot then. Older heads saved neither.
+	// At is when the unit was begun, and Boot is hostBoot then. Old records have neither.
 	At   time.Time `json:"at,omitzero"`
 	Boot string    `json:"boot,omitempty"`
 	// Seen is when the printer last showed progress in the window.
@@ -95,11 +95,10 @@ type begun struct {
 	// Labels and BootID are as in device.Readiness.
 	Labels bool   `json:"labels,omitempty"`
 	BootID string `json:"boot_id,omitempty"`
-	// Receipts means that Counter is a receipt printer's, and that the unit raises it by Due. Counts is not set, so older heads ignore both.
+	// Receipts means that Counter is a receipt printer's, and that the unit raises it by Due. Counts is then not set.
 	Receipts bool `json:"receipts,omitempty"`
-	// Due is the number of labels that the unit makes, and After the mark once they are out; 0: not known. Only older heads read After.
-	Due   uint64 `json:"due,omitempty"`
-	After Mark   `json:"after,omitzero"`
+	// Due is the number of labels that the unit makes; 0: not known.
+	Due uint64 `json:"due,omitempty"`
 }
 
 var (
@@ -155,7 +154,7 @@ func (s *store) load() error {
 	return s.renew()
 }
 
-// checksumField ends a record. Older heads ignore it, and write none.
+// checksumField ends a record. Old records have none.
 const checksumField = `,"crc32":`
 
 // withChecksum completes a record that lacks its closing brace.
@@ -168,17 +167,8 @@ func (r *record) decode(raw []byte) error {
 		return errors.New("its record has a wrong checksum")
 	}
 	err := json.Unmarshal(raw, r)
-	r.Epoch = strings.TrimSuffix(r.Epoch, r.epochSuffix())
+	r.Epoch = strings.TrimSuffix(r.Epoch, "-window") // releases up to 0.16 added this while several units were in flight
 	return err
-}
-
-// epochSuffix is added to the epoch on the disk while several units may be in doubt. An older head would doubt only one, and print the
-// others again. With another epoch, the log doubts the rest of the job.
-func (r *record) epochSuffix() string {
-	if r.Mark.Further > 0 || r.Begun != nil && (r.Begun.Flight.Several() || r.Begun.Follows) {
-		return "-window"
-	}
-	return ""
 }
 
 // renew makes durable what was read. After a failed sync, the kernel may show data that is not on the disk. An
@@ -195,9 +185,7 @@ func (s *store) renew() error {
 // save replaces the record durably. After an error the head must stop, because it is not known what the disk has.
 func (s *store) save(r record) error {
 	r.updateRecent()
-	stored := r
-	stored.Epoch += r.epochSuffix()
-	raw, err := json.Marshal(stored)
+	raw, err := json.Marshal(r)
 	if err != nil {
 		return fmt.Errorf("encode the print agent's record: %w", err)
 	}

@@ -81,7 +81,7 @@ func (s *Server) send(ctx context.Context, t *task, first heldUnit) (out int, er
 		return 0, err
 	}
 	if begun.Labels {
-		begun.Due, begun.After = labelsIn(first.body()), u.markAt(u.number())
+		begun.Due = labelsIn(first.body())
 	}
 	w := s.newWindow(t, u)
 	if r := &s.ready; r.Receipts != "" && r.Counter != 0 && w.to == u.number() {
@@ -94,7 +94,6 @@ func (s *Server) send(ctx context.Context, t *task, first heldUnit) (out int, er
 	s.mu.Lock()
 	r, to := s.store.record, w.to
 	r.Begun, t.window = begun, w
-	r.Recent.setDiscarded(u.Attempt, false) // an older cluster may send the same attempt again
 	err = s.save(r)
 	s.mu.Unlock()
 	if err != nil {

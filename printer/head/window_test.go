@@ -2,12 +2,9 @@ package head
 
 import (
 	"context"
-	"encoding/json"
 	"io"
 	"testing"
 	"time"
-
-	"go.etcd.io/bbolt"
 
 	"printq/printer/device"
 	"printq/queue"
@@ -43,11 +40,6 @@ func TestWindowIsOneDocumentAndOneDoubt(t *testing.T) {
 		t.Errorf("the printer got %q", got)
 	}
 	s.Finish(t.Context())
-	var older struct{ Epoch string }
-	err = s.store.db.View(func(tx *bbolt.Tx) error { return json.Unmarshal(tx.Bucket(bucket).Get(key), &older) })
-	if err != nil || older.Epoch == state.Epoch {
-		t.Errorf("an older head would trust the record: %v", err)
-	}
 	s.Close()
 	_, d = start(t, dir, p)
 	want := device.Mark{Attempt: 7, Copy: 1, Page: 1, Unclear: true, Further: 1}

@@ -45,7 +45,7 @@ func Document(r io.Reader, size int64, format string) (_ io.Reader, _ int64, err
 // languageOf returns the whole document, and the format that its beginning shows; empty: none.
 func languageOf(r io.Reader) (io.Reader, string, error) {
 	var head bytes.Buffer
-	hints := document.Hints{Edition: queue.Edition(queue.PaperVersion)}
+	hints := document.Hints{Edition: queue.PiecesEdition}
 	_, found, err := document.Read(io.TeeReader(io.LimitReader(r, document.SniffLen), &head), hints, io.ReadAll)
 	if !errors.As(err, new(*document.ReadError)) {
 		err = nil // it may be in any format
