@@ -1,6 +1,9 @@
 package unstored
 
-import "time"
+import (
+	"errors"
+	"time"
+)
 
 // A Tracker raises an alarm about jobs that were not committed.
 type Tracker = interface {
@@ -14,22 +17,25 @@ type Tracker = interface {
 }
 
 // Failed adds what the alarm must say to the error of a job: when it was sent, and whether any part of it may still print.
-func Failed(cause error, sent time.Time, mayPrint bool) error { return &failure{cause, sent, mayPrint} }
+func Failed(cause error, sent time.Time, mayPrint bool) error { return &Failure{cause, sent, mayPrint} }
 
-type failure struct {
-	error
-	sent     time.Time
-	mayPrint bool
+// A Failure is the error of a job, with what its server knows about the job.
+type Failure struct {
+	Cause    error
+	Sent     time.Time
+	MayPrint bool
 }
 
-func (f *failure) Unwrap() error   { return f.error }
-func (f *failure) Sent() time.Time { return f.sent }
-func (f *failure) MayPrint() bool  { return f.mayPrint }
+func (f *Failure) Error() string { return f.Cause.Error() }
+func (f *Failure) Unwrap() error { return f.Cause }
+
+// ErrLaterJobs matches the errors of [WithLaterJobs].
+var ErrLaterJobs = errors.New("later jobs on the connection were not read")
 
 // WithLaterJobs marks the error of a job whose connection may carry more jobs, which will never be read.
 func WithLaterJobs(err error) error { return laterJobs{err} }
 
 type laterJobs struct{ error }
 
-func (l laterJobs) Unwrap() error { return l.error }
-func (laterJobs) DropsLaterJobs() {}
+func (l laterJobs) Unwrap() error      { return l.error }
+func (laterJobs) Is(target error) bool { return target == ErrLaterJobs }

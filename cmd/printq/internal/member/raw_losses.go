@@ -6,6 +6,7 @@ import (
 	"strings"
 	"time"
 
+	"printq/http/raw"
 	"printq/node"
 )
 
@@ -13,13 +14,6 @@ import (
 const checkFirst = "wait until the cluster has accepted a new job. Then check the printer's job list, and resend only what is missing"
 
 const laterJobsLost = "any later jobs on the same connection will not print"
-
-// A jobFailure is the error of a raw, LPD or IPP job, with what its server knows about the job.
-type jobFailure interface {
-	error
-	Sent() time.Time
-	MayPrint() bool
-}
 
 // losses counts the jobs of a sender that were not confirmed as stored.
 type losses struct {
@@ -32,10 +26,10 @@ type losses struct {
 // lossOf describes one job that has just failed.
 func lossOf(err error) losses {
 	sent, mayPrint := time.Now(), errors.Is(err, node.ErrUnknown)
-	if f, ok := errors.AsType[jobFailure](err); ok {
-		sent, mayPrint = f.Sent(), f.MayPrint()
+	if f, ok := errors.AsType[*raw.Failure](err); ok {
+		sent, mayPrint = f.Sent, f.MayPrint
 	}
-	later := errors.As(err, new(interface{ DropsLaterJobs() }))
+	later := errors.Is(err, raw.ErrLaterJobs)
 	if mayPrint {
 		return losses{uncertain: 1, latest: sent, later: later}
 	}

@@ -132,11 +132,10 @@ func TestAlarmNamesTheKindOfJobs(t *testing.T) {
 	}
 }
 
-// A lateFailure is of a job that was sent a minute ago, and may still print.
-type lateFailure struct{ error }
-
-func (lateFailure) Sent() time.Time { return time.Now().Add(-time.Minute) }
-func (lateFailure) MayPrint() bool  { return true }
+// lateFailure returns the error of a job that was sent a minute ago, and may still print.
+func lateFailure(cause error) error {
+	return &raw.Failure{Cause: cause, Sent: time.Now().Add(-time.Minute), MayPrint: true}
+}
 
 func TestAlarmCountsLostAndUncertainJobs(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
@@ -157,9 +156,9 @@ func TestAlarmCountsLostAndUncertainJobs(t *testing.T) {
 		want(r.alarms(nil), "(1 will not print; the latest was sent at 2000-01-01 00:00:00 UTC)")
 		time.Sleep(time.Second)
 		r.Track("ward", "bands")(node.ErrNoQuorum)
-		r.Track("ward", "bands")(lateFailure{node.ErrFull})
+		r.Track("ward", "bands")(lateFailure(node.ErrFull))
 		const counts = "since 1999-12-31 23:59:01 UTC (2 will not print; 1 may still print; the latest was sent at 2000-01-01 00:00:01 UTC"
-		last := map[string]raw.Refusals{"bands": {Count: 3, Host: "ward", Time: time.Now(), Cause: lateFailure{node.ErrFull}}}
+		last := map[string]raw.Refusals{"bands": {Count: 3, Host: "ward", Time: time.Now(), Cause: lateFailure(node.ErrFull)}}
 		want(r.alarms(last), counts+advice)
 		want(restarted().alarms(nil), counts+advice)
 		r.Track("ward", "bands")
@@ -173,7 +172,7 @@ func TestAlarmCountsLostAndUncertainJobs(t *testing.T) {
 
 type failureWithLaterJobs struct{ error }
 
-func (failureWithLaterJobs) DropsLaterJobs() {}
+func (failureWithLaterJobs) Is(target error) bool { return target == raw.ErrLaterJobs }
 
 func TestAlarmAfterStopCoversWaitingAndLaterJobs(t *testing.T) {
 	path, logger := filepath.Join(t.TempDir(), "record"), slog.New(slog.DiscardHandler)
