@@ -26,8 +26,6 @@ const (
 type Format struct {
 	Coding      Coding
 	LowBitFirst bool
-	Aligned     bool // rows without an end-of-line code begin at a byte
-	Group4EOL   bool // rows may have end-of-line codes even in Group 4, as PDF allows
 }
 
 // ErrCorrupt means that a part of the picture is lost.
@@ -41,21 +39,11 @@ const white, black = 0xff, 0
 // Decode fills a picture. In Group 3, it replaces a corrupt row by the one above, as fax machines do, and returns how many
 // rows it has replaced.
 func (f Format) Decode(picture *image.Gray, data []byte) (bad int, err error) {
-	return f.decode(data, picture.Rect.Size(), func(y int) []byte { return picture.Pix[y*picture.Stride:] })
-}
-
-// Corrupt reports whether a picture of that size has a missing or invalid row. It keeps only two rows of the picture.
-func (f Format) Corrupt(data []byte, size image.Point) bool {
-	rows := make([]byte, 2*size.X)
-	bad, _ := f.decode(data, size, func(y int) []byte { return rows[y%2*size.X:] })
-	return bad > 0
-}
-
-func (f Format) decode(data []byte, size image.Point, rowAt func(y int) []byte) (bad int, err error) {
+	size := picture.Rect.Size()
 	d := decoder{data: data, Format: f}
 	above, inARow := bytes.Repeat([]byte{white}, size.X), 0
 	for y := range size.Y {
-		row := rowAt(y)[:size.X]
+		row := picture.Pix[y*picture.Stride:][:size.X]
 		if d.row(row, above) {
 			above, inARow = row, 0
 			continue
@@ -78,16 +66,13 @@ type decoder struct {
 
 // row decodes the next row, and reports whether it was valid.
 func (d *decoder) row(row, above []byte) bool {
-	if d.Coding == Huffman || d.Aligned && !d.hasEOL {
+	if d.Coding == Huffman {
 		d.at = (d.at + 7) &^ 7
 	}
 	switch d.Coding {
 	case Huffman:
 		return d.oneD(row)
 	case Group4:
-		if d.Group4EOL && d.atEOL() {
-			d.skipEOL()
-		}
 		return d.twoD(row, above)
 	}
 	if d.hasEOL = d.hasEOL || d.atEOL(); d.hasEOL { // some programs write none

@@ -47,9 +47,6 @@ func TestDecode(t *testing.T) {
 		if want, _, lost := strings.Cut(strings.Join(rows, ""), "?"); !strings.HasPrefix(got, want) || bad != c.bad || lost != (err != nil) {
 			t.Errorf("%s: got %s, %d bad rows, %v", c.name, got, bad, err)
 		}
-		if corrupt := (Format{Coding: c.coding}).Corrupt(pack(c.bits), picture.Rect.Size()); corrupt != (c.bad > 0) {
-			t.Errorf("%s: Corrupt reports %t", c.name, corrupt)
-		}
 	}
 }
 
@@ -63,7 +60,7 @@ func FuzzDecode(f *testing.F) {
 		for i := range picture.Pix {
 			picture.Pix[i] = '?'
 		}
-		_, err := Format{Coding(format & 3), format&4 != 0, format&8 != 0, format&16 != 0}.Decode(picture, data)
+		_, err := Format{Coding(format & 3), format&4 != 0}.Decode(picture, data)
 		if err == nil && strings.Contains(string(picture.Pix), "?") {
 			t.Errorf("pixels were left out: %q", picture.Pix)
 		}
