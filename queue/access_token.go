@@ -99,7 +99,7 @@ func (t *transition) checkRole(text string) error {
 	switch {
 	case !slices.Contains(Roles, role):
 		return refuse("role", text)
-	case strings.Contains(printer, "*") && t.version >= PeopleVersion:
+	case strings.Contains(printer, "*") && t.version >= peopleVersion:
 		if checkPrinterName(strings.TrimSuffix(printer, "*")) != nil {
 			return refuse("role-pattern", text)
 		}

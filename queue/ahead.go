@@ -63,7 +63,7 @@ func (s *State) hasTimeToShare(d *device, j *job) bool {
 		return true
 	}
 	limit := j.Ttl - int64(minTimeLeft) - s.clockDoubt.of(j)
-	return s.version >= OwnerVersion && d.dropsAll(j) && limit > 0 && !s.elapsed(j.Submitted.GetTime(), limit)
+	return s.version >= ownerVersion && d.dropsAll(j) && limit > 0 && !s.elapsed(j.Submitted.GetTime(), limit)
 }
 
 // hasRoom reports whether the device's current job can move to the jobs ahead, so that the device can start another job.
@@ -198,7 +198,6 @@ func (s *State) worksAhead(d *device) *[]*Work {
 		w.Attempt = a.Attempt
 		w.Sent = 1
 		w.Remote = a.Remote
-		w.Watched = true
 		if a.Remote == "" {
 			w.Intended = 1
 		}

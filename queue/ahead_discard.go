@@ -15,7 +15,7 @@ const causeDiscarded = "discarded"
 // discardedUnprinted reports whether a driver says that the printer has dropped a job's only label before it began.
 func (t *transition) discardedUnprinted(j *job, m *queuepb.Done) bool {
 	none := m.Unclear && m.PartAtMost != nil && *m.PartAtMost == 0
-	return t.version >= OwnerVersion && none && j.total() == 1 && !j.severalSheets()
+	return t.version >= ownerVersion && none && j.total() == 1 && !j.severalSheets()
 }
 
 // markedDiscarded reports whether a print agent's mark says that the printer discarded an attempt before it began to print.

@@ -10,7 +10,7 @@ import "slices"
 // noteNeighbors is called when a job that may already be in the printer is asked to stop. If stopping that job discards all labels in
 // the printer, noteNeighbors records the device's other jobs as neighbors.
 func (t *transition) noteNeighbors(d *device, stopping *job) {
-	if t.version < OwnerVersion || !d.dropsAll(stopping) {
+	if t.version < ownerVersion || !d.dropsAll(stopping) {
 		return
 	}
 	d.Neighbors = slices.DeleteFunc(d.Neighbors, func(id uint64) bool { return id == stopping.Id })

@@ -49,7 +49,7 @@ func TestNeighborsInDoubtReserveTheDevice(t *testing.T) {
 		}, "[] 4", 0},
 	} {
 		t.Run(name, func(t *testing.T) {
-			p := canceledAmongLabels(t, OwnerVersion, policyWait)
+			p := canceledAmongLabels(t, ownerVersion, policyWait)
 			p.loses(1, 2)
 			p.discards(3, 4)
 			p.must(p.ending(5, &queuepb.Done{Stopped: true}))
@@ -69,10 +69,10 @@ func TestUnsentJobWaitsForNeighborsInDoubt(t *testing.T) {
 		policy       string
 		force, waits bool
 	}{
-		"wait":        {version: OwnerVersion, policy: policyWait, waits: true},
-		"hold":        {version: OwnerVersion, policy: "hold"},
-		"force":       {version: OwnerVersion, policy: policyWait, force: true},
-		"old cluster": {version: PaperVersion, policy: policyWait},
+		"wait":        {version: ownerVersion, policy: policyWait, waits: true},
+		"hold":        {version: ownerVersion, policy: "hold"},
+		"force":       {version: ownerVersion, policy: policyWait, force: true},
+		"old cluster": {version: paperVersion, policy: policyWait},
 	} {
 		t.Run(name, func(t *testing.T) {
 			p := canceledAmongLabels(t, c.version, c.policy)
@@ -88,7 +88,7 @@ func TestUnsentJobWaitsForNeighborsInDoubt(t *testing.T) {
 
 // The first report is enough: a failover may lose the others.
 func TestClearedLabelsReserveTheDevice(t *testing.T) {
-	for _, version := range []uint32{PaperVersion, OwnerVersion} {
+	for _, version := range []uint32{paperVersion, ownerVersion} {
 		for _, cleared := range []bool{false, true} {
 			p := amongLabels(t, version, policyWait)
 			p.takes(1, 5)
@@ -96,7 +96,7 @@ func TestClearedLabelsReserveTheDevice(t *testing.T) {
 			p.failsOver()
 			p.answers(1, &queuepb.Resume{Class: uint32(Blind)})
 			for id := uint64(1); id <= 5; id++ {
-				if got := p.devices[1].reserved.id(); (got == id) != (cleared && version == OwnerVersion) {
+				if got := p.devices[1].reserved.id(); (got == id) != (cleared && version == ownerVersion) {
 					t.Errorf("version %d, cleared %v: reserved for job %d before the answer for job %d", version, cleared, got, id)
 				}
 				p.cameOut(id, 1)

@@ -137,15 +137,15 @@ func TestCounterAgainstSingleLabels(t *testing.T) {
 		want    string
 		printed uint32
 	}{
-		"all":           {PaperVersion, false, counterAt(104), "processing", 4},
-		"those sent":    {PaperVersion, false, counterAt(102), "processing", 2},
-		"fewer":         {PaperVersion, false, counterAt(101), "counter-short", 1},
-		"behind":        {PaperVersion, false, counterAt(100), "counter-behind", 1},
-		"beyond":        {PaperVersion, false, counterAt(105), "labels-beyond", 1},
-		"restarted":     {PaperVersion, false, restartedAt(104, 5), "labels-restarted", 1},
-		"withheld":      {PaperVersion, false, &queuepb.Resume{Class: uint32(Counted), Counter: 104}, "labels-gap", 1},
-		"spoils labels": {PaperVersion, true, counterAt(104), "labels-spoiled", 1},
-		"version 12":    {PaperVersion - 1, false, counterAt(104), "counter-unknown", 1},
+		"all":           {paperVersion, false, counterAt(104), "processing", 4},
+		"those sent":    {paperVersion, false, counterAt(102), "processing", 2},
+		"fewer":         {paperVersion, false, counterAt(101), "counter-short", 1},
+		"behind":        {paperVersion, false, counterAt(100), "counter-behind", 1},
+		"beyond":        {paperVersion, false, counterAt(105), "labels-beyond", 1},
+		"restarted":     {paperVersion, false, restartedAt(104, 5), "labels-restarted", 1},
+		"withheld":      {paperVersion, false, &queuepb.Resume{Class: uint32(Counted), Counter: 104}, "labels-gap", 1},
+		"spoils labels": {paperVersion, true, counterAt(104), "labels-spoiled", 1},
+		"version 12":    {paperVersion - 1, false, counterAt(104), "counter-unknown", 1},
 	} {
 		t.Run(name, func(t *testing.T) {
 			p := pipeline{newWorldAt(t, c.version), Counted, true}
@@ -211,7 +211,7 @@ func TestSpoiledLabelAtAHandover(t *testing.T) {
 // The warning after such a handover remains in an older cluster, and at a counter that includes more than the job's labels.
 func TestWarningAfterAHandoverAtARollChange(t *testing.T) {
 	for name, change := range map[string]func(pipeline){
-		"older cluster": func(p pipeline) { p.version = DailyVersion },
+		"older cluster": func(p pipeline) { p.version = dailyVersion },
 		"counts feeds":  func(p pipeline) { p.devices[1].Traits |= uint32(CountsFeeds) },
 		"shared":        func(p pipeline) { p.devices[1].Traits |= uint32(Shared) },
 	} {
@@ -264,7 +264,7 @@ func TestHeadsRecordAgainstJobsAhead(t *testing.T) {
 
 func threeAtHead(t *testing.T) pipeline {
 	p := pipeline{world: tillWorld(t)}
-	p.raise(PaperVersion)
+	p.raise(paperVersion)
 	for range 3 {
 		p.send(oneSheet())
 		p.must(p.tag(hasRoomFor(p.Drive(1), 4)))

@@ -441,14 +441,14 @@ func TestRestoreHoldsJobsAhead(t *testing.T) {
 }
 
 func TestNoJobFollowsInVersion12(t *testing.T) {
-	p := pipeline{world: newWorldAt(t, PaperVersion-1), class: Blind}
+	p := pipeline{world: newWorldAt(t, paperVersion-1), class: Blind}
 	p.blindPrinter(&queuepb.PrinterSettings{}, 1)
 	p.send(oneSheet())
 	p.send(oneSheet())
 	must(t, p.announces(1))
 	p.entry(p.tag(hasRoomFor(p.Drive(1), 4)))
 	p.has(1, "[] 1")
-	p.raise(PaperVersion)
+	p.raise(paperVersion)
 	p.has(1, "[] 1")
 	p.takes(1, 4)
 	p.has(1, "[1] 2")

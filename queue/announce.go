@@ -25,7 +25,7 @@ func (t *transition) intent(m *queuepb.Intent) error {
 		return refuse("counter-ahead", m.Base, j.Printed)
 	case len(m.Batch.GetBootId()) > MaxText:
 		return refuse("report-too-long")
-	case t.version >= PaperVersion && m.Batch != nil && m.Base < d.Base: // a later Intent has overtaken this one
+	case t.version >= paperVersion && m.Batch != nil && m.Base < d.Base: // a later Intent has overtaken this one
 		return nil
 	}
 	if err := d.checkFollower(m.Follows); err != nil || t.expireUnsent(d) {
@@ -137,7 +137,7 @@ func (t *transition) yield(m *queuepb.Yield) error {
 		return refuse("no-yield-in-class", d.class())
 	case j.Stopping != notStopping:
 		return refuse("attempt-stopping", m.Attempt)
-	case j.Printed != a.From || d.Intended > a.From || d.Pages > 0 && t.version >= OutageVersion:
+	case j.Printed != a.From || d.Intended > a.From || d.Pages > 0 && t.version >= outageVersion:
 		return refuse("attempt-begun", m.Attempt)
 	case len(m.Reason) > MaxText || len(m.Detail) > MaxText:
 		return refuse("report-too-long")

@@ -199,7 +199,7 @@ func TestYieldInTheMiddle(t *testing.T) {
 // The printer's job holds the first of three copies of two pages.
 func TestRemoteJobOfOneCopy(t *testing.T) {
 	begin := func(policy string) (*world, uint64) {
-		w := newWorldAt(t, ClientVersion)
+		w := newWorldAt(t, clientVersion)
 		w.must(setPrinter("p", &queuepb.PrinterSettings{Devices: []string{"ipp://a"}, InDoubt: policy}))
 		w.answers(1, &queuepb.Resume{Class: uint32(WholeJob)})
 		id := w.send(submitPages("p", 2, 3, 2))

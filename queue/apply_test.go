@@ -83,7 +83,7 @@ func check(r interface{ Fatalf(string, ...any) }, s *State) {
 			r.Fatalf("job %d is %s, bound to %+v", j.Id, j.state(), j.device)
 		}
 		ttl := j.Ttl > 0 && len(j.Attempts) == 0 || j.TtlRuns && (j.device == nil || !j.device.isOverdue(j))
-		answeredMissing := s.version >= OwnerVersion && j.total() == 1 && j.piecesOut() == 0 && j.InDoubt == nil &&
+		answeredMissing := s.version >= ownerVersion && j.total() == 1 && j.piecesOut() == 0 && j.InDoubt == nil &&
 			slices.ContainsFunc(j.Attempts, func(a *queuepb.Attempt) bool { return a.Outcome == reasonInDoubt })
 		if j.TtlRuns && slices.ContainsFunc(j.Attempts, leftPaper) && !answeredMissing {
 			r.Fatalf("job %d has left paper, and may still expire", j.Id)
@@ -91,7 +91,7 @@ func check(r interface{ Fatalf(string, ...any) }, s *State) {
 		if (j.waitingSlot != 0) != (j.state() == Pending && j.Reserved == 0 && j.Joined.GetEarlier() == 0 && !j.isCheck()) || (j.deadlineSlot != 0) != (ttl || j.ReleaseBy != 0 || j.incoming()) {
 			r.Fatalf("job %d is %s in slots %d, %d", j.Id, j.state(), j.waitingSlot, j.deadlineSlot)
 		}
-		if timed := j.HoldUntil != 0; (j.timerSlot != 0) != (timed && j.Reason == reasonHold) || timed && (j.state() != Held || j.Printed > j.Start && s.version < PaperVersion) {
+		if timed := j.HoldUntil != 0; (j.timerSlot != 0) != (timed && j.Reason == reasonHold) || timed && (j.state() != Held || j.Printed > j.Start && s.version < paperVersion) {
 			r.Fatalf("job %d is %s (%s) until %d, in slot %d", j.Id, j.state(), j.Reason, j.HoldUntil, j.timerSlot)
 		}
 		if j.Printed > j.total() || j.Start > j.total() {

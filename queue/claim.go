@@ -85,7 +85,7 @@ func (t *transition) claim(m *queuepb.Claim) error {
 		t.stopForHistory(d, s.Epoch)
 		return nil
 	}
-	if t.version >= WaitVersion && d.Token != nil && d.job != nil && d.counterMayMislead() {
+	if t.version >= waitVersion && d.Token != nil && d.job != nil && d.counterMayMislead() {
 		// A second claim in one term means that the connection broke, so the device may have lost data that it had received. The Resume
 		// will say whether data was lost, but this leader may fail before the Resume commits, so assume the loss now.
 		d.Sent = d.job.Printed
@@ -180,7 +180,7 @@ func (t *transition) stopDevice(d *device, reason string, values []string) {
 	d.Detail = ""
 	d.ReasonValues = values
 	t.deviceChanged(d)
-	if t.version >= OutageVersion {
+	if t.version >= outageVersion {
 		t.reconsider(d.printer) // another device may be needed now
 	}
 	t.beginDeviceLine("stopped", d)

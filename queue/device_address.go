@@ -28,9 +28,9 @@ type address struct {
 }
 
 // overlaps reports whether a and b may be the same device. An address without a member overlaps the same address on any member. Equal
-// services match from FleetVersion on, and equal endpoints from OutageVersion on.
+// services match from fleetVersion on, and equal endpoints from outageVersion on.
 func (a address) overlaps(b address, version uint32) bool {
-	same := a.location == b.location || version >= FleetVersion && a.service == b.service || version >= OutageVersion && a.endpoint == b.endpoint
+	same := a.location == b.location || version >= fleetVersion && a.service == b.service || version >= outageVersion && a.endpoint == b.endpoint
 	return same && a.sharesMember(b)
 }
 
@@ -44,7 +44,7 @@ func (a address) sharesMember(b address) bool {
 // reports a Windows port as a file: URI, and a file as a path.
 func (s *State) windowsPortOwner(d *device, answeredAt string) (owner *device) {
 	port := winpath.OfURI(answeredAt)
-	if port == "" || s.version < OwnerVersion {
+	if port == "" || s.version < ownerVersion {
 		return nil
 	}
 	for _, other := range s.atSite[d.address.site] {
@@ -120,7 +120,7 @@ func addressOf(uri string) (address, error) {
 	return at, err
 }
 
-// plainAddressOf is addressOf without regard to sites, as before SiteVersion.
+// plainAddressOf is addressOf without regard to sites, as before siteVersion.
 func plainAddressOf(uri string) (address, error) {
 	scheme, rest, found := strings.Cut(uri, ":")
 	if !found || !isScheme(scheme) {
@@ -148,7 +148,7 @@ func plainAddressOf(uri string) (address, error) {
 	location := strings.ToLower(scheme) + ":" + host + path.Clean(rest)
 	service, endpoint := serviceOf(location)
 	if host, ok := strings.CutSuffix(endpoint, ":9143/"); ok && strings.HasPrefix(host, "socket:") && lastOption(query, "tls") != "" {
-		endpoint = host + ":9100/" // the same printer's plain port; no version check, as no URI has tls before DailyVersion
+		endpoint = host + ":9100/" // the same printer's plain port; no version check, as no URI has tls before dailyVersion
 	}
 	return address{location, memberOf(query), service, endpoint, ""}, nil
 }

@@ -20,7 +20,7 @@ func toner(level int32, reasons ...string) *Condition {
 func TestGoldenV5Conditions(t *testing.T) {
 	w := setUpAt(t, firstVersion, nil)
 	w.observe(toner(90)) // unknown to this version
-	w.raise(FleetVersion)
+	w.raise(fleetVersion)
 	w.observe(toner(80))
 	w.observe(toner(5, "media-empty", "toner-low-warning"))
 	w.observe(toner(0, "media-empty", "toner-low-warning"))
@@ -35,7 +35,7 @@ func TestGoldenV5Conditions(t *testing.T) {
 }
 
 func TestConditionIsShownButRulesIgnoreIt(t *testing.T) {
-	w := setUpAt(t, FleetVersion, nil)
+	w := setUpAt(t, fleetVersion, nil)
 	w.observe(toner(5, "media-empty", "toner-low-warning"))
 	if d := w.Device(1); d.Reason != "media-empty" || d.Detail != "it says so" || w.PrinterCounts().Stopped != 1 || w.Drive(1).Reason != "" {
 		t.Errorf("idle: %v, %+v", d, w.PrinterCounts())

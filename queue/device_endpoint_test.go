@@ -21,17 +21,17 @@ func TestSpellingsOfADevice(t *testing.T) {
 		{"lpd://h/q", "lpd://h/r", false},
 		{"socket://h", "socket://h:9101", false},
 	} {
-		for _, version := range []uint32{BackupVersion, FleetVersion} {
+		for _, version := range []uint32{backupVersion, fleetVersion} {
 			w := newWorld(t)
 			w.version = version
 			w.must(setPrinter("p", &queuepb.PrinterSettings{Devices: []string{c.a}}))
 			_, pool := w.ask(setPrinter("p", &queuepb.PrinterSettings{Devices: []string{c.a, c.b}}))
 			w.must(setPrinter("p", &queuepb.PrinterSettings{Devices: []string{c.a}}))
 			_, other := w.ask(setPrinter("q", &queuepb.PrinterSettings{Devices: []string{c.b}}))
-			if want := c.same && version == FleetVersion; errors.Is(pool, ErrInvalid) != want || errors.Is(other, ErrState) != want {
+			if want := c.same && version == fleetVersion; errors.Is(pool, ErrInvalid) != want || errors.Is(other, ErrState) != want {
 				t.Errorf("version %d, %s and %s: in a pool %v, in another printer %v", version, c.a, c.b, pool, other)
 			}
-			w.version = FleetVersion // what was allowed stays so
+			w.version = fleetVersion // what was allowed stays so
 			w.must(setPrinter("p", &queuepb.PrinterSettings{Devices: []string{c.a}, InDoubt: "skip"}))
 		}
 	}
@@ -62,7 +62,7 @@ func TestEncodedAndNumericSpellings(t *testing.T) {
 			return setPrinter(name, &queuepb.PrinterSettings{Devices: devices, InDoubt: policy})
 		}
 		w := newWorldAt(t, firstVersion)
-		w.version = OutageVersion
+		w.version = outageVersion
 		_, pool := w.ask(set("p", "", c.a, c.b))
 		w.must(set("p", "", c.a))
 		_, other := w.ask(set("q", "", c.b))
@@ -71,10 +71,10 @@ func TestEncodedAndNumericSpellings(t *testing.T) {
 		}
 
 		w = newWorldAt(t, firstVersion)
-		w.version = PeopleVersion
+		w.version = peopleVersion
 		w.must(set("p", "", c.a))
 		w.must(set("q", "", c.b))
-		w.raise(OutageVersion) // what was allowed stays so
+		w.raise(outageVersion) // what was allowed stays so
 		w.must(set("p", "skip", c.a))
 		w.must(set("q", "skip", c.b))
 		w.drain()

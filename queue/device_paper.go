@@ -15,7 +15,7 @@ const Jammed = "media-jam"
 // noteJam stops trusting the page counter for the sheets that were in flight during a jam. A printer may count a sheet when it leaves
 // the input tray, so the count may include the jammed sheets.
 func (t *transition) noteJam(d *device) {
-	if t.version >= PaperVersion && d.Reason == Jammed && d.Batch == nil && d.job != nil && d.Intended > d.job.Printed {
+	if t.version >= paperVersion && d.Reason == Jammed && d.Batch == nil && d.job != nil && d.Intended > d.job.Printed {
 		d.Counts = false
 	}
 	if d.Reason == Jammed && len(d.Ahead) > 0 && d.Ahead[0].Batch == nil {
@@ -43,14 +43,14 @@ func SpoilsLabel(reason string) bool {
 // label that was counted twice could hide that somebody canceled another label at the printer's panel. The outcome for the labels in
 // flight depends on the case:
 //   - A single unit counts as only sent.
-//   - Several units count as only sent after a planned handover (from DailyVersion on), and are in doubt after a failure.
+//   - Several units count as only sent after a planned handover (from dailyVersion on), and are in doubt after a failure.
 //   - After a timeout, which may hide such a stop, all units count as only sent.
 func (t *transition) noteSpoiled(d *device) {
 	ahead := len(d.Ahead) > 0 && d.Ahead[0].Batch != nil
 	switch {
-	case t.version < PaperVersion, !ahead && d.Batch == nil, d.Batch.GetReceipts():
+	case t.version < paperVersion, !ahead && d.Batch == nil, d.Batch.GetReceipts():
 	case SpoilsLabel(d.Reason) && (ahead || d.Intended > d.Base+1):
-		if d.Spoiled = t.version >= DailyVersion; !d.Spoiled || !d.Resumed { // in the remaining case, revokeClaim drops the count later
+		if d.Spoiled = t.version >= dailyVersion; !d.Spoiled || !d.Resumed { // in the remaining case, revokeClaim drops the count later
 			d.dropSpoiledCount()
 		}
 	case SpoilsLabel(d.Reason), d.Reason == "timed-out":
@@ -81,7 +81,7 @@ func (t *transition) reportHandover(d *device) {
 func (s *State) batchOf(d *device, counter uint64, b *queuepb.LabelBatch) *Batch {
 	return &Batch{
 		Counter: counter, Labels: int(b.Labels), BootID: b.BootId, Receipts: b.Receipts,
-		WantsHandover: s.version >= DailyVersion && !d.HandedOver && !b.Receipts, Repeats: d.handedOverAtFault(),
+		WantsHandover: !d.HandedOver && !b.Receipts, Repeats: d.handedOverAtFault(),
 	}
 }
 
@@ -95,7 +95,7 @@ func (d *device) handedOverAtFault() bool {
 // suspect a loss, so it adds no warning, unless the counter is known to include more than the job's labels.
 func (t *transition) noteCounted(d *device, j *job, unwatched bool) {
 	countsMore := d.has(CountsFeeds) || Traits(d.Traits).MayCountOthers()
-	if t.version >= AdoptionVersion && d.handedOverAtFault() && !countsMore {
+	if t.version >= adoptionVersion && d.handedOverAtFault() && !countsMore {
 		t.noteOnlySent(j, unwatched)
 		return
 	}
@@ -119,18 +119,18 @@ func (d *device) clearTorn() {
 // page or label in the printer.
 func (t *transition) noteTorn(d *device, a *queuepb.Attempt) {
 	switch {
-	case t.version < PaperVersion:
+	case t.version < paperVersion:
 	case a.Outcome == reasonInDoubt:
 		d.Torn, d.TornBytes = true, max(d.TornBytes, d.tornBytes(t.version))
-		if t.version >= OwnerVersion && !d.job.isCheck() {
+		if t.version >= ownerVersion && !d.job.isCheck() {
 			d.TornFormat = d.tornFormat(a)
 			t.noteRestartNeeded(d)
 		}
 		t.shareTorn(d)
-	case t.version >= OwnerVersion && d.job.isCheck() && a.Outcome != "completed":
+	case t.version >= ownerVersion && d.job.isCheck() && a.Outcome != "completed":
 		d.Torn, d.TornBytes = true, max(d.TornBytes, d.mostLacking())
 	case a.Printed > a.From:
-		wholeLabels := t.version >= OwnerVersion && d.lists(formatQL) // resetting a Brother QL needlessly could erase labels that it holds
+		wholeLabels := t.version >= ownerVersion && d.lists(formatQL) // resetting a Brother QL needlessly could erase labels that it holds
 		d.clearTorn()
 		d.Torn = a.Printed%d.job.Units != 0 && a.Outcome != outcomeContinued && !wholeLabels
 	}
@@ -151,13 +151,13 @@ func (d *device) tornFormat(a *queuepb.Attempt) string {
 // tornBytes returns Work.TornBytes after an attempt in doubt.
 func (d *device) tornBytes(version uint32) uint64 {
 	switch j := d.job; {
-	case j.Format == formatUnknown && version >= OwnerVersion && d.lists(formatZPL) && !d.listsFilled():
+	case j.Format == formatUnknown && version >= ownerVersion && d.lists(formatZPL) && !d.listsFilled():
 		return uint64(j.Bytes)
 	case j.Format == formatUnknown, isReceiptFormat(j.Format, version) && slices.ContainsFunc(j.Warnings, unfinished):
 		return uint64(j.Bytes) + maxFill
 	case isReceiptFormat(j.Format, version):
 		return j.longestCommand()
-	case version >= OwnerVersion:
+	case version >= ownerVersion:
 		return d.mostLacking()
 	}
 	return 0
@@ -183,7 +183,7 @@ func (d *device) mostLacking() uint64 {
 		most = max(most, d.job.longestCommand())
 	}
 	// The size of a rendered label may be unrecorded in two cases: a check may try a language other than the device's first, and an
-	// older job may have begun before the upgrade to OwnerVersion.
+	// older job may have begun before the upgrade to ownerVersion.
 	unrecorded := d.job.isCheck() || d.job.Edition < LayersEdition
 	if unrecorded && slices.ContainsFunc(d.Formats, rendersBinaryImage) && !rendersBinaryImage(d.job.Format) {
 		most = max(most, largeLabel)

@@ -21,7 +21,7 @@ func TestTornLabelIsCovered(t *testing.T) {
 		d := &device{job: &job{Job: Job{Format: c.format, Bytes: 50}}}
 		d.Formats = []string{c.speaks}
 		change := &transition{State: &State{}}
-		change.version = OwnerVersion
+		change.version = ownerVersion
 		change.noteTorn(d, &queuepb.Attempt{Outcome: reasonInDoubt})
 		if d.TornBytes != c.want {
 			t.Errorf("%v: got %d bytes", c, d.TornBytes)
@@ -33,7 +33,7 @@ func TestTornCheckLabelIsCovered(t *testing.T) {
 	d := &device{job: &job{Job: Job{ChecksDevice: 1}}}
 	d.Formats = []string{formatEPL}
 	change := &transition{State: &State{}}
-	change.version = OwnerVersion
+	change.version = ownerVersion
 	if change.noteTorn(d, &queuepb.Attempt{Outcome: "canceled"}); !d.Torn || d.TornBytes != 512<<10 {
 		t.Errorf("got torn %t, with %d bytes", d.Torn, d.TornBytes)
 	}
@@ -52,7 +52,7 @@ func TestTornFormat(t *testing.T) {
 		{formatQL, formatQL, 0, formatQL},
 		{formatUnknown, formatQL, 0, formatUnknown},
 	} {
-		d := &device{Device: Device{TornFormat: c.earlier}, job: &job{Job: Job{Format: c.format, Edition: Edition(OwnerVersion)}}}
+		d := &device{Device: Device{TornFormat: c.earlier}, job: &job{Job: Job{Format: c.format, Edition: Edition(ownerVersion)}}}
 		if c.format == formatQL {
 			d.job.Format, d.job.Warnings = formatUnknown, []*queuepb.Warning{{Code: "document-brother-raster"}}
 		}

@@ -8,7 +8,7 @@ import (
 
 // The jam is cleared before the next leader sees the printer, whose counter shows all four sheets.
 func TestCounterAfterJam(t *testing.T) {
-	for version, out := range map[uint32]uint32{PaperVersion - 1: 4, PaperVersion: 1} {
+	for version, out := range map[uint32]uint32{paperVersion - 1: 4, paperVersion: 1} {
 		w := newWorldAt(t, version)
 		id := w.announceCounted(5, false)
 		must(t, w.sent(1, 1, 4))

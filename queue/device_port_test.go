@@ -21,7 +21,7 @@ func TestWindowsPortBelongsToOnePrinter(t *testing.T) {
 		{"file:/usb/04B8-0202/AT-00000001", "file:/usb/04B8-0202/AT-00000002", "a", false},
 	} {
 		w := siteWorld(t)
-		w.raise(OwnerVersion)
+		w.raise(ownerVersion)
 		w.must(withDevices("first", "file:/COM3?site=a"))
 		w.must(withDevices("second", "file:/com3?site="+c.site))
 		resumes := func(device uint64, address string) bool {

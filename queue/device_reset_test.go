@@ -8,7 +8,7 @@ import (
 )
 
 func TestLateResetWarnsOfACompletedJob(t *testing.T) {
-	w := setUpAt(t, OwnerVersion, nil)
+	w := setUpAt(t, ownerVersion, nil)
 	reset := func(job uint64) {
 		w.must(w.tag(&queuepb.Command{Body: &queuepb.Command_Observe{Observe: &queuepb.Observe{Device: 1, ResetJob: job}}}))
 	}

@@ -77,7 +77,7 @@ func (d *device) tornKey() string { return "torn:" + d.address.member + ":" + d.
 
 // keepTorn stores the torn job of a device that is being removed, so that a later device at the same port inherits it.
 func (t *transition) keepTorn(d *device) {
-	if t.version >= OwnerVersion && d.Torn && d.isPort() {
+	if t.version >= ownerVersion && d.Torn && d.isPort() {
 		r := t.keepRemovedDevice(d.tornKey(), 0) // records with attempt 0 are evicted before those of fenced devices
 		r.TornBytes = d.TornBytes
 		r.TornFormat = d.TornFormat
@@ -89,7 +89,7 @@ func (t *transition) keepTorn(d *device) {
 // inheritTorn copies to d the torn jobs of other devices at the same port, including removed devices. It runs when d answers at a new
 // address, because only the answer shows which port a symbolic link leads to.
 func (t *transition) inheritTorn(d *device) {
-	if t.version < OwnerVersion || !d.isPort() {
+	if t.version < ownerVersion || !d.isPort() {
 		return
 	}
 	for _, other := range t.twinsOf(d) {
@@ -121,7 +121,7 @@ func (d *device) hasPortOf(r *removedDevice) bool {
 // shareTorn records that a job was cut off at d's port (TornBytes, TornFormat) on the site's other devices that reach the same port,
 // for example through a symbolic link.
 func (t *transition) shareTorn(d *device) {
-	if t.version < OwnerVersion || !d.isPort() {
+	if t.version < ownerVersion || !d.isPort() {
 		return
 	}
 	for _, other := range t.twinsOf(d) {

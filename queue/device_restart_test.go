@@ -45,7 +45,7 @@ func TestRemovedPortStaysTorn(t *testing.T) {
 }
 
 func removeTornPort(t *testing.T, prefix string) {
-	for _, version := range []uint32{OwnerVersion - 1, OwnerVersion} {
+	for _, version := range []uint32{ownerVersion - 1, ownerVersion} {
 		w := newWorldAt(t, version)
 		use := func(id uint64, uri, leadsTo string) {
 			w.must(setPrinter("p", &queuepb.PrinterSettings{Devices: []string{uri}, InDoubt: "skip"}))
@@ -62,7 +62,7 @@ func removeTornPort(t *testing.T, prefix string) {
 		}
 		use(3, prefix+"link", "/a")
 		d := w.Device(3)
-		if d.Torn != (version == OwnerVersion) || d.Torn && (d.TornBytes != size || d.TornFormat != formatUnknown) {
+		if d.Torn != (version == ownerVersion) || d.Torn && (d.TornBytes != size || d.TornFormat != formatUnknown) {
 			t.Errorf("version %d: got %v", version, d)
 		}
 		if len(w.removedDevices) > 0 {

@@ -43,10 +43,10 @@ func (d *device) stalledAtAgent() bool {
 	return d.Reason == Offline && strings.HasSuffix(d.Detail, StalledDetail)
 }
 
-// beginWatching notifies the drivers of all devices with a job when the cluster version reaches PaperVersion, the first version that
+// beginWatching notifies the drivers of all devices with a job when the cluster version reaches paperVersion, the first version that
 // accepts reports of stalls. The parameter before is the previous cluster version.
 func (t *transition) beginWatching(before uint32) {
-	if before >= PaperVersion || t.version < PaperVersion {
+	if before >= paperVersion || t.version < paperVersion {
 		return
 	}
 	for _, id := range slices.Sorted(maps.Keys(t.devices)) {

@@ -17,7 +17,7 @@ const (
 // defaultPolicy returns the in_doubt value for settings that do not specify one. p is nil for a new printer. A printer whose policy is
 // hold keeps it, so that applying its settings again never makes it start to block other jobs.
 func (t *transition) defaultPolicy(p *printer) string {
-	if t.version >= WaitVersion && (p == nil || p.Settings.InDoubt == policyWait || p.WaitsByDefault && p.Settings.InDoubt != policyHold) {
+	if t.version >= waitVersion && (p == nil || p.Settings.InDoubt == policyWait || p.WaitsByDefault && p.Settings.InDoubt != policyHold) {
 		return policyWait
 	}
 	return policyHold
@@ -55,25 +55,25 @@ func (t *transition) inDoubtNear(d *device, likely, last uint32, why string, val
 		t.unbind(d, reasonInDoubt)
 		t.finishStopping(j)
 	case j.Stopping == stopHold:
-		if t.version >= OutageVersion {
+		if t.version >= outageVersion {
 			t.awaitRelease(j) // after the doubt is resolved, the job must wait for its owner
 		}
 		t.holdInDoubt(d)
-	case policy == "reprint" && t.version == PaperVersion && (j.repeatsBatch(likely) || hasWarning(&j.Job, WarningDropped)):
+	case policy == "reprint" && t.version == paperVersion && (j.repeatsBatch(likely) || hasWarning(&j.Job, WarningDropped)):
 		t.holdInDoubt(d)
 	case policy == "reprint":
-		if t.version >= PaperVersion {
+		if t.version >= paperVersion {
 			j.InDoubt.Tries = tries
 		}
 		if j.InDoubt.Tries < maxTries {
-			if t.version >= OwnerVersion && j.pieces().after(j.piecesOut()).stuck() { // the whole batch prints again
+			if t.version >= ownerVersion && j.pieces().after(j.piecesOut()).stuck() { // the whole batch prints again
 				j.InDoubt.AfterPiece = 0
 			}
 			t.continueAfter(d, j.Printed)
 		} else {
 			t.holdInDoubt(d)
 		}
-	case policy == "skip" && last == 0 && t.version >= PaperVersion:
+	case policy == "skip" && last == 0 && t.version >= paperVersion:
 		t.continueAfter(d, j.total())
 	case policy == "skip":
 		t.continueAfter(d, max(last, j.Printed+1))
@@ -147,7 +147,7 @@ func (t *transition) continueAfter(d *device, after uint32) {
 	}
 	out := j.piecesOut()
 	j.Printed = after
-	if t.version >= PaperVersion {
+	if t.version >= paperVersion {
 		j.Uncertain += j.piecesOut() - out
 	}
 	if after >= j.total() {
@@ -166,15 +166,15 @@ func (t *transition) recordDoubt(j *job, last uint32, why string, values ...any)
 	if last != 0 && (last-1)/j.Units == next/j.Units {
 		doubt.To = (last-1)%j.Units + 1
 	}
-	if t.version >= WaitVersion {
+	if t.version >= waitVersion {
 		doubt.Id = j.attempt().Number
 	}
 	doubt.AfterPiece = j.PrintedPiece
 	doubt.Together = j.device.together(j)
 	doubt.IncludesSent = t.doubtsSent(j, why)
 	held := j.Stopping == stopHold || why == "held-by-force"
-	doubt.EndsHold = t.version >= OwnerVersion && held && j.HoldForRelease == 0
-	if t.version >= OwnerVersion && j.InDoubt != nil {
+	doubt.EndsHold = t.version >= ownerVersion && held && j.HoldForRelease == 0
+	if t.version >= ownerVersion && j.InDoubt != nil {
 		doubt.Earlier = j.doubtsSoFar()
 	}
 	j.InDoubt = doubt

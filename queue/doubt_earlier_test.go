@@ -12,7 +12,7 @@ import (
 
 func TestEarlierDoubtsAreKept(t *testing.T) {
 	for _, policy := range []string{"reprint", "skip"} {
-		for version, want := range map[uint32][]Range{PaperVersion: nil, OwnerVersion: {{3, 4}, {40, 40}}} {
+		for version, want := range map[uint32][]Range{paperVersion: nil, ownerVersion: {{3, 4}, {40, 40}}} {
 			w := newWorldAt(t, version)
 			w.blindPrinter(&queuepb.PrinterSettings{InDoubt: policy}, 1)
 			w.submit("p", 100, 1)

@@ -6,12 +6,12 @@ import (
 	"printq/queue/queuepb"
 )
 
-// This file decides where a job continues under in_doubt=reprint. It applies from OwnerVersion on, where that policy asks a person only
+// This file decides where a job continues under in_doubt=reprint. It applies from ownerVersion on, where that policy asks a person only
 // after its last try (R27).
 
 // reprintsUnattended reports whether the job continues after a doubt without a person.
 func (s *State) reprintsUnattended(j *job) bool {
-	return s.version >= OwnerVersion && j.Stopping == notStopping && j.printer.Settings.GetInDoubt() == "reprint"
+	return s.version >= ownerVersion && j.Stopping == notStopping && j.printer.Settings.GetInDoubt() == "reprint"
 }
 
 // mayHaveDropped reports whether the printer may have lost units of the current attempt that are recorded as printed.

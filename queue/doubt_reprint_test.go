@@ -6,7 +6,7 @@ import (
 	"printq/queue/queuepb"
 )
 
-// PaperVersion holds each of these jobs. From OwnerVersion on, only the last try does.
+// paperVersion holds each of these jobs. From ownerVersion on, only the last try does.
 func TestReprintNeedsNoPersonForABatch(t *testing.T) {
 	for name, c := range map[string]struct {
 		format, obstacle string
@@ -29,14 +29,14 @@ func TestReprintNeedsNoPersonForABatch(t *testing.T) {
 				w.blindPrinter(&queuepb.PrinterSettings{InDoubt: "reprint"}, 1)
 				doc := document(c.format, 1, 1, 0)
 				intake := doc.GetSubmit().Intake
-				intake.Edition, intake.Quantities = Edition(PaperVersion), []*queuepb.Quantity{formats(1, c.labels, c.obstacle)}
+				intake.Edition, intake.Quantities = Edition(paperVersion), []*queuepb.Quantity{formats(1, c.labels, c.obstacle)}
 				w.send(doc)
 				w.reaches(0, c.recorded)
 				w.answers(1, &queuepb.Resume{Class: uint32(Blind), Drain: c.seen})
 				return w
 			}
-			interrupted(PaperVersion).is(1, Held, reasonInDoubt)
-			w := interrupted(OwnerVersion)
+			interrupted(paperVersion).is(1, Held, reasonInDoubt)
+			w := interrupted(ownerVersion)
 			if got := ProgressOf(w.job(1)).Out; got != c.out {
 				t.Errorf("the job continues after %d labels, want %d", got, c.out)
 			}
@@ -60,10 +60,10 @@ func TestReprintNeedsNoPersonForABatch(t *testing.T) {
 // A long TSPL file may have been cut off between two labels, so the printer's last label need not be the file's last.
 func TestReprintDoesNotCompleteHalfAFile(t *testing.T) {
 	for labels, want := range map[uint32]JobState{1: Completed, 40: Processing} {
-		w, doc := newWorldAt(t, OwnerVersion), document(formatTSPL, 1, 1, 0)
+		w, doc := newWorldAt(t, ownerVersion), document(formatTSPL, 1, 1, 0)
 		w.blindPrinter(&queuepb.PrinterSettings{InDoubt: "reprint"}, 1)
 		intake := doc.GetSubmit().Intake
-		intake.Edition, intake.Quantities = Edition(OwnerVersion), []*queuepb.Quantity{formats(1, labels, "")}
+		intake.Edition, intake.Quantities = Edition(ownerVersion), []*queuepb.Quantity{formats(1, labels, "")}
 		w.send(doc)
 		w.jobs[1].Bytes = onePacket + 1
 		w.reaches(0, 0)

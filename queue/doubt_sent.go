@@ -12,7 +12,7 @@ import (
 // longer reports a problem.
 func (t *transition) noteStalledUnit(d *device) {
 	switch {
-	case t.version < OwnerVersion, !d.isSilentSocket(), tokenOf(d.Announced) != d.token(): // a later claim has another connection
+	case t.version < ownerVersion, !d.isSilentSocket(), tokenOf(d.Announced) != d.token(): // a later claim has another connection
 	case d.Reason == "timed-out":
 		d.StalledUnit = d.Intended
 	case d.Reason == "":

@@ -39,13 +39,13 @@ func TestDoubtIncludesWhatAResetMayDrop(t *testing.T) {
 		version, receipts, atLeast uint32
 		end                        func(*world, uint64)
 	}{
-		"force":                   {OwnerVersion, 1, 0, force},
-		"force in an old cluster": {OwnerVersion - 1, 1, 2, force},
-		"failover":                {OwnerVersion, 4, 8, failover},
-		"stall":                   {OwnerVersion, 4, 0, stall},
-		"stall that has ended":    {OwnerVersion, 4, 8, reports("timed-out", "")},
-		"stall in one receipt":    {OwnerVersion, 1, 2, stall},
-		"stall in an old cluster": {OwnerVersion - 1, 4, 8, stall},
+		"force":                   {ownerVersion, 1, 0, force},
+		"force in an old cluster": {ownerVersion - 1, 1, 2, force},
+		"failover":                {ownerVersion, 4, 8, failover},
+		"stall":                   {ownerVersion, 4, 0, stall},
+		"stall that has ended":    {ownerVersion, 4, 8, reports("timed-out", "")},
+		"stall in one receipt":    {ownerVersion, 1, 2, stall},
+		"stall in an old cluster": {ownerVersion - 1, 4, 8, stall},
 	} {
 		w := newWorldAt(t, c.version)
 		id := w.sendsThirdCopy(formatReceipt, &queuepb.Intake{Quantities: []*queuepb.Quantity{{Units: 1, Pieces: c.receipts}}})

@@ -43,14 +43,10 @@ type Drive struct {
 	// Abandoned is an attempt that the driver must cancel at a whole-job device before it prints anything else, or nil.
 	// Its Document is not set.
 	Abandoned *Work
-	// Traits are facts about the printer that show only while it prints. KeepsTraits reports that the cluster version is high
-	// enough to record Traits and Address.
-	Traits      Traits
-	KeepsTraits bool
-	// WarnsAhead reports that the cluster version allows a Warn command for a job in [Drive.Ahead].
-	WarnsAhead bool
+	// Traits are facts about the printer that show only while it prints.
+	Traits Traits
 	// Cleared reports that labels have vanished from the printer after they were sent. KeepsCleared reports that the log would
-	// record such a loss: the cluster version allows it, and units are in flight.
+	// record such a loss, because units are in flight.
 	Cleared, KeepsCleared bool
 	// TornBytes is the maximum number of image bytes that the printer still expects from an interrupted attempt.
 	TornBytes int64
@@ -130,9 +126,6 @@ type Work struct {
 	Foreign bool
 	// Further reports that this is the second or a later document of a job (R19).
 	Further bool
-	// Watched reports that the cluster version is at least PaperVersion, and that the job is not a check. The log then records
-	// when the job stalls (R26), and limits how often the job is retried (R27).
-	Watched bool
 	// Rested is the value that Printed had when a laser printer without a page counter was last seen to finish all its pages.
 	// It is 0 if that has not happened in this attempt.
 	Rested int
@@ -144,8 +137,6 @@ type Work struct {
 	// TornBytes, if Torn is set, is the maximum number of bytes that the printer may still expect for an image of the interrupted
 	// attempt. It does not cover the images in a receipt that printq has rendered.
 	TornBytes int64
-	// KeepsTorn reports that the cluster version is high enough to record TornFormat and LabelBytes.
-	KeepsTorn bool
 	// LabelBytes is the recorded size of the largest EPL or TSPL label that was rendered in this attempt.
 	LabelBytes int64
 	// TornFormat, if Torn is set, is the media type of the document that may have been cut off. It is empty if none is recorded.
@@ -251,9 +242,8 @@ func (s *State) Drive(id uint64) Drive {
 	drive.Stalled = d.Stalled
 	drive.CalledOff = d.CalledOff
 	drive.AwaitsRestart = d.AwaitsRestart != 0
-	drive.Traits, drive.KeepsTraits = Traits(d.Traits), s.version >= PaperVersion
-	drive.WarnsAhead = s.version >= OwnerVersion
-	drive.KeepsCleared = s.version >= OwnerVersion && d.hasUnitsInFlight()
+	drive.Traits = Traits(d.Traits)
+	drive.KeepsCleared = d.hasUnitsInFlight()
 	drive.Cleared = d.Cleared && drive.KeepsCleared
 	drive.About = d.About
 	drive.Address = d.Address
@@ -288,16 +278,16 @@ func (s *State) Drive(id uint64) Drive {
 				w.Batch.Due = d.Counter + uint64(d.Intended-d.Base)
 			}
 		}
-		w.Omit, w.CountsLabels = j.omitted(), s.version >= PaperVersion && j.countsLabels()
+		w.Omit, w.CountsLabels = j.omitted(), j.countsLabels()
 		w.LastLabel = w.CountsLabels && j.piecesLeftInUnit() == 1
 		w.WindowEnd = int(j.pieces().windowEnd(j.Printed))
 		w.CanPlan, w.Foreign = j.canPlan(d), j.foreignTo(d)
 		drive.Others = (len(d.printer.devicesFor(j)) > 1 || !d.mayGet(j) || j.printer.host() != d.printer) && d.reserved == nil
-		w.Watched, w.Torn = s.version >= PaperVersion && !w.Check, d.Torn
+		w.Torn = d.Torn
 		w.TornBytes = int64(d.TornBytes)
 		w.TornFormat = d.TornFormat
 		w.Rested = int(d.Rested)
-		w.KeepsTorn, w.LabelBytes = s.version >= OwnerVersion, int64(j.attempt().LabelBytes)
+		w.LabelBytes = int64(j.attempt().LabelBytes)
 		w.Reprints = s.reprintsUnattended(j)
 		w.Expires = s.beginBy(d)
 		s.allowPulse(d, w)

@@ -22,19 +22,19 @@ const (
 // A job keeps its edition, so all members find the same pages in it, before and after an upgrade.
 func Edition(version uint32) uint32 {
 	switch {
-	case version >= AdoptionVersion:
+	case version >= adoptionVersion:
 		return BackgroundEdition
-	case version >= DailyVersion:
+	case version >= dailyVersion:
 		return DrawerEdition
-	case version >= OwnerVersion:
+	case version >= ownerVersion:
 		return LayersEdition
-	case version >= PaperVersion:
+	case version >= paperVersion:
 		return PiecesEdition
-	case version >= UsageVersion:
+	case version >= usageVersion:
 		return UsageEdition
-	case version >= ClientVersion:
+	case version >= clientVersion:
 		return OrderEdition
-	case version >= TicketVersion:
+	case version >= ticketVersion:
 		return TicketEdition
 	}
 	return 0
@@ -42,11 +42,3 @@ func Edition(version uint32) uint32 {
 
 // Edition returns the edition of the jobs that clients submit now. An outdated cluster accepts no job before it has OldestVersion.
 func (s *State) Edition() uint32 { return Edition(max(s.version, OldestVersion)) }
-
-// FirstWith returns the first cluster version whose new jobs have at least the given edition.
-func FirstWith(edition uint32) (version uint32) {
-	for version = firstVersion; version < Version && Edition(version) < edition; {
-		version++
-	}
-	return version
-}

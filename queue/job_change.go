@@ -60,7 +60,7 @@ func (t *transition) setJob(m *queuepb.SetJob) error {
 
 // copiesFixed reports whether it is too late to change the number of copies.
 func (t *transition) copiesFixed(j *job) bool {
-	if t.version < ClientVersion {
+	if t.version < clientVersion {
 		return len(j.Attempts) > 0 || j.Start > 0
 	}
 	return j.Start > 0 || len(j.Attempts) > 0 && (j.Printed > 0 || j.InDoubt != nil || j.Restored != nil || slices.ContainsFunc(j.Attempts, leftPaper))

@@ -17,7 +17,7 @@ func checkOf(printer string, device uint64) *queuepb.Command {
 // checkable is routed in a cluster that knows checks.
 func checkable(t *testing.T) *world {
 	w := routed(t)
-	w.raise(ConfirmVersion)
+	w.raise(confirmVersion)
 	return w
 }
 
@@ -182,9 +182,9 @@ func TestCheckAfterARestore(t *testing.T) {
 
 func TestCheckIsRefused(t *testing.T) {
 	w := routed(t)
-	w.raise(UsageVersion)
+	w.raise(usageVersion)
 	w.refusesWith("unknown-command", w.tag(checkOf("p", 1)))
-	w.raise(ConfirmVersion)
+	w.raise(confirmVersion)
 	w.refusesWith("no-printer", checkOf("none", 1))
 	w.refusesWith("check-alias", checkOf("a", 1))
 	w.refusesWith("check-other-device", checkOf("p", 2))
@@ -222,7 +222,7 @@ func TestCheckResultIsKept(t *testing.T) {
 	if got := check("passed", ""); got != nil {
 		t.Errorf("an old cluster keeps %v", got)
 	}
-	w.raise(OwnerVersion)
+	w.raise(ownerVersion)
 	if got := check("problems", ""); got.GetResult() != "problems" || got.Time == 0 {
 		t.Errorf("after a check: %v", got)
 	}
@@ -239,11 +239,11 @@ func TestInterruptedCheckMayLeaveATornReceipt(t *testing.T) {
 		says    *bool
 		torn    bool
 	}{
-		{OwnerVersion, CheckInterrupted, nil, true},
-		{OwnerVersion, CheckInterrupted, new(false), false},
-		{OwnerVersion, "", nil, false},
-		{OwnerVersion, "", new(true), true},
-		{PaperVersion, CheckInterrupted, nil, false},
+		{ownerVersion, CheckInterrupted, nil, true},
+		{ownerVersion, CheckInterrupted, new(false), false},
+		{ownerVersion, "", nil, false},
+		{ownerVersion, "", new(true), true},
+		{paperVersion, CheckInterrupted, nil, false},
 	} {
 		w := checkable(t)
 		w.raise(c.version)

@@ -37,7 +37,7 @@ func (j *job) startOver() {
 // needsCount reports whether a restored job is partly printed, and the log cannot tell where it should continue. A person must then
 // count what has printed, or start the job over.
 func (s *State) needsCount(j *job) bool {
-	return s.version >= PaperVersion && Finding(j.Restored.GetFinding()) == PartlyPrinted
+	return s.version >= paperVersion && Finding(j.Restored.GetFinding()) == PartlyPrinted
 }
 
 // refusePartlyPrinted returns the error for an attempt to release a job for which needsCount is true.
@@ -64,12 +64,12 @@ func (t *transition) releaseHeld(j *job, m *queuepb.Release) {
 // endHold releases a held job. It completes the job instead if nothing is left to print: either the job was held by force after its
 // last unit, or it is a restored job that a device has printed to its end (R13).
 func (t *transition) endHold(j *job) {
-	if t.version >= PaperVersion {
+	if t.version >= paperVersion {
 		j.keepProgress()
 	}
 	j.rewind()
 	j.RefusedBy = nil // somebody may have removed the cause
-	if Finding(j.Restored.GetFinding()) == Printed || t.version >= PaperVersion && j.Printed == j.total() {
+	if Finding(j.Restored.GetFinding()) == Printed || t.version >= paperVersion && j.Printed == j.total() {
 		t.to(j, Completed, reasonCompleted)
 	} else {
 		t.to(j, Pending, "")
@@ -79,7 +79,7 @@ func (t *transition) endHold(j *job) {
 // holdInsideUnit puts the device's job in doubt and holds it, if the attempt ends after only some pages of a unit have printed. It
 // reports whether it did so. The next attempt cannot skip those pages, so a plain release would print them again.
 func (t *transition) holdInsideUnit(d *device) bool {
-	if t.version < PaperVersion || d.Pages == 0 {
+	if t.version < paperVersion || d.Pages == 0 {
 		return false
 	}
 	if d.job.Stopping != stopMove {

@@ -11,7 +11,7 @@ import (
 // the document again without an idempotency key, as CUPS does. So an identical job that arrives while the response is unseen is held as
 // a possible duplicate. Members report the responses that were delivered in a Seen command.
 //
-// From PaperVersion on, that report releases the held job, which is called the response's waiter. A retry is always created after its
+// From paperVersion on, that report releases the held job, which is called the response's waiter. A retry is always created after its
 // original, and a lost response causes at most one retry. So among identical jobs, the response to each job but the newest has one
 // waiter: the next job to get its document, or the job itself if its document arrived after that of a newer job. In the end, as many
 // jobs stay held as responses were lost.
@@ -74,7 +74,7 @@ func (t *transition) awaitSeen(j *job, lasts int64) (duplicateOf uint64) {
 	case old == nil:
 	case old.Until <= t.time, !t.mayHavePrinted(old.Job), old.Arrived && old.Job < j.Id:
 		t.dropUnseen(old)
-	case t.version < PaperVersion:
+	case t.version < paperVersion:
 		duplicateOf = old.Job
 		t.dropUnseen(old)
 	case old.Job < j.Id:
@@ -102,7 +102,7 @@ func (u *unseen) setWaiter(j *job) {
 func (t *transition) mayHavePrinted(id uint64) bool {
 	prints := func(j *job) bool { return j == nil || j.state() != Canceled && j.state() != Aborted }
 	j := t.find(id)
-	return prints(j) || t.version >= PaperVersion && j.DuplicateOf != 0 && prints(t.find(j.DuplicateOf))
+	return prints(j) || t.version >= paperVersion && j.DuplicateOf != 0 && prints(t.find(j.DuplicateOf))
 }
 
 // keepDuplicateHeld prevents the automatic release of a possible duplicate, so that only a person can release it. It reports whether
@@ -156,7 +156,7 @@ func (t *transition) seen(m *queuepb.Seen) error {
 		case u.Waiter != 0:
 			awaited = append(awaited, u)
 			t.dropUnseen(u)
-		case t.version >= PaperVersion && u.Streak == 0 && oldestIncoming < id:
+		case t.version >= paperVersion && u.Streak == 0 && oldestIncoming < id:
 			u.Arrived = true
 			t.touch(u)
 		default:

@@ -79,7 +79,7 @@ func TestOriginalAfterItsRetry(t *testing.T) {
 	}{
 		"marked":      {Version, time.Minute, 1},
 		"not marked":  {Version, 0, 0},
-		"old cluster": {PaperVersion, time.Minute, 0},
+		"old cluster": {paperVersion, time.Minute, 0},
 	} {
 		w := traysAt(t, c.version)
 		w.packed([]byte("x"), submit("p", 1, 1))

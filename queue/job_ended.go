@@ -113,7 +113,7 @@ func (s *State) keep(printer string) int64 {
 
 func (s *State) retention(printer string) int64 {
 	usual := DefaultRetain
-	if s.version >= TicketVersion { // deleting a job also deletes its document, so keep the job at least as long
+	if s.version >= ticketVersion { // deleting a job also deletes its document, so keep the job at least as long
 		usual = max(usual, time.Duration(s.keep(printer)))
 	}
 	return orDefault(s.printers[printer].settings().GetRetention(), usual)

@@ -15,7 +15,7 @@ func (t *transition) endByForce(j *job, what uint32) (doubt bool) {
 	if d.class() == Fenced && d.Resumed && (d.Closing == 0 || d.suspended != nil) {
 		d.Closing = d.Attempt
 	}
-	if d.Remote != "" && t.version >= PaperVersion {
+	if d.Remote != "" && t.version >= paperVersion {
 		d.Abandoned = append(d.Abandoned, &queuepb.AbandonedJob{Job: j.Id, Attempt: d.Attempt, Remote: d.Remote})
 	}
 	switch announced := d.class().announced(); {
@@ -31,10 +31,10 @@ func (t *transition) endByForce(j *job, what uint32) (doubt bool) {
 	case announced && d.Intended > j.Printed:
 		t.recordDoubt(j, d.Intended, why)
 		doubt = true
-	case announced && d.Pages > 0 && t.version >= OutageVersion: // some pages of the next unit have printed
+	case announced && d.Pages > 0 && t.version >= outageVersion: // some pages of the next unit have printed
 		t.recordDoubt(j, j.Printed+1, why)
 		doubt = true
-	case t.version >= PaperVersion && what != stopCancel && d.mayHoldPrintedPages():
+	case t.version >= paperVersion && what != stopCancel && d.mayHoldPrintedPages():
 		t.recordDoubt(j, min(j.Printed+1, j.total()), why)
 		doubt = true
 	case !announced && (d.class() == Fenced || d.Remote != ""):
@@ -42,7 +42,7 @@ func (t *transition) endByForce(j *job, what uint32) (doubt bool) {
 		doubt = true
 	}
 	if doubt {
-		outcome, d.CalledOff = reasonInDoubt, t.version >= PaperVersion && (d.class() == Fenced || isLabelFormat(j.Format, j.Edition) && d.class() != WholeJob)
+		outcome, d.CalledOff = reasonInDoubt, t.version >= paperVersion && (d.class() == Fenced || isLabelFormat(j.Format, j.Edition) && d.class() != WholeJob)
 	}
 	j.Stopping = notStopping
 	j.MoveTo = ""
@@ -56,7 +56,7 @@ func (t *transition) checkNotCanceled(j *job) error {
 	switch {
 	case j.Stopping != stopCancel:
 		return nil
-	case t.version < OutageVersion:
+	case t.version < outageVersion:
 		return refuse("job-stopping", j.Id, j.stopping())
 	}
 	return refuse("job-canceling", j.Id)

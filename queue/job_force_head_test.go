@@ -9,7 +9,7 @@ import (
 // The driver may count an unsent follower as closed without asking the agent, which still has to drop the job ahead.
 func TestClosedFollowerLeavesJobAheadCalledOff(t *testing.T) {
 	p := pipeline{world: tillWorld(t)}
-	p.raise(PaperVersion)
+	p.raise(paperVersion)
 	p.send(oneSheet())
 	p.must(p.tag(hasRoomFor(p.Drive(1), 4)))
 	p.send(oneSheet())

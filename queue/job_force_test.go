@@ -100,7 +100,7 @@ func TestCancelAroundARestoreKeepsTheDoubt(t *testing.T) {
 }
 
 func TestForceNeedsItsVersion(t *testing.T) {
-	w := traysAt(t, PeopleVersion)
+	w := traysAt(t, peopleVersion)
 	id := w.submit("p", 3, 1)
 	w.must(forced(cancelJob(id)))
 	w.is(id, Processing, reasonStopping)

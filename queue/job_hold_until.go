@@ -47,7 +47,7 @@ func checkHoldUntil(until, since, ttl int64) error {
 }
 
 // checkTimed checks that the job may have a timed hold with the given end time. It refuses a job that waits for its owner or needs a
-// person's attention, and a hold that outlasts the time to live. Before PaperVersion, it also refuses a job whose release would print
+// person's attention, and a hold that outlasts the time to live. Before paperVersion, it also refuses a job whose release would print
 // pages again.
 func (s *State) checkTimed(j *job, until int64) error {
 	switch {
@@ -55,7 +55,7 @@ func (s *State) checkTimed(j *job, until int64) error {
 		return nil
 	case j.ReleaseBy != 0:
 		return refuse("held-for-release", j.Id)
-	case j.Printed > j.Start && s.version < PaperVersion, j.state() == Held && j.Reason != reasonHold && !j.incoming():
+	case j.Printed > j.Start && s.version < paperVersion, j.state() == Held && j.Reason != reasonHold && !j.incoming():
 		return refuse("hold-needs-person", j.Id)
 	case hasTTL(&j.Job):
 		return checkHoldUntil(until, j.Submitted.GetTime(), j.Ttl)
@@ -82,7 +82,7 @@ func (t *transition) expireHolds(ids []uint64) {
 		switch {
 		case j.printer.HoldNew:
 			t.to(j, Held, reasonHeldNew)
-		case t.version >= PaperVersion:
+		case t.version >= paperVersion:
 			t.endHold(j)
 		default:
 			t.to(j, Pending, "")

@@ -134,7 +134,7 @@ func TestHoldUntilIsRefused(t *testing.T) {
 }
 
 func TestGoldenV8Holds(t *testing.T) {
-	w := traysAt(t, ClientVersion)
+	w := traysAt(t, clientVersion)
 	w.must(retime(w.send(until(evening, submit("p", 1, 1))), dawn.Add(time.Hour)))
 	w.lp(until(evening, createJob("q")))
 	w.entry(w.tag(&queuepb.Command{Body: &queuepb.Command_Checkpoint{Checkpoint: &queuepb.Checkpoint{}}}))

@@ -61,7 +61,7 @@ func (s *State) someLiveDocument(first *job) *job {
 // openJoined is called when a job gets its first document. If more documents may follow, it records the printer, hold, priority and
 // place that they will inherit.
 func (t *transition) openJoined(j *job) {
-	if j.More && t.version >= OutageVersion {
+	if j.More && t.version >= outageVersion {
 		j.Joined = &queuepb.Joined{Coming: &queuepb.Coming{
 			Printer: j.Printer, Hold: j.Hold, HoldUntil: j.HoldUntil, Priority: j.Priority, Place: j.place(), Since: t.time,
 		}}
@@ -84,7 +84,7 @@ func (t *transition) joinPart(part, first *job) {
 		t.touch(last)
 	} else if d := t.stopAwaiting(first); d != nil {
 		d.setNextPart(part)
-	} else if d := t.devices[c.Device]; t.version >= PaperVersion && d != nil && d.idleSince(first) {
+	} else if d := t.devices[c.Device]; t.version >= paperVersion && d != nil && d.idleSince(first) {
 		d.setNextPart(part)
 		t.touch(d)
 	}

@@ -121,10 +121,10 @@ func (t *transition) holdAll(m *queuepb.Hold) error {
 
 // reunite brings a job's documents back to one printer after a forced hold has interrupted the move of the first document. The later
 // documents have already moved, so they return to the old printer. If that printer refuses them, the first document joins them at the
-// new printer instead (from OwnerVersion). The original move has already checked that printer.
+// new printer instead (from ownerVersion). The original move has already checked that printer.
 func (t *transition) reunite(w *joinedJob, cause *queuepb.Cause) {
 	j, from := w.live[0], w.live[0].Printer
-	if t.moveAll(&queuepb.Move{Job: w.named.Id, Printer: from, Cause: cause}) == nil || t.version < OwnerVersion {
+	if t.moveAll(&queuepb.Move{Job: w.named.Id, Printer: from, Cause: cause}) == nil || t.version < ownerVersion {
 		return
 	}
 	to := w.live[len(w.live)-1].printer

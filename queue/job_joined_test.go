@@ -534,7 +534,7 @@ func TestRestoredDocumentsAreReleasedOneByOne(t *testing.T) {
 }
 
 func TestDocumentsFromAnOlderVersionStayApart(t *testing.T) {
-	w := setUpAt(t, PeopleVersion, nil)
+	w := setUpAt(t, peopleVersion, nil)
 	w.must(pauseP())
 	a := w.begun("p")
 	w.raise(Version)
@@ -544,7 +544,7 @@ func TestDocumentsFromAnOlderVersionStayApart(t *testing.T) {
 }
 
 func TestGoldenV7Parts(t *testing.T) {
-	w := traysAt(t, OutageVersion)
+	w := traysAt(t, outageVersion)
 	a := w.begun("p")
 	w.output(1, a)
 	w.must(holdJob(a))

@@ -43,7 +43,7 @@ func (s *State) fingerprint(j *job) []byte {
 	return sum[:]
 }
 
-// From FleetVersion on, each user has a separate namespace of keys, and all anonymous clients count as one user. In earlier versions,
+// From fleetVersion on, each user has a separate namespace of keys, and all anonymous clients count as one user. In earlier versions,
 // all users shared one namespace. A shared key stays valid until it expires, so a retry prints only once even if the cluster version
 // was raised after the first request.
 
@@ -78,7 +78,7 @@ func (t *transition) madeBefore(j *job) (id uint64, err error) {
 		return 0, nil
 	}
 	j.Fingerprint = t.fingerprint(j)
-	if t.version >= FleetVersion {
+	if t.version >= fleetVersion {
 		j.KeyOwner = new(t.origin.By) // not j.Owner, because a reprint keeps the owner of the original job
 	}
 	id, print := t.jobOfKey(j.keyName())
@@ -156,7 +156,7 @@ func (t *transition) endKey(j *job) {
 		return
 	}
 	k := &usedKey{name: j.keyName(), Key: queuepb.Key{Job: j.Id, Fingerprint: j.Fingerprint, Ended: j.Ended}}
-	if t.version >= OwnerVersion {
+	if t.version >= ownerVersion {
 		k.Printer = j.Printer
 	}
 	delete(t.liveKeys, k.name)

@@ -32,12 +32,12 @@ func (w *world) wantKey(user string, job uint64) {
 // The first user's key is from before the version was raised, and the others' are from after.
 func TestKeysOfOwners(t *testing.T) {
 	for _, users := range [][]string{{"ann", "bob", ""}, {"bob", "", "ann"}} {
-		w := setUpAt(t, BackupVersion, nil)
+		w := setUpAt(t, backupVersion, nil)
 		w.submitAs(users[0], users[0])
 		if o := w.submitAs(users[1], users[1]); !errors.Is(o.Err, ErrKeyReused) {
 			t.Errorf("version 4 has keys for each user: %+v", o)
 		}
-		w.raise(FleetVersion)
+		w.raise(fleetVersion)
 		for _, user := range users[1:] {
 			if id, _ := w.JobOfKey(user, "k", w.store); id != 0 {
 				t.Errorf("%q finds job %d of another user", user, id)
@@ -67,7 +67,7 @@ func TestKeysOfOwners(t *testing.T) {
 
 // A reprint belongs to the first job's owner, but its key to whoever asked for it.
 func TestKeyOfReprint(t *testing.T) {
-	for _, version := range []uint32{BackupVersion, FleetVersion} {
+	for _, version := range []uint32{backupVersion, fleetVersion} {
 		w := setUpAt(t, version, nil)
 		first := w.submitAs("ann", "ann").Job
 		w.done(1, 1, false, "")
@@ -77,12 +77,12 @@ func TestKeyOfReprint(t *testing.T) {
 			return c
 		}
 		made := w.must(reprint())
-		w.raise(FleetVersion)
+		w.raise(fleetVersion)
 		w.drain()
 		if again := w.must(reprint()); again != made {
 			t.Errorf("version %d: the retry made job %d beside %d", version, again, made)
 		}
-		if id, _ := w.JobOfKey("root", "r", w.store); version == FleetVersion && id != made {
+		if id, _ := w.JobOfKey("root", "r", w.store); version == fleetVersion && id != made {
 			t.Errorf("root finds job %d", id)
 		}
 	}
@@ -91,12 +91,12 @@ func TestKeyOfReprint(t *testing.T) {
 // Nobody knows whose a shared key is once its job is gone, so it must not print again.
 func TestSharedKeyOutlivesItsJob(t *testing.T) {
 	w := setUpAt(t, firstVersion, &queuepb.PrinterSettings{Keep: 1, Retention: 1})
-	w.raise(BackupVersion)
+	w.raise(backupVersion)
 	id := w.submitAs("ann", "ann").Job
 	w.done(1, 1, false, "")
 	w.now = w.now.Add(KeyRetain / 2)
 	w.expire(t)
-	w.raise(FleetVersion)
+	w.raise(fleetVersion)
 	w.drain()
 	if w.HasJob(id) {
 		t.Fatal("the job is still kept")
@@ -107,9 +107,9 @@ func TestSharedKeyOutlivesItsJob(t *testing.T) {
 // TestGoldenV5Keys fixes the records of owned keys, which the checkpoint covers.
 func TestGoldenV5Keys(t *testing.T) {
 	w := setUpAt(t, firstVersion, nil)
-	w.raise(BackupVersion)
+	w.raise(backupVersion)
 	w.submitAs("ann", "ann")
-	w.raise(FleetVersion)
+	w.raise(fleetVersion)
 	w.submitAs("bob", "bob")
 	w.submitAs("", "nobody")
 	w.done(1, 1, false, "")
@@ -122,7 +122,7 @@ func TestGoldenV5Keys(t *testing.T) {
 func TestSharedKeyWithoutOwner(t *testing.T) {
 	w := setUpAt(t, firstVersion, nil)
 	id := w.submitAs("", "").Job
-	w.raise(FleetVersion)
+	w.raise(fleetVersion)
 	if o := w.submitAs("ann", ""); !errors.Is(o.Err, ErrKeyReused) {
 		t.Errorf("a retry with a token: %+v", o)
 	}

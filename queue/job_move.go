@@ -43,7 +43,7 @@ func (t *transition) move(m *queuepb.Move) error {
 		}
 	case j.state() == Held && (j.Reason == reasonHold || j.Reason == reasonDuplicate || j.Reason == Restored):
 		t.moveHeld(j, p, m.StartOver)
-	case t.version < PaperVersion:
+	case t.version < paperVersion:
 		t.transfer(j, p, Pending, "")
 	default:
 		t.goOnAt(j, p, m.StartOver, j.inDoubt())
@@ -65,7 +65,7 @@ func (t *transition) checkMove(j *job, m *queuepb.Move) error {
 		return p.checkOwner(j.Owner)
 	case j.incoming():
 		return refuse("job-incoming", j.Id)
-	case j.inDoubt() && t.version < PaperVersion:
+	case j.inDoubt() && t.version < paperVersion:
 		return unresolved(j)
 	}
 	if err := t.checkDestination(p, j); err != nil || !m.Force {
@@ -79,7 +79,7 @@ func (t *transition) checkMove(j *job, m *queuepb.Move) error {
 func (t *transition) checkDestination(p *printer, jobs ...*job) error {
 	for _, j := range jobs {
 		formats, takes := t.takes(p.Name, j.Format, true)
-		if !takes && t.version >= PaperVersion && OptionValue(j.Options, optionRaw) != "true" {
+		if !takes && t.version >= paperVersion && OptionValue(j.Options, optionRaw) != "true" {
 			return refuse("move-format", p.Name, j.Id, j.Format, strings.Join(formats, ", "))
 		}
 	}
@@ -100,7 +100,7 @@ func (t *transition) moveHeld(j *job, p *printer, startOver bool) {
 
 // finishMove moves a job whose attempt has stopped. If its destination was removed meanwhile, it is held where it is.
 func (t *transition) finishMove(j *job) {
-	to, doubt := t.printers[j.MoveTo], t.version >= PaperVersion && j.attempt().Outcome == reasonInDoubt
+	to, doubt := t.printers[j.MoveTo], t.version >= paperVersion && j.attempt().Outcome == reasonInDoubt
 	j.MoveTo = ""
 	switch {
 	case to != nil:
@@ -116,7 +116,7 @@ func (t *transition) finishMove(j *job) {
 // case the job is held in doubt at p, unless it starts over.
 func (t *transition) goOnAt(j *job, p *printer, startOver, doubt bool) {
 	switch {
-	case t.version < PaperVersion:
+	case t.version < paperVersion:
 		j.rewind()
 	case startOver:
 		j.startOver()

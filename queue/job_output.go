@@ -12,7 +12,7 @@ type Feedback uint32
 
 // The kinds of feedback.
 const (
-	// FeedbackUnknown means that a print agent is too old to report its feedback, or last answered before ConfirmVersion.
+	// FeedbackUnknown means that a print agent is too old to report its feedback, or last answered before confirmVersion.
 	FeedbackUnknown Feedback = iota
 	// NoFeedback means that the printer accepts data and reports nothing.
 	NoFeedback
@@ -79,7 +79,7 @@ func SetOutput(j *Job, output string) {
 
 // rateOutput sets Job.Output to the given value if that value is higher, which means less certain.
 func (t *transition) rateOutput(j *job, output uint32) {
-	if t.version >= ConfirmVersion && output > j.Output {
+	if t.version >= confirmVersion && output > j.Output {
 		j.Output = output
 		t.touch(j)
 	}
@@ -95,7 +95,7 @@ func (t *transition) rateAttempt(j *job, a *queuepb.Attempt) {
 	case a.Printed <= a.From && a.PrintedPiece <= a.FromPiece:
 	case a.OnlySent, slices.ContainsFunc(j.Warnings, unfinished):
 		t.rateOutput(j, outputSent)
-	case j.Output == 0 && (a.From > j.Attempts[0].From || slices.ContainsFunc(j.Attempts, hasUnits)): // begun before ConfirmVersion
+	case j.Output == 0 && (a.From > j.Attempts[0].From || slices.ContainsFunc(j.Attempts, hasUnits)): // begun before confirmVersion
 		t.rateOutput(j, outputUnknown)
 	default:
 		t.rateOutput(j, outputConfirmed)

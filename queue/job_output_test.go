@@ -51,9 +51,9 @@ func TestOutputByDevice(t *testing.T) {
 		"state alone":      {Version, "socket://h", Blind, ReportsState, false, "sent", "sent"},
 		"LPD":              {Version, "lpd://h/q", Blind, FeedbackUnknown, false, "sent", "sent"},
 		"passed on":        {Version, "tray:/t", Fenced, FeedbackUnknown, true, "sent", "sent"},
-		"older, receipts":  {UsageVersion, "socket://h", Blind, Confirms, false, "sent", ""},
-		"older, head":      {UsageVersion, "head://h", Fenced, NoFeedback, false, "confirmed", ""},
-		"older, passed on": {UsageVersion, "tray:/t", Fenced, FeedbackUnknown, true, "confirmed", ""},
+		"older, receipts":  {usageVersion, "socket://h", Blind, Confirms, false, "sent", ""},
+		"older, head":      {usageVersion, "head://h", Fenced, NoFeedback, false, "confirmed", ""},
+		"older, passed on": {usageVersion, "tray:/t", Fenced, FeedbackUnknown, true, "confirmed", ""},
 	} {
 		t.Run(name, func(t *testing.T) {
 			w := printingWith(t, c.version, c.uri, c.class, c.feedback)
@@ -81,7 +81,7 @@ func TestOutputAfterDoubt(t *testing.T) {
 		"printed again":        {Version, Confirms, 2, "confirmed"},
 		"a person has seen it": {Version, Confirms, 3, "sent"},
 		"begun without word":   {Version, NoFeedback, 2, "sent"},
-		"begun before":         {UsageVersion, Confirms, 2, ""},
+		"begun before":         {usageVersion, Confirms, 2, ""},
 	} {
 		t.Run(name, func(t *testing.T) {
 			w := printingWith(t, c.version, "socket://h", Blind, c.first)

@@ -19,7 +19,7 @@ func (t *transition) findDocument(j *job, m *queuepb.AttachDocument) (repeated b
 	case int(m.Number) > have+1:
 		return false, refuse("document-number", j.Id, have, m.Number)
 	// This cannot be a retry, because the original request would have closed the job.
-	case m.Number == 0 && m.Last && j.More && t.version >= PaperVersion:
+	case m.Number == 0 && m.Last && j.More && t.version >= paperVersion:
 		return false, nil
 	case j.has(m) && m.Number <= 1:
 		return true, nil
@@ -88,7 +88,7 @@ func (t *transition) addPart(j *job, m *queuepb.AttachDocument) error {
 	}
 	if j.Joined != nil {
 		t.joinPart(part, j)
-	} else { // the job is from before OutageVersion
+	} else { // the job is from before outageVersion
 		part.Priority = j.Priority
 		part.Ttl = j.Ttl
 		part.Hold = j.state() == Held && j.Reason != reasonHeldNew

@@ -70,7 +70,7 @@ func TestParts(t *testing.T) {
 	}
 }
 
-// From PaperVersion on, a document that closes its job is no retry of one that left it open.
+// From paperVersion on, a document that closes its job is no retry of one that left it open.
 func TestEqualLastDocument(t *testing.T) {
 	w := worldOf(t, Fenced, "")
 	id := w.must(createJob("p"))

@@ -52,7 +52,7 @@ func (s *State) pulseObstacle(d *device) string {
 		return "the job was redirected"
 	case len(d.printer.devices) > 1:
 		return "the printer is a pool"
-	case s.version < AdoptionVersion && tokenOf(j.Attempts[0].Token).Term != s.term:
+	case s.version < adoptionVersion && tokenOf(j.Attempts[0].Token).Term != s.term:
 		return "the job was interrupted"
 	case s.elapsed(j.Submitted.GetTime(), int64(pulseTime)-s.clockDoubt.of(j)):
 		return "the receipt did not print within " + pulseTime.String()
@@ -80,7 +80,7 @@ func (s *State) notePulsed(d *device, pulsed, watched bool) {
 	switch j := d.job; {
 	case pulsed:
 		j.endPulse("")
-	case watched && s.version >= AdoptionVersion && j.wantsPulse():
+	case watched && s.version >= adoptionVersion && j.wantsPulse():
 		j.dropPulse(s.pulseObstacle(d))
 	}
 }
@@ -88,7 +88,7 @@ func (s *State) notePulsed(d *device, pulsed, watched bool) {
 // mayHavePulsed reports whether the device's attempt may have sent its pulse before the claim that m answers.
 func (s *State) mayHavePulsed(d *device, m *queuepb.Resume) bool {
 	untouched := m.Clear && m.Units == 0 && tokenOf(m.Before) == tokenOf(d.Announced) // the announced units never left the driver
-	if untouched && s.version >= AdoptionVersion {
+	if untouched && s.version >= adoptionVersion {
 		return false
 	}
 	return d.Intended > 0 || m.Mark.GetAttempt() == d.Attempt
@@ -113,7 +113,7 @@ func (s *State) settlePulse(d *device, outcome string) {
 		cause = cmp.Or(cause, "the job was interrupted")
 	}
 	// After a new claim (no outcome) or a doubt, the device's record no longer shows what was sent.
-	unsent := s.version >= AdoptionVersion && outcome != "" && outcome != reasonInDoubt && s.unsent(d)
+	unsent := s.version >= adoptionVersion && outcome != "" && outcome != reasonInDoubt && s.unsent(d)
 	switch {
 	case cause == "", outcome == stoppedAs[stopCancel]:
 		j.endPulse("")

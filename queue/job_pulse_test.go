@@ -168,11 +168,11 @@ func TestPulseAfterANewClaim(t *testing.T) {
 		newLeader, announced, untouched bool
 		warning                         string
 	}{
-		"new leader":              {version: AdoptionVersion, newLeader: true},
-		"new leader, announced":   {version: AdoptionVersion, newLeader: true, announced: true, warning: interrupted},
-		"new leader, old version": {version: DailyVersion, newLeader: true, warning: interrupted},
-		"untouched":               {version: AdoptionVersion, announced: true, untouched: true},
-		"untouched, old version":  {version: DailyVersion, announced: true, untouched: true, warning: interrupted},
+		"new leader":              {version: adoptionVersion, newLeader: true},
+		"new leader, announced":   {version: adoptionVersion, newLeader: true, announced: true, warning: interrupted},
+		"new leader, old version": {version: dailyVersion, newLeader: true, warning: interrupted},
+		"untouched":               {version: adoptionVersion, announced: true, untouched: true},
+		"untouched, old version":  {version: dailyVersion, announced: true, untouched: true, warning: interrupted},
 	} {
 		t.Run(name, func(t *testing.T) {
 			w := newWorldAt(t, c.version)
@@ -243,7 +243,7 @@ func TestWarningOfAMissedPulse(t *testing.T) {
 }
 
 func TestNoPulseBeforeItsVersion(t *testing.T) {
-	w := setUpAt(t, DailyVersion-1, nil)
+	w := setUpAt(t, dailyVersion-1, nil)
 	w.submitSale("p")
 	if drawer, _ := w.Drive(1).Work.Pulse(); drawer != 0 {
 		t.Error("the drawer may open")

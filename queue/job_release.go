@@ -122,7 +122,7 @@ func (t *transition) releaseAt(j *job, m *queuepb.Release) error {
 		return refuse("no-printer", m.At)
 	case j.incoming():
 		return refuse("job-incoming", j.Id)
-	case j.inDoubt() && j.ReleaseBy != 0 && t.version >= OutageVersion:
+	case j.inDoubt() && j.ReleaseBy != 0 && t.version >= outageVersion:
 		return unresolved(j)
 	case j.Released != 0 && j.state() != Held && j.Stopping == notStopping && p == from:
 		return nil // a repeated request
@@ -149,13 +149,13 @@ func (t *transition) releaseAt(j *job, m *queuepb.Release) error {
 // lateForRelease reports whether the deadline for releasing a job has passed. Such a job may still exist, because the leader postpones
 // its expiry after a clock jump (R31).
 func (s *State) lateForRelease(j *job) bool {
-	return s.version >= PaperVersion && j.ReleaseBy <= s.time
+	return s.version >= paperVersion && j.ReleaseBy <= s.time
 }
 
 // checkReleaseElsewhere checks the release of a job at a printer other than its own. The printer must accept the job as it would a new
 // one. Only the owner may ask: anybody else would need permission to move the job, and a Release does not prove that permission.
 func (t *transition) checkReleaseElsewhere(j *job, p *printer) error {
-	formats, takes := t.takes(p.Name, j.Format, t.version >= ClientVersion)
+	formats, takes := t.takes(p.Name, j.Format, t.version >= clientVersion)
 	switch {
 	case t.origin.By != j.Owner:
 		return refuse("release-not-owner", j.Id, p.Name)

@@ -265,7 +265,7 @@ func TestReleaseAndTime(t *testing.T) {
 
 func TestReleaseNeedsItsVersion(t *testing.T) {
 	for _, c := range []*queuepb.Command{holding("p", time.Hour), releaseAt("ann", 1, "p")} {
-		if got := VersionOf(c); got != PeopleVersion {
+		if got := VersionOf(c); got != peopleVersion {
 			t.Errorf("%v needs version %d", c, got)
 		}
 	}
@@ -297,7 +297,7 @@ func TestHoldInDoubtWaitsForOwner(t *testing.T) {
 }
 
 func TestGoldenV6Release(t *testing.T) {
-	w := releasingAt(t, PeopleVersion)
+	w := releasingAt(t, peopleVersion)
 	id := w.annSends("all")
 	w.annSends("p")
 	w.must(releaseAt("ann", id, "q"))
@@ -351,7 +351,7 @@ func TestRandomRelease(t *testing.T) {
 
 // IANA spells PCL as application/vnd.hp-PCL, and so do printers. Members of earlier versions refuse such a release.
 func TestFormatsInCapitals(t *testing.T) {
-	for version, want := range map[uint32]bool{ClientVersion - 1: false, ClientVersion: true} {
+	for version, want := range map[uint32]bool{clientVersion - 1: false, clientVersion: true} {
 		w := releasingAt(t, version)
 		id := w.annSends("all")
 		format := w.job(id).Format

@@ -53,7 +53,7 @@ func (t *transition) reprint(m *queuepb.Reprint) (id uint64, repeated bool, err 
 	if err := cmp.Or(p.checkOperatorReprint(j), p.checkArrivals(j)); err != nil {
 		return 0, false, err
 	}
-	if t.version >= PaperVersion {
+	if t.version >= paperVersion {
 		j.LeftOut = j.pieces().position(j.Start, j.StartPiece)
 		j.Warnings = slices.DeleteFunc(slices.Clone(j.Warnings), warnsOfLoss)
 		j.Warnings = slices.DeleteFunc(j.Warnings, warnsOfLateStop)

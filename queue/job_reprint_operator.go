@@ -40,14 +40,14 @@ func (p *printer) mayOpenDrawer(j *job) bool {
 	if isRendered || OptionValue(j.Options, "text-only") == "true" {
 		return false
 	}
-	return isReceiptFormat(j.Format, AdoptionVersion) || slices.ContainsFunc(p.host().devices, (*device).printsReceipts)
+	return isReceiptFormat(j.Format, adoptionVersion) || slices.ContainsFunc(p.host().devices, (*device).printsReceipts)
 }
 
 // printsReceipts also consults the URI, because a device that has never answered lists no formats.
 func (d *device) printsReceipts() bool {
 	_, query, _ := strings.Cut(d.Uri, "?")
 	options, _ := url.ParseQuery(query)
-	return d.stock(AdoptionVersion) == unitReceipt || namesLanguage(options, []string{"escpos", "star", "starraster", "starprnt"})
+	return d.stock(adoptionVersion) == unitReceipt || namesLanguage(options, []string{"escpos", "star", "starraster", "starprnt"})
 }
 
 // checkNoOperatorReprint refuses a redirect of p that would take an operator's reprint to another printer.

@@ -50,7 +50,7 @@ func (t *transition) resolve(m *queuepb.Resolve) error {
 		return refuse("not-resolvable", j.Id, j.state())
 	}
 	// The answer "done" for a job that was not sent completely means that the rest is not wanted.
-	if t.version >= PaperVersion && m.GetDone() && j.mostOut() < j.pieces().in(j.total()) {
+	if t.version >= paperVersion && m.GetDone() && j.mostOut() < j.pieces().in(j.total()) {
 		return t.cancel(&queuepb.Cancel{Job: j.Id, Cause: m.Cause})
 	}
 	out, err := t.piecesAnswered(j, m)
@@ -91,7 +91,7 @@ func (t *transition) takeAnswer(j *job, m *queuepb.Resolve, out, next uint32) {
 	t.num("printed", uint64(j.Printed))
 	t.writeOut(j, j.Printed, j.PrintedPiece)
 	t.opt("doubt_id", m.Doubt)
-	if t.version >= PaperVersion {
+	if t.version >= paperVersion {
 		t.str("answer", kindOfAnswer(m))
 		t.str("unit", unitOf(&j.Job))
 		if !m.GetDone() {
@@ -110,7 +110,7 @@ func (t *transition) takeAnswer(j *job, m *queuepb.Resolve, out, next uint32) {
 
 // completedAs returns the reason to give a job that completes: with or without warnings.
 func (s *State) completedAs(j *job) string {
-	if j.InDoubt != nil || j.Skipped || s.version >= PaperVersion && slices.ContainsFunc(j.Warnings, unfinished) {
+	if j.InDoubt != nil || j.Skipped || s.version >= paperVersion && slices.ContainsFunc(j.Warnings, unfinished) {
 		return reasonWarnings
 	}
 	return reasonCompleted
@@ -159,7 +159,7 @@ func (t *transition) piecesAnswered(j *job, m *queuepb.Resolve) (uint32, error) 
 	switch out := j.pieces().in(units); {
 	case err != nil:
 		return 0, err
-	case t.version >= PaperVersion && out > j.mostOut():
+	case t.version >= paperVersion && out > j.mostOut():
 		return 0, refuse("answer-unsent", j.Id, j.counted(out), j.counted(j.mostOut()), ProgressOf(&j.Job).Units())
 	// The answer agrees with the recorded units. The record is more exact, because it also counts pieces inside the next unit.
 	case units == j.Printed && !j.inDoubt() && m.GetReprintFrom() == 0:
@@ -215,7 +215,7 @@ func answered(m *queuepb.Resolve, total uint32) (uint32, error) {
 // was asked to check its output. Otherwise it returns 0.
 func (j *job) reachBeforeReprint(version uint32) uint32 {
 	n := len(j.Attempts)
-	for version >= OwnerVersion && n > 1 && j.Attempts[n-2].Outcome == "yielded" { // skip attempts that sent nothing
+	for version >= ownerVersion && n > 1 && j.Attempts[n-2].Outcome == "yielded" { // skip attempts that sent nothing
 		n--
 	}
 	if n > 1 && j.Attempts[n-2].Outcome == reasonInDoubt && j.printer.Settings.GetInDoubt() == "reprint" {

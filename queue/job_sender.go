@@ -11,9 +11,9 @@ import (
 // operator's hold also wins against a request that was already in flight.
 
 // sender returns the Sender record for a job that the current command creates. It returns nil if the job has an owner, if the client's
-// address is unknown, or before ClientVersion.
+// address is unknown, or before clientVersion.
 func (t *transition) sender() *queuepb.Sender {
-	if c := t.origin; t.version >= ClientVersion && c.By == "" && len(c.From) > 0 {
+	if c := t.origin; t.version >= clientVersion && c.By == "" && len(c.From) > 0 {
 		return &queuepb.Sender{Address: slices.Clone(c.From)}
 	}
 	return nil

@@ -21,7 +21,7 @@ func setHeld(id uint64, hold bool) *queuepb.Command {
 // withSenders returns a world whose printer p is paused.
 func withSenders(t *testing.T) *world {
 	w := setUpAt(t, firstVersion, nil)
-	w.raise(ClientVersion)
+	w.raise(clientVersion)
 	w.must(pauseP())
 	return w
 }
@@ -39,9 +39,9 @@ func (w *world) canOnlyCancel(id uint64) {
 }
 
 func TestSenderIsRecorded(t *testing.T) {
-	w := setUpAt(t, OutageVersion, nil)
+	w := setUpAt(t, outageVersion, nil)
 	old := w.sendsAnonymously()
-	w.raise(ClientVersion)
+	w.raise(clientVersion)
 	sent, owned, created := w.sendsAnonymously(), w.send(by("ann", submit("p", 1, 1))), w.must(by("", createJob("p")))
 	w.addDocument(created, false)
 	part := w.addDocument(created, true)
@@ -113,7 +113,7 @@ func allowPlain(printer, network string) *queuepb.Command {
 
 func TestPlainNetworks(t *testing.T) {
 	const a, b = "10.1.0.0/16", "10.2.0.0/16"
-	w := setUpAt(t, OutageVersion, nil)
+	w := setUpAt(t, outageVersion, nil)
 	set := func(networks, plain *queuepb.Networks) *queuepb.Command {
 		return conditionalSet(&queuepb.SetPrinter{Networks: networks, PlainNetworks: plain}, "tray:/p")
 	}
@@ -128,7 +128,7 @@ func TestPlainNetworks(t *testing.T) {
 		}
 	}
 	leaves(allowPlain("p", a)) // the cluster is too old
-	w.raise(ClientVersion)
+	w.raise(clientVersion)
 	tag := TagOf(w.Printer("p"))
 	leaves(allowPlain("p", a), a)
 	if TagOf(w.Printer("p")) == tag {

@@ -53,7 +53,7 @@ func (t *transition) hold(m *queuepb.Hold) error {
 			return err
 		}
 		t.forceHold(j)
-	case j.inDoubt() && j.HoldForRelease != 0 && j.ReleaseBy == 0 && t.version >= OutageVersion:
+	case j.inDoubt() && j.HoldForRelease != 0 && j.ReleaseBy == 0 && t.version >= outageVersion:
 		t.awaitRelease(j) // after the doubt is resolved, the job waits for its owner
 		t.jobChanged(j)
 	case j.HoldUntil != 0: // now only a person releases it

@@ -16,7 +16,7 @@ func warnsOfLateStop(w *queuepb.Warning) bool {
 // noteLateStop is called just before the device's job completes. If the job was asked to stop, it warns that the request came too
 // late.
 func (t *transition) noteLateStop(d *device) {
-	if j := d.job; t.version >= OwnerVersion && j.Stopping != notStopping {
+	if j := d.job; t.version >= ownerVersion && j.Stopping != notStopping {
 		t.addWarning(d, j, warningsTooLate[j.Stopping], "the "+j.stopping()+" came too late: the whole job has gone to the printer")
 	}
 }

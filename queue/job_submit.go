@@ -154,7 +154,7 @@ func (t *transition) writeSubmit(kind string, j *job, claimed, why string) {
 	t.opt("part_of", j.PartOf)
 	if j.Of != 0 {
 		t.num("of", j.Of)
-		if old := t.find(j.Of); t.version >= PaperVersion && old != nil && old.Printer != j.Printer {
+		if old := t.find(j.Of); t.version >= paperVersion && old != nil && old.Printer != j.Printer {
 			t.str("of_printer", old.Printer)
 		}
 		if j.AsOperator {

@@ -11,12 +11,12 @@ const maxExpiredAtStart = 100
 
 // pastTTL reports whether the job's time to live still applies and has run out.
 func (s *State) pastTTL(j *job) bool {
-	return s.version >= PaperVersion && j != nil && hasTTL(&j.Job) && s.elapsed(j.Submitted.GetTime(), j.Ttl)
+	return s.version >= paperVersion && j != nil && hasTTL(&j.Job) && s.elapsed(j.Submitted.GetTime(), j.Ttl)
 }
 
 // mayBePastTTL is like pastTTL, but assumes the latest possible time while the members' clocks disagree (R31).
 func (s *State) mayBePastTTL(j *job) bool {
-	return s.version >= PaperVersion && j != nil && hasTTL(&j.Job) && s.elapsed(j.Submitted.GetTime(), j.Ttl-s.clockDoubt.of(j))
+	return s.version >= paperVersion && j != nil && hasTTL(&j.Job) && s.elapsed(j.Submitted.GetTime(), j.Ttl-s.clockDoubt.of(j))
 }
 
 // nextInTime returns the job that an idle device should begin, and aborts the expired jobs ahead of that job. It returns nil if the
@@ -42,7 +42,7 @@ func (t *transition) nextInTime(d *device) *job {
 // known not to have printed. Had the job not been sent while earlier jobs were printing, it would have waited in the queue, and could
 // have expired there.
 func (t *transition) restoreTTL(j *job) {
-	if t.version < OwnerVersion || j.Ttl <= 0 {
+	if t.version < ownerVersion || j.Ttl <= 0 {
 		return
 	}
 	j.TtlRuns = true
@@ -67,7 +67,7 @@ func (t *transition) tooLate(d *device) bool {
 // beginBy returns the time by which the device's job must begin to print (Work.Expires), or the zero time if there is no limit.
 func (s *State) beginBy(d *device) time.Time {
 	j := d.job
-	if s.version < PaperVersion || !hasTTL(&j.Job) || j.Reserved != 0 || j.isCheck() || j.begunAtDevice() {
+	if s.version < paperVersion || !hasTTL(&j.Job) || j.Reserved != 0 || j.isCheck() || j.begunAtDevice() {
 		return time.Time{}
 	}
 	return time.Unix(0, j.Submitted.GetTime()).Add(time.Duration(j.Ttl))

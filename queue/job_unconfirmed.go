@@ -17,7 +17,7 @@ const WarningUnconfirmed = "pages-unconfirmed"
 
 // leavesUnconfirmed reports whether units of the job's latest attempt count as printed, but may still be in the printer's buffer.
 func (t *transition) leavesUnconfirmed(d *device, j *job) bool {
-	if t.version < OwnerVersion || j.Printed <= j.attempt().From {
+	if t.version < ownerVersion || j.Printed <= j.attempt().From {
 		return false
 	}
 	switch FeedbackOf(&d.Device) {

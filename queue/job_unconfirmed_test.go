@@ -62,12 +62,12 @@ func TestStopAtAPrinterThatConfirmsNothing(t *testing.T) {
 				w.stopsAfter(10, c.stop)
 				return w
 			}
-			for _, w := range []*world{stopped(PaperVersion, NoFeedback), stopped(OwnerVersion, Confirms)} {
+			for _, w := range []*world{stopped(paperVersion, NoFeedback), stopped(ownerVersion, Confirms)} {
 				if w.warnsOf(1, ""); w.job(1).InDoubt != nil {
 					t.Errorf("the job is in doubt in version %d", w.Version())
 				}
 			}
-			w := stopped(OwnerVersion, NoFeedback)
+			w := stopped(ownerVersion, NoFeedback)
 			if w.warnsOf(1, c.warning); c.asks != (w.job(1).InDoubt != nil) {
 				t.Fatalf("the doubt is %v", w.job(1).InDoubt)
 			}

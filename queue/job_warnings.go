@@ -34,15 +34,15 @@ func checkWarnings(list []*queuepb.Warning) error {
 	return nil
 }
 
-// warn replaces the warnings of a device's job. From PaperVersion, it accepts a Warn before the device has answered the claim (Resume),
+// warn replaces the warnings of a device's job. From paperVersion, it accepts a Warn before the device has answered the claim (Resume),
 // because the driver has to report lost pages before a Resume that ends the attempt.
 // If m.LabelBytes is set, warn records only that size and leaves the warnings alone. That form is also allowed for a printer check.
 func (t *transition) warn(m *queuepb.Warn) error {
-	if t.version >= OwnerVersion {
+	if t.version >= ownerVersion {
 		defer t.devices[m.Device].focus(m.Attempt)()
 	}
 	d, err := t.deviceWithToken(m.Device, m.Token)
-	if early := err == nil && t.version >= PaperVersion && d.job != nil && d.Attempt == m.Attempt && (!d.job.isCheck() || m.LabelBytes > 0); !early {
+	if early := err == nil && t.version >= paperVersion && d.job != nil && d.Attempt == m.Attempt && (!d.job.isCheck() || m.LabelBytes > 0); !early {
 		d, err = t.deviceAtAttempt(m.Device, m.Token, m.Attempt)
 	}
 	if err != nil {

@@ -18,7 +18,7 @@ const unknownJob = math.MaxUint64
 
 // suspectBackground records that a job may have left a background in the printer without a record of it.
 func (t *transition) suspectBackground(d *device) {
-	if t.version >= AdoptionVersion && d.BackgroundOf == 0 {
+	if t.version >= adoptionVersion && d.BackgroundOf == 0 {
 		d.BackgroundOf = unknownJob
 		t.deviceChanged(d)
 	}

@@ -12,12 +12,12 @@ func TestPartialWithABackground(t *testing.T) {
 		w := newWorldAt(t, version)
 		w.blindPrinter(&queuepb.PrinterSettings{}, 1)
 		units, runs := uint32(10), []*queuepb.Quantity(nil)
-		if version == PaperVersion {
+		if version == paperVersion {
 			units, runs = 1, []*queuepb.Quantity{formats(1, 10, "one-document")}
 		}
 		doc := document(formatZPL, units, 3, 10)
 		intake := doc.GetSubmit().Intake
-		intake.Edition, intake.Quantities, intake.Layered = Edition(version), runs, version >= OwnerVersion
+		intake.Edition, intake.Quantities, intake.Layered = Edition(version), runs, version >= ownerVersion
 		w.send(doc)
 		w.breakAt(1, units*3/2+1) // in the second copy
 		w.must(cameOut(out, partial))
@@ -27,19 +27,19 @@ func TestPartialWithABackground(t *testing.T) {
 	}
 	for _, partial := range []string{partialReprint, partialSkip} {
 		for _, out := range []uint32{0, 4, 10, 14} {
-			if got, want := answer(OwnerVersion, out, partial), answer(PaperVersion, out, partial); got != want {
+			if got, want := answer(ownerVersion, out, partial), answer(paperVersion, out, partial); got != want {
 				t.Errorf("%s after %d labels: out, left out and total are %v, want %v", partial, out, got, want)
 			}
 		}
 	}
-	if got := answer(OwnerVersion, 14, ""); got != [...]uint32{14, 0, 30} {
+	if got := answer(ownerVersion, 14, ""); got != [...]uint32{14, 0, 30} {
 		t.Errorf("without partial: out, left out and total are %v", got)
 	}
 }
 
-// Before AdoptionVersion, nobody recorded which jobs keep a background. A rendered label clears it, and other ZPL gets no warning.
+// Before adoptionVersion, nobody recorded which jobs keep a background. A rendered label clears it, and other ZPL gets no warning.
 func TestUnknownBackground(t *testing.T) {
-	w := newWorldAt(t, AdoptionVersion-1)
+	w := newWorldAt(t, adoptionVersion-1)
 	w.blindPrinter(&queuepb.PrinterSettings{}, 1)
 	prints := func(format string, acceptedIn uint32, wantKept bool) {
 		t.Helper()
@@ -54,15 +54,15 @@ func TestUnknownBackground(t *testing.T) {
 		w.is(id, Completed, w.job(id).Reason)
 	}
 	const picture = "image/png"
-	prints(formatZPL, AdoptionVersion-1, false)
-	prints(picture, AdoptionVersion-1, false)
-	w.raise(AdoptionVersion)
-	prints(formatZPL, AdoptionVersion, true)
-	prints(picture, AdoptionVersion, true)
-	prints(picture, AdoptionVersion, false)
-	prints(formatZPL, AdoptionVersion-1, false)
-	prints(picture, AdoptionVersion, true)
-	prints(picture, AdoptionVersion, false)
+	prints(formatZPL, adoptionVersion-1, false)
+	prints(picture, adoptionVersion-1, false)
+	w.raise(adoptionVersion)
+	prints(formatZPL, adoptionVersion, true)
+	prints(picture, adoptionVersion, true)
+	prints(picture, adoptionVersion, false)
+	prints(formatZPL, adoptionVersion-1, false)
+	prints(picture, adoptionVersion, true)
+	prints(picture, adoptionVersion, false)
 	w.restore("c2")
 	if w.devices[1].BackgroundOf == 0 {
 		t.Error("the restored device has no background, although a job may have left one since the backup")

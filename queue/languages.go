@@ -28,7 +28,7 @@ func isLabelFormat(format string, edition uint32) bool {
 }
 
 func isReceiptFormat(format string, version uint32) bool {
-	return format == formatReceipt || version >= OwnerVersion && (format == formatStar || format == formatStarPRNT)
+	return format == formatReceipt || version >= ownerVersion && (format == formatStar || format == formatStarPRNT)
 }
 
 // namesLanguage reports whether the URI option speaks or status lists one of the names. It ignores case and separators such as "-".

@@ -31,10 +31,10 @@ func TestLanguagesAgreeWithTheTable(t *testing.T) {
 		if slices.Contains(ungated, l.Keyword) {
 			continue
 		}
-		if isReceiptFormat(l.Format, PaperVersion) {
+		if isReceiptFormat(l.Format, paperVersion) {
 			t.Errorf("%s changes the results of older log entries", l.Title)
 		}
-		if isLabelFormat(l.Format, Edition(PaperVersion)) {
+		if isLabelFormat(l.Format, Edition(paperVersion)) {
 			t.Errorf("older members do not count %s as labels", l.Title)
 		}
 	}

@@ -90,7 +90,7 @@ func (t *transition) writeOrigin() {
 	}
 	t.str("by", c.By)
 	t.str("by_name", t.people.nameOf(c.By))
-	if t.version >= PaperVersion {
+	if t.version >= paperVersion {
 		t.str("by_login", t.people.loginOf(c.By))
 	}
 	t.str("via", Via(c.Via).String())

@@ -17,7 +17,7 @@ const (
 	MaxLogLines     = 1_000_000_000
 )
 
-// A cluster that is created at [UsageVersion] or later has these settings instead of the defaults. They keep the previous month's audit
+// A cluster that is created at [usageVersion] or later has these settings instead of the defaults. They keep the previous month's audit
 // log lines until the current month is over, which takes up to 62 days, and for another week.
 const (
 	newLogKeep  = 70 * 24 * time.Hour

@@ -15,7 +15,7 @@ func setLog(m *queuepb.SetLog) *queuepb.Command {
 
 // TestGoldenV4Log fixes the lines of a log without job names.
 func TestGoldenV4Log(t *testing.T) {
-	w := newWorldAt(t, BackupVersion)
+	w := newWorldAt(t, backupVersion)
 	w.must(setLog(&queuepb.SetLog{Keep: int64(365 * 24 * time.Hour), Lines: 200_000_000, Cause: &queuepb.Cause{For: "ann", Why: "auditors"}}))
 	w.must(setLog(&queuepb.SetLog{JobNames: new(false)}))
 	namingSaga(w)
@@ -32,7 +32,7 @@ func TestGoldenV4Log(t *testing.T) {
 var naming = []string{"submit", "reprint", "create", "part", "job-set", "report", "yield", "doubt"}
 
 func TestLinesNameJobsByDefault(t *testing.T) {
-	w := newWorldAt(t, BackupVersion)
+	w := newWorldAt(t, backupVersion)
 	w.must(setLog(&queuepb.SetLog{JobNames: new(false)}))
 	w.must(setLog(&queuepb.SetLog{JobNames: new(true)}))
 	namingSaga(w)
@@ -83,11 +83,11 @@ func namingSaga(w *world) {
 func TestSetLog(t *testing.T) {
 	w := newWorldAt(t, firstVersion)
 	want := LogSettings{Keep: DefaultLogKeep, Lines: DefaultLogLines, JobNames: true}
-	w.raise(TicketVersion)
+	w.raise(ticketVersion)
 	if _, err := w.ask(setLog(&queuepb.SetLog{JobNames: new(false)})); !errors.Is(err, ErrVoid) || w.LogSettings() != want {
 		t.Errorf("before its cluster version: %v, %+v", err, w.LogSettings())
 	}
-	w.raise(BackupVersion)
+	w.raise(backupVersion)
 	for _, m := range []*queuepb.SetLog{
 		{Keep: -1},
 		{Keep: int64(MinLogKeep - 1)},

@@ -17,7 +17,7 @@ func (d *device) mayPark() bool {
 
 // park binds the next job to each of p's devices for which mayPark is true, unless another device can print that job.
 func (t *transition) park(p *printer) {
-	if t.version < OwnerVersion {
+	if t.version < ownerVersion {
 		return
 	}
 	for _, d := range p.devices {

@@ -37,7 +37,7 @@ func changeGroupRole(group, role string, take bool) *queuepb.Command {
 
 func withPeople(t *testing.T) *world {
 	w := setUpAt(t, firstVersion, nil)
-	w.raise(PeopleVersion)
+	w.raise(peopleVersion)
 	return w
 }
 
@@ -172,10 +172,10 @@ func TestGroupRoles(t *testing.T) {
 }
 
 func TestPeopleRefusals(t *testing.T) {
-	old := setUpAt(t, FleetVersion, nil)
+	old := setUpAt(t, fleetVersion, nil)
 	for _, c := range []*queuepb.Command{setPerson("1", "Zoë"), changeGroupRole("g", "submit", false), addToken("a", "ann", "submit:p*")} {
 		if _, err := old.ask(c); err == nil {
-			t.Errorf("cluster version %d accepts %v", FleetVersion, c)
+			t.Errorf("cluster version %d accepts %v", fleetVersion, c)
 		}
 	}
 	w := withPeople(t)

@@ -140,7 +140,7 @@ func TestDoneClaimsNothingUnsent(t *testing.T) {
 }
 
 func TestGoldenV13Pieces(t *testing.T) {
-	w := labelWorldAt(t, PaperVersion, "wait", 2, formats(1, 2, ""), formats(1, 5, "serial-numbers"))
+	w := labelWorldAt(t, paperVersion, "wait", 2, formats(1, 2, ""), formats(1, 5, "serial-numbers"))
 	w.reaches(1, 1)
 	w.losesPower()
 	if got := w.Waits(1); !strings.Contains(got, "labels 3 to 7 print only together, because the printer numbers them") {
@@ -210,7 +210,7 @@ func TestReprintPolicyInsideQuantity(t *testing.T) {
 		"":               "processing 50/500, 50 to 500 are out, from format 1 without 50",
 		"serial-numbers": "held 50/500, 50 to 500 are out",
 	} {
-		w := labelWorldAt(t, PaperVersion, "reprint", 1, formats(1, 500, obstacle))
+		w := labelWorldAt(t, paperVersion, "reprint", 1, formats(1, 500, obstacle))
 		w.reaches(0, 50)
 		w.losesPower()
 		w.stands(want)

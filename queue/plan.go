@@ -25,7 +25,7 @@ func (t *transition) plan(m *queuepb.Plan) error {
 	case units == 0 || uint64(units)*uint64(j.Copies) > math.MaxInt32:
 		return refuse("units", math.MaxInt32, units, j.Copies)
 	}
-	if t.version >= OutageVersion && !j.Planned && j.plansByDevice() {
+	if t.version >= outageVersion && !j.Planned && j.plansByDevice() {
 		j.Unplanned = &queuepb.Count{Pages: j.Pages, Units: j.Units, Selects: j.Selects}
 	}
 	j.Planned, j.Layout = true, m.Layout
@@ -51,7 +51,7 @@ func (j *job) plansByDevice() bool { return j.Format != "application/pdf" }
 // dropPlan is called before an attempt begins. If the job starts from its first page and its plan depends on the device, dropPlan
 // restores the page and unit counts from before the plan. The device then plans the job like a new one.
 func (t *transition) dropPlan(j *job) {
-	if t.version < OutageVersion || !j.Planned || j.Start > 0 || !j.plansByDevice() {
+	if t.version < outageVersion || !j.Planned || j.Start > 0 || !j.plansByDevice() {
 		return
 	}
 	count := j.Unplanned
@@ -75,7 +75,7 @@ func (t *transition) dropPlan(j *job) {
 // attempt is widened to the whole copies that it touches.
 func (t *transition) recount(j *job, c *queuepb.Count) {
 	if doubt := j.InDoubt; doubt != nil {
-		if t.version >= OutageVersion { // older versions assume that a copy was one unit
+		if t.version >= outageVersion { // older versions assume that a copy was one unit
 			doubt.From, doubt.Last = 1, (doubt.Last+j.Units-1)/j.Units
 		}
 		doubt.To, doubt.Last = c.Units, doubt.Last*c.Units

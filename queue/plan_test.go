@@ -64,7 +64,7 @@ func TestPlanOfAJobThatBeginsAgain(t *testing.T) {
 		}
 	}
 	upgradeAndMove := func(w *world, id uint64) {
-		w.raise(OutageVersion)
+		w.raise(outageVersion)
 		move(w, id)
 	}
 	selects := func(m *queuepb.Submit) { m.Options = []*queuepb.Option{{Name: optionPageRanges, Value: "1-20"}} }
@@ -74,15 +74,15 @@ func TestPlanOfAJobThatBeginsAgain(t *testing.T) {
 		action  func(*world, uint64)
 		want    string
 	}{
-		"moved":                   {OutageVersion, nil, move, asArrived},
-		"reprinted":               {OutageVersion, nil, reprint(1), asArrived},
-		"reprinted from a page":   {OutageVersion, nil, reprint(2), asPlanned},
-		"a PDF":                   {OutageVersion, func(m *queuepb.Submit) { m.Format = "application/pdf" }, move, asPlanned},
-		"a TIFF":                  {OutageVersion, func(m *queuepb.Submit) { m.Format = "image/tiff" }, move, asArrived},
-		"in an older cluster":     {PeopleVersion, nil, move, asPlanned},
-		"from before the upgrade": {PeopleVersion, nil, upgradeAndMove, `0 pages, 1 units, planned false ""`},
-		"older, with page ranges": {PeopleVersion, selects, upgradeAndMove, asPlanned},
-		"redirected": {OutageVersion, nil, func(w *world, id uint64) {
+		"moved":                   {outageVersion, nil, move, asArrived},
+		"reprinted":               {outageVersion, nil, reprint(1), asArrived},
+		"reprinted from a page":   {outageVersion, nil, reprint(2), asPlanned},
+		"a PDF":                   {outageVersion, func(m *queuepb.Submit) { m.Format = "application/pdf" }, move, asPlanned},
+		"a TIFF":                  {outageVersion, func(m *queuepb.Submit) { m.Format = "image/tiff" }, move, asArrived},
+		"in an older cluster":     {peopleVersion, nil, move, asPlanned},
+		"from before the upgrade": {peopleVersion, nil, upgradeAndMove, `0 pages, 1 units, planned false ""`},
+		"older, with page ranges": {peopleVersion, selects, upgradeAndMove, asPlanned},
+		"redirected": {outageVersion, nil, func(w *world, id uint64) {
 			w.done(1, 0, true, "language-unknown")
 			w.must(&queuepb.Command{Body: &queuepb.Command_RedirectPrinter{RedirectPrinter: &queuepb.RedirectPrinter{Name: "p", To: "q"}}})
 			w.must(releaseJob(id))
@@ -98,7 +98,7 @@ func TestPlanOfAJobThatBeginsAgain(t *testing.T) {
 
 // Sheet 6 of the old layout could be anywhere in the new one.
 func TestDoubtOutlivesItsPlan(t *testing.T) {
-	w, id := plannedAt(t, OutageVersion, nil)
+	w, id := plannedAt(t, outageVersion, nil)
 	w.printed(1, 5)
 	w.must(moveJob(id, "q", true))
 	w.counted(2, asArrived)

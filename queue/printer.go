@@ -79,7 +79,7 @@ func (t *transition) setPrinter(m *queuepb.SetPrinter) error {
 	if created {
 		p = t.newPrinter(m.Name)
 		p.Created, t.access = t.entry.Index, nil
-		p.WaitsByDefault = t.version >= WaitVersion
+		p.WaitsByDefault = t.version >= waitVersion
 	}
 	old := p.Settings
 	p.Settings, p.Changed = settings, t.entry.Index
@@ -202,13 +202,13 @@ func (t *transition) writePrinterSet(p *printer, old *queuepb.PrinterSettings, c
 	t.opt("hold_for_release_ns", uint64(p.Settings.HoldForRelease))
 	t.options("offers", p.Settings.Offers)
 	t.options("defaults", p.Settings.Defaults)
-	if t.version >= UsageVersion {
+	if t.version >= usageVersion {
 		t.flag("created", created)
 	}
 	t.str("enforce", p.Settings.Enforce)
 	t.opt("max_copies", uint64(p.Settings.MaxCopies))
 	t.str("reprint_by", p.Settings.ReprintBy)
-	if t.version >= PaperVersion && !created {
+	if t.version >= paperVersion && !created {
 		t.strs("changed", changedSettings(old, p.Settings))
 	}
 	t.cause(c)

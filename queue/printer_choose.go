@@ -89,7 +89,7 @@ func (d *device) next() *job {
 
 // bind assigns a job to a device and begins an attempt. The attempt's number is the index of the current entry.
 func (t *transition) bind(d *device, j *job) {
-	if t.version >= OutageVersion && j.Ttl > 0 && len(j.Attempts) == 0 {
+	if t.version >= outageVersion && j.Ttl > 0 && len(j.Attempts) == 0 {
 		j.TtlRuns = true
 	}
 	if !j.TtlRuns {
@@ -125,7 +125,7 @@ func (t *transition) bind(d *device, j *job) {
 	j.Attempts = append(j.Attempts, &queuepb.Attempt{
 		Token: token, Number: d.Attempt, Device: d.Id, From: j.Printed, Printed: j.Printed, FromPiece: j.firstPiece(),
 	})
-	if t.version >= PaperVersion {
+	if t.version >= paperVersion {
 		j.Stock = d.stock(t.version)
 	}
 	if j.wantsPulse() {
@@ -143,7 +143,7 @@ func (t *transition) unbind(d *device, outcome string) {
 	a.Printed = j.Printed
 	a.PrintedPiece = j.PrintedPiece
 	a.Outcome = outcome
-	if t.version >= PaperVersion && j.Printed < j.total() {
+	if t.version >= paperVersion && j.Printed < j.total() {
 		j.Reach = max(cmp.Or(d.lastInFlight(), j.total()), j.reachBeforeReprint(t.version))
 		if d.class() == Fenced && outcome == reasonInDoubt { // only the device's mark says how many units were in flight
 			j.Reach = max(j.Reach, cmp.Or(j.InDoubt.GetLast(), j.total()))
@@ -154,7 +154,7 @@ func (t *transition) unbind(d *device, outcome string) {
 	t.noteBackground(d, a)
 	stalled := d.Stalled
 	d.Stalled = stalled && d.OutOfOrder // stay stalled while out of order, because the same job may be bound again and again
-	if t.version >= WaitVersion && leftPaper(a) {
+	if t.version >= waitVersion && leftPaper(a) {
 		d.noteOutput(j)
 		d.reserve(j)
 	}

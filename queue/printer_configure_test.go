@@ -25,7 +25,7 @@ func TestTagIsFixed(t *testing.T) {
 }
 
 func TestConditionsInOneEntry(t *testing.T) {
-	w := newWorldAt(t, FleetVersion)
+	w := newWorldAt(t, fleetVersion)
 	w.must(conditionalSet(&queuepb.SetPrinter{}, "tray:/p"))
 	read := &queuepb.Precondition{Tags: []string{TagOf(w.Printer("p"))}}
 	w.entry(
@@ -39,7 +39,7 @@ func TestConditionsInOneEntry(t *testing.T) {
 }
 
 func TestConfigureChangesAllOrNothing(t *testing.T) {
-	w := newWorldAt(t, FleetVersion)
+	w := newWorldAt(t, fleetVersion)
 	w.must(conditionalSet(&queuepb.SetPrinter{}, "tray:/p"))
 	before := TagOf(w.Printer("p"))
 	for _, c := range []*queuepb.Command{
@@ -54,9 +54,9 @@ func TestConfigureChangesAllOrNothing(t *testing.T) {
 }
 
 func TestConditionsNeedTheirVersion(t *testing.T) {
-	w := newWorldAt(t, BackupVersion)
+	w := newWorldAt(t, backupVersion)
 	c := conditionalSet(&queuepb.SetPrinter{Condition: &queuepb.Precondition{Exists: true}, Info: new("i")}, "tray:/p")
-	if VersionOf(c) != FleetVersion {
+	if VersionOf(c) != fleetVersion {
 		t.Errorf("the command needs version %d", VersionOf(c))
 	}
 	if w.must(c); w.Printer("p").Description != nil {

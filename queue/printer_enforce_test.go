@@ -14,7 +14,7 @@ func oneOption(name, value string) []*queuepb.Option {
 
 // limited returns a world with the printer free, the printer mono with limits, and its alias a. None of them prints.
 func limited(t *testing.T) *world {
-	w := newWorldAt(t, UsageVersion)
+	w := newWorldAt(t, usageVersion)
 	w.must(setPrinter("free", &queuepb.PrinterSettings{Devices: []string{"socket://free"}}))
 	w.must(setPrinter("mono", &queuepb.PrinterSettings{
 		Devices: []string{"socket://mono"}, Enforce: enforceOffers, MaxCopies: 5, Offers: oneOption(colorMode, "monochrome"),
@@ -97,7 +97,7 @@ func TestLimitsOnARoute(t *testing.T) {
 }
 
 func TestNoLimitsBeforeTheirVersion(t *testing.T) {
-	w := newWorldAt(t, SessionVersion)
+	w := newWorldAt(t, sessionVersion)
 	w.must(setPrinter("p", &queuepb.PrinterSettings{Enforce: enforceOffers, MaxCopies: 5, Offers: oneOption(colorMode, "monochrome")}))
 	if l := w.Route("p").Limits; l.Offers != nil || l.Copies != 0 {
 		t.Errorf("version %d has the limits %v", w.Version(), l)

@@ -41,7 +41,7 @@ func (t *transition) resumePrinter(m *queuepb.ResumePrinter) error {
 
 func (t *transition) pauseNote(c *queuepb.Cause) *queuepb.Pause {
 	by := t.origin.GetBy()
-	if t.version < PaperVersion || by+c.GetFor()+c.GetWhy() == "" {
+	if t.version < paperVersion || by+c.GetFor()+c.GetWhy() == "" {
 		return nil
 	}
 	short := func(text string) string { return fmt.Sprintf("%.*s", maxPauseText, text) }

@@ -19,9 +19,9 @@ func TestPauseSaysWhoAndWhy(t *testing.T) {
 			t.Errorf("got %q, want %q", got, want)
 		}
 	}
-	w.raise(PaperVersion - 1)
+	w.raise(paperVersion - 1)
 	pause("ana", "", "toner", "paused") // older members store nothing
-	w.raise(PaperVersion)
+	w.raise(paperVersion)
 	pause("ana", "ana", "Technician until 14:00", "paused by ana (Technician until 14:00)")
 	pause("bob", "", "", "paused by ana (Technician until 14:00)")
 	pause("desk", "bob", strings.Repeat("ü", 101), "paused by desk for bob ("+strings.Repeat("ü", 100)+")")

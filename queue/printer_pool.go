@@ -15,7 +15,7 @@ var deviceFailures = []string{
 }
 
 // neededFormat returns the format that a device must list to get the job, or "" if any device may get it. A job from before
-// PaperVersion needs no format. It finds a suitable device only through the refusals of the others.
+// paperVersion needs no format. It finds a suitable device only through the refusals of the others.
 func (j *job) neededFormat() string {
 	if j.Edition < PiecesEdition {
 		return ""
@@ -56,7 +56,7 @@ func (t *transition) fail(d *device, failure string, values []string) {
 	}
 	j := d.job
 	t.unbind(d, failure)
-	if t.version >= PaperVersion && slices.Contains(deviceFailures, failure) && !leftPaper(j.attempt()) && j.Reserved == 0 && j.printer.host() == d.printer {
+	if t.version >= paperVersion && slices.Contains(deviceFailures, failure) && !leftPaper(j.attempt()) && j.Reserved == 0 && j.printer.host() == d.printer {
 		gone := func(id uint64) bool { return id == d.Id || !slices.Contains(d.printer.Devices, id) }
 		j.RefusedBy = append(slices.DeleteFunc(j.RefusedBy, gone), d.Id)
 		if slices.ContainsFunc(d.printer.devices, j.suits) {

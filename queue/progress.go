@@ -166,7 +166,7 @@ func (t *transition) writeDone(d *device, j *job, attempt uint64, printer string
 	t.writeOut(j, a.Printed, a.PrintedPiece)
 	t.str("outcome", a.Outcome)
 	t.str("state", j.state().String())
-	if a.Outcome == reasonInDoubt || t.version >= OutageVersion && j.state().Ended() {
+	if a.Outcome == reasonInDoubt || t.version >= outageVersion && j.state().Ended() {
 		t.writeDoubt(j)
 	}
 	t.end()

@@ -61,7 +61,7 @@ func (g *gibberish) entry() {
 
 // mayForce draws no number in older versions, whose golden files follow from the seed.
 func (g *gibberish) mayForce(c *queuepb.Command) *queuepb.Command {
-	if g.w.version >= OutageVersion && g.n(2) == 0 {
+	if g.w.version >= outageVersion && g.n(2) == 0 {
 		return forced(c)
 	}
 	return c
@@ -69,7 +69,7 @@ func (g *gibberish) mayForce(c *queuepb.Command) *queuepb.Command {
 
 // limit gives some commands a deadline, or the hash of a request. Like mayForce, it draws no number in older versions.
 func (g *gibberish) limit(c *queuepb.Command) {
-	if g.w.version < SessionVersion {
+	if g.w.version < sessionVersion {
 		return
 	}
 	if g.n(9) == 0 {
@@ -81,10 +81,10 @@ func (g *gibberish) limit(c *queuepb.Command) {
 }
 
 func (g *gibberish) command() *queuepb.Command {
-	if g.w.version >= SiteVersion && g.n(6) == 0 {
+	if g.w.version >= siteVersion && g.n(6) == 0 {
 		return g.siteChange()
 	}
-	if g.w.version >= SessionVersion && g.n(30) == 0 {
+	if g.w.version >= sessionVersion && g.n(30) == 0 {
 		return signOut(fmt.Sprint("user", g.n(1)), browserSession(g.n(5), g.w.now.Add(time.Duration(g.n(3))*time.Hour)))
 	}
 	w, job := g.w, max(1, g.w.nextJob-min(g.w.nextJob, uint64(1+g.n(6))))

@@ -54,7 +54,7 @@ func (t *transition) recoverFenced(d *device, m *queuepb.Resume, lostRecord bool
 	mark := m.Mark
 	same := mark.GetAttempt() == d.Attempt
 	units, mapped := j.unit(mark)
-	if t.version >= WaitVersion && j.Units == 1 && units == j.total() && !mark.GetClosed() {
+	if t.version >= waitVersion && j.Units == 1 && units == j.total() && !mark.GetClosed() {
 		// The last unit would have closed the attempt. So the mark must count the sheets of a plan that the log has lost.
 		mapped = false
 	}
@@ -88,7 +88,7 @@ func (t *transition) recoverFenced(d *device, m *queuepb.Resume, lostRecord bool
 		}
 		e := j.cutOff(mark.GetFurther())
 		// On a Brother QL, any error ends the current label, and the mark does not say which error occurred.
-		if t.version >= OwnerVersion && d.lists(formatQL) {
+		if t.version >= ownerVersion && d.lists(formatQL) {
 			e.Why = "stopped-unclear"
 		}
 		if mark.GetFurther() == 0 { // with further units, keep the reason that warns of a gap
@@ -163,7 +163,7 @@ func (t *transition) writeResume(d *device, j *job, m *queuepb.Resume, outcome, 
 		t.num("attempt", j.attempt().Number)
 		t.str("outcome", outcome)
 		printed, piece := j.Printed, j.PrintedPiece
-		if outcome == "stopped" && t.version >= OutageVersion { // a move has started the job over
+		if outcome == "stopped" && t.version >= outageVersion { // a move has started the job over
 			printed, piece = j.attempt().Printed, j.attempt().PrintedPiece
 		}
 		t.num("printed", uint64(printed))

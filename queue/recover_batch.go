@@ -42,7 +42,7 @@ func (t *transition) doubtUnits(d *device, seen *queuepb.Drain, e evidence.Verdi
 	case seen.Last == 0 && reprints:
 		return false
 	// insideUnit proves that this job's batch has begun. Without that proof, the observed batch could be another host's.
-	case seen.Last == 0 && j.insideUnit() && t.version >= OwnerVersion:
+	case seen.Last == 0 && j.insideUnit() && t.version >= ownerVersion:
 		return false
 	case seen.Last < left-1 && (reprints || j.insideUnit()):
 		j.PrintedPiece = end - seen.Last - 1 // Last may leave out the label that was printing
@@ -63,7 +63,7 @@ func (t *transition) endDrained(d *device, seen *queuepb.Drain) bool {
 // attempt cannot continue from an unclear mark, so any further units need a new attempt.
 func (t *transition) passUnclear(d *device) (outcome string) {
 	j := d.job
-	if t.version < OwnerVersion || t.reprintsUnattended(j) {
+	if t.version < ownerVersion || t.reprintsUnattended(j) {
 		d.notePart(j.Printed, math.MaxInt32) // all but the last label
 		t.recordDoubt(j, j.Printed+1, "cut-off")
 		t.continueAfter(d, j.Printed+1)
@@ -84,7 +84,7 @@ func (t *transition) passUnclear(d *device) (outcome string) {
 
 // repeatsBatch reports whether continuing the job could print many labels a second time. For example, the labels have probably printed,
 // their batch can only be printed as a whole, or the printer cannot report its progress. likely is the result of likelyOut, or 0 if
-// nothing was observed. Only cluster version PaperVersion holds a job for this reason.
+// nothing was observed. Only cluster version paperVersion holds a job for this reason.
 func (j *job) repeatsBatch(likely uint32) bool {
 	at := j.pieces().after(j.piecesOut())
 	many := j.pieces().in(cmp.Or(j.InDoubt.Last, j.total())) > j.piecesOut()+maxRepeatedLabels

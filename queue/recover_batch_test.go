@@ -27,14 +27,14 @@ func TestBatchThatDrainsAfterAFailover(t *testing.T) {
 		"counted as recorded":      {"reprint", 4, &queuepb.Drain{Counted: 5}, "processing 4/40, 4 to 40 are out, from format 1 without 4"},
 	} {
 		t.Run(name, func(t *testing.T) {
-			for _, version := range []uint32{PaperVersion, Version} {
+			for _, version := range []uint32{paperVersion, Version} {
 				w := labelWorldAt(t, version, c.policy, 1, formats(1, 40, ""))
 				w.reaches(0, c.recorded)
 				w.answers(1, &queuepb.Resume{Class: uint32(Blind), Drain: c.seen})
-				if version > PaperVersion && name == "to its end, for a person" {
+				if version > paperVersion && name == "to its end, for a person" {
 					c.want = "completed 40/40"
 				}
-				if version > PaperVersion && c.policy == "reprint" && strings.HasPrefix(c.want, "held") { // only version 13 asks first
+				if version > paperVersion && c.policy == "reprint" && strings.HasPrefix(c.want, "held") { // only version 13 asks first
 					c.want = "processing 4/40, 4 to 40 are out, from format 1 without 4"
 				}
 				w.stands(c.want)
@@ -44,7 +44,7 @@ func TestBatchThatDrainsAfterAFailover(t *testing.T) {
 }
 
 func TestRunningTSPLBatchIsNeitherRepeatedNorCompleted(t *testing.T) {
-	w := newWorldAt(t, PaperVersion)
+	w := newWorldAt(t, paperVersion)
 	w.blindPrinter(&queuepb.PrinterSettings{InDoubt: "reprint"}, 1)
 	c := document(formatTSPL, 1, 1, 0)
 	c.GetSubmit().Intake.Quantities = []*queuepb.Quantity{formats(1, 40, "")}
@@ -55,18 +55,18 @@ func TestRunningTSPLBatchIsNeitherRepeatedNorCompleted(t *testing.T) {
 }
 
 func TestQuantityOfAStoredFormatIsNotRepeated(t *testing.T) {
-	w := labelWorldAt(t, PaperVersion, "reprint", 1, formats(1, 1, obstacleStored))
+	w := labelWorldAt(t, paperVersion, "reprint", 1, formats(1, 1, obstacleStored))
 	w.answers(1, &queuepb.Resume{Class: uint32(Blind), Drain: &queuepb.Drain{First: 30, Gone: 28}})
 	w.is(1, Held, reasonInDoubt)
 }
 
 func TestReprintAsksBeforeRepeatingAWholeBatch(t *testing.T) {
-	w := labelWorldAt(t, PaperVersion, "reprint", 1, formats(1, 10, obstacleStored))
+	w := labelWorldAt(t, paperVersion, "reprint", 1, formats(1, 10, obstacleStored))
 	w.reaches(0, 7)
 	w.losesPower()
 	w.stands("held 7/10, 7 to 10 are out")
 
-	w = labelWorldAt(t, PaperVersion, "reprint", 1, formats(1, 1, obstacleStored))
+	w = labelWorldAt(t, paperVersion, "reprint", 1, formats(1, 1, obstacleStored))
 	w.answers(1, &queuepb.Resume{Class: uint32(Blind), Drain: &queuepb.Drain{Orphaned: true}})
 	w.is(1, Held, reasonInDoubt)
 }
@@ -77,10 +77,10 @@ func TestReprintAsksAboutABatchWithoutProgress(t *testing.T) {
 			if format == formatZPL && labels > 0 { // its printer shows the progress
 				want = Processing
 			}
-			w := newWorldAt(t, PaperVersion)
+			w := newWorldAt(t, paperVersion)
 			w.blindPrinter(&queuepb.PrinterSettings{InDoubt: "reprint"}, 1)
 			c := document(format, 1, 1, 0)
-			if c.GetSubmit().Intake.Edition = Edition(PaperVersion); labels > 0 {
+			if c.GetSubmit().Intake.Edition = Edition(paperVersion); labels > 0 {
 				c.GetSubmit().Intake.Quantities = []*queuepb.Quantity{formats(1, labels, "")}
 			}
 			w.send(c)
@@ -94,7 +94,7 @@ func TestReprintAsksAboutABatchWithoutProgress(t *testing.T) {
 
 func TestReprintAsksOnceAStoredFormatHasShownItsQuantity(t *testing.T) {
 	for seen, want := range map[uint32]JobState{0: Processing, 1: Held} {
-		w := labelWorldAt(t, PaperVersion, "reprint", 1, formats(1, 1, obstacleStored))
+		w := labelWorldAt(t, paperVersion, "reprint", 1, formats(1, 1, obstacleStored))
 		w.reaches(0, seen)
 		if w.losesPower(); w.jobs[1].state() != want {
 			t.Errorf("after %d labels the job is %v, want %v", seen, w.jobs[1].state(), want)
@@ -107,7 +107,7 @@ func TestReprintAsksOnceAStoredFormatHasShownItsQuantity(t *testing.T) {
 
 func TestReprintAsksAboutABatchThatVanished(t *testing.T) {
 	for out, want := range map[uint32]JobState{10: Held, 40 - maxRepeatedLabels: Processing} {
-		w := labelWorldAt(t, PaperVersion, "reprint", 1, formats(1, 40, ""))
+		w := labelWorldAt(t, paperVersion, "reprint", 1, formats(1, 40, ""))
 		w.reaches(0, out)
 		d := w.Drive(1)
 		w.entry(w.tag(&queuepb.Command{Body: &queuepb.Command_Done{Done: &queuepb.Done{
@@ -134,11 +134,11 @@ func TestStoredFormatsShareNoWindowWithOthers(t *testing.T) {
 func TestReprintAsksAboutAWindowOfSingleLabels(t *testing.T) {
 	for format, seen := range map[string]*queuepb.Drain{formatTSPL: nil, formatZPL: {Orphaned: true}} {
 		for window, want := range map[uint32]JobState{maxRepeatedLabels: Processing, 20: Held} {
-			w := newWorldAt(t, PaperVersion)
+			w := newWorldAt(t, paperVersion)
 			w.blindPrinter(&queuepb.PrinterSettings{InDoubt: "reprint"}, 1)
 			c := document(format, 1, 1, 0)
 			s := c.GetSubmit()
-			s.Copies, s.Intake.Edition, s.Intake.Quantities = 24, Edition(PaperVersion), []*queuepb.Quantity{formats(1, 1, "")}
+			s.Copies, s.Intake.Edition, s.Intake.Quantities = 24, Edition(paperVersion), []*queuepb.Quantity{formats(1, 1, "")}
 			w.send(c)
 			must(t, w.intends(1, &queuepb.Intent{Units: window}))
 			if w.answers(1, &queuepb.Resume{Class: uint32(Blind), Drain: seen}); w.jobs[1].state() != want {
@@ -156,7 +156,7 @@ func TestBatchThatAClaimHasStopped(t *testing.T) {
 		unwatched, exact bool
 	}{
 		"exact":              {version: Version, at: 9, exact: true},
-		"older cluster":      {version: PaperVersion, at: 9},
+		"older cluster":      {version: paperVersion, at: 9},
 		"unwatched":          {version: Version, at: 9, unwatched: true},
 		"spoiled label":      {version: Version, at: 9, reason: "media-empty"},
 		"serial numbers":     {version: Version, at: 9, obstacle: "serial-numbers"},

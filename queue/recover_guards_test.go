@@ -130,7 +130,7 @@ func TestGuardsOfAnInterruptedBatch(t *testing.T) {
 		"indivisible, just begun": {format: formatZPL, labels: 9, obstacle: obstacleStored, seen: &queuepb.Drain{Part: 2}, want: Processing},
 	} {
 		t.Run(name, func(t *testing.T) {
-			w, doc := newWorldAt(t, PaperVersion), document(c.format, 1, 1, c.labels)
+			w, doc := newWorldAt(t, paperVersion), document(c.format, 1, 1, c.labels)
 			w.blindPrinter(&queuepb.PrinterSettings{InDoubt: "reprint"}, 1)
 			if c.labels > 0 {
 				doc.GetSubmit().Intake.Quantities = []*queuepb.Quantity{formats(1, c.labels, c.obstacle)}
@@ -147,7 +147,7 @@ func TestGuardsOfAnInterruptedBatch(t *testing.T) {
 		})
 	}
 	t.Run("a stored format vanishes", func(t *testing.T) {
-		p := pipeline{world: labelWorldAt(t, PaperVersion, "reprint", 1, formats(1, 1, obstacleStored))}
+		p := pipeline{world: labelWorldAt(t, paperVersion, "reprint", 1, formats(1, 1, obstacleStored))}
 		p.loses(1)
 		p.recovers("held 0 reported")
 	})

@@ -9,7 +9,7 @@ import (
 
 // A move starts the job over. The line that ends its attempt must still say what that attempt has printed: no other line does.
 func TestResumeLineOfAMovedJob(t *testing.T) {
-	w := newWorldAt(t, OutageVersion)
+	w := newWorldAt(t, outageVersion)
 	w.must(setPrinter("p", &queuepb.PrinterSettings{Devices: []string{"socket://a"}}))
 	w.must(setPrinter("q", &queuepb.PrinterSettings{Devices: []string{"socket://b"}}))
 	w.answers(1, &queuepb.Resume{Class: uint32(Counted), Counts: true, Counter: 100})

@@ -8,7 +8,7 @@ import (
 
 func TestAnswerMayCoverTheWindowBeforeAReprint(t *testing.T) {
 	w := tillWorld(t)
-	w.raise(PaperVersion)
+	w.raise(paperVersion)
 	w.must(setPrinter("p", &queuepb.PrinterSettings{Devices: []string{till}, InDoubt: "reprint"}))
 	w.submit("p", 9, 1)
 	for _, further := range []uint32{4, 0, 0} {

@@ -35,7 +35,7 @@ func TestCounterIsJudgedAsReleased(t *testing.T) {
 		decisiontest.OneOf(&j.Printed, 0, 1),
 		decisiontest.OneOf(&d.Sent, 0, 1, 2, 3),
 		decisiontest.OneOf(&d.Intended, 1, 2, 3),
-		decisiontest.OneOf(&tr.version, firstVersion, WaitVersion, PaperVersion-1, PaperVersion),
+		decisiontest.OneOf(&tr.version, firstVersion, waitVersion, paperVersion-1, paperVersion),
 	) {
 		if d.Base > j.Printed { // no such Intent is accepted
 			continue
@@ -54,7 +54,7 @@ func TestCounterIsJudgedAsReleased(t *testing.T) {
 
 func TestJobsAheadAreJudgedAsReleased(t *testing.T) {
 	a, m := &queuepb.JobAhead{Counter: 100}, &queuepb.Resume{}
-	d, tr := &device{ahead: []*job{{}}}, &transition{State: NewAt("c1", PaperVersion)}
+	d, tr := &device{ahead: []*job{{}}}, &transition{State: NewAt("c1", paperVersion)}
 	d.Ahead = []*queuepb.JobAhead{a}
 	var replaced bool
 	for range decisiontest.Combinations(new(0),
@@ -90,16 +90,16 @@ func either[T any](condition bool, yes, no T) T {
 
 func (t *transition) oldJudge(d *device, m *queuepb.Resume, replaced bool) oldVerdict {
 	j := d.job
-	e := d.oldEvidence(m, replaced, t.version >= PaperVersion && d.Batch.GetLabels() == 1 && d.Intended > d.Base+1)
-	if t.version >= WaitVersion && d.counterMayMislead() && e.doubt == 0 && e.out < d.Sent {
+	e := d.oldEvidence(m, replaced, t.version >= paperVersion && d.Batch.GetLabels() == 1 && d.Intended > d.Base+1)
+	if t.version >= waitVersion && d.counterMayMislead() && e.doubt == 0 && e.out < d.Sent {
 
 		e = oldVerdict{out: e.out, doubt: d.Intended, why: "counter-short"}
-		if t.version >= PaperVersion && e.out > j.Printed && !d.has(CountsShort) {
+		if t.version >= paperVersion && e.out > j.Printed && !d.has(CountsShort) {
 			e.out-- // what it dropped may begin inside the last page that it counted
 		}
 	}
 	e = t.doubtRestart(d, m, e)
-	if (d.has(CountsShort) || t.version >= PaperVersion && d.mayHaveCountedSheets(m)) && max(e.out, e.doubt) < d.Intended {
+	if (d.has(CountsShort) || t.version >= paperVersion && d.mayHaveCountedSheets(m)) && max(e.out, e.doubt) < d.Intended {
 		e = oldVerdict{out: e.out, doubt: d.Intended, why: "counter-lags"}
 	}
 	return e
@@ -211,7 +211,7 @@ func (t *transition) doubtRestart(d *device, m *queuepb.Resume, e oldVerdict) ol
 	case !m.MayHaveRestarted, OnSince(uptime, time.Duration(t.time-d.job.Began)):
 	case d.Batch != nil && d.inFlight():
 		return oldVerdict{out: d.job.Printed, doubt: d.Intended, why: "labels-restarted"}
-	case t.version >= PaperVersion && d.counterMayMislead() && e.out > d.job.Printed:
+	case t.version >= paperVersion && d.counterMayMislead() && e.out > d.job.Printed:
 		return oldVerdict{out: d.job.Printed, doubt: d.Intended, why: "sheets-under-way"}
 	case max(e.out, e.doubt) >= d.Intended:
 	case !d.counterMayMislead() && m.Counter > d.Counter: // with start=on, the owner vouches for a counter that has moved

@@ -26,7 +26,7 @@ func (d *device) mayHoldPrintedPages() bool {
 // noteInterruption is called before a claim. A second claim in the same term means that the connection broke, which may be because the
 // printer restarted.
 func (t *transition) noteInterruption(d *device) {
-	if t.version >= OutageVersion && d.Token != nil && d.inFlight() {
+	if t.version >= outageVersion && d.Token != nil && d.inFlight() {
 		d.Interrupted = true
 		d.noteBreak()
 	}

@@ -17,17 +17,17 @@ func TestCounterAfterRestart(t *testing.T) {
 		why                   string
 	}{
 		{"unmoved", Version, 0, 0, 0, 0, 4, "counter-restarted"},
-		{"moved, and perhaps short", PaperVersion - 1, 2, 2, 0, 2, 4, "counter-restarted"},
-		{"moved to a page that may be torn", PaperVersion - 1, 1, 2, 0, 1, 4, "counter-restarted"},
-		{"all that was announced is counted", PaperVersion - 1, 4, 4, 0, 4, 0, ""},
+		{"moved, and perhaps short", paperVersion - 1, 2, 2, 0, 2, 4, "counter-restarted"},
+		{"moved to a page that may be torn", paperVersion - 1, 1, 2, 0, 1, 4, "counter-restarted"},
+		{"all that was announced is counted", paperVersion - 1, 4, 4, 0, 4, 0, ""},
 		{"some counted sheets may be inside", Version, 2, 2, 0, 0, 4, "sheets-under-way"},
 		{"all are counted, and may be inside", Version, 4, 4, 0, 0, 4, "sheets-under-way"},
 		{"on for a day", Version, 2, 2, day, 2, 0, ""},
 		{"on for a day, and a page may be torn", Version, 1, 2, day, 1, 2, "page-torn"},
 		{"data was dropped, perhaps inside a page", Version, 4, 2, day, 1, 4, "counter-short"},
-		{"older members take that page for whole", PaperVersion - 1, 4, 2, day, 2, 4, "counter-short"},
+		{"older members take that page for whole", paperVersion - 1, 4, 2, day, 2, 4, "counter-short"},
 		{"on for less than clocks may be wrong", Version, 0, 0, 300, 0, 4, "counter-restarted"},
-		{"older members apply the old rule", OutageVersion - 1, 0, 0, 0, 0, 0, ""},
+		{"older members apply the old rule", outageVersion - 1, 0, 0, 0, 0, 0, ""},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			w := newWorldAt(t, c.version)

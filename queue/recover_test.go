@@ -41,7 +41,7 @@ func TestResumeMark(t *testing.T) {
 		{name: "that does not map: page", mark: &queuepb.Mark{Attempt: self, Copy: 1, Page: 3}, state: Held, reason: reasonInDoubt, closing: true},
 		{name: "another epoch, policy reprint", policy: "reprint", recorded: 1, epoch: "e2", state: Processing, reason: reasonPrinting, printed: 1, bound: true},
 		{name: "another epoch, policy skip", policy: "skip", recorded: 1, epoch: "e2", state: Completed, reason: reasonWarnings, printed: 4},
-		{name: "another epoch, policy skip, version 12", version: PaperVersion - 1, policy: "skip", recorded: 1, epoch: "e2", state: Processing, reason: reasonPrinting, printed: 2, bound: true},
+		{name: "another epoch, policy skip, version 12", version: paperVersion - 1, policy: "skip", recorded: 1, epoch: "e2", state: Processing, reason: reasonPrinting, printed: 2, bound: true},
 		{name: "another epoch, policy skip, last unit", policy: "skip", recorded: 3, epoch: "e2", state: Completed, reason: reasonWarnings, printed: 4},
 		{name: "closed early, stopping", stopping: cancelJob(1), mark: &queuepb.Mark{Attempt: self, Copy: 1, Page: 1, Closed: true}, state: Canceled, reason: reasonCanceled, printed: 1},
 		{name: "closed early, holding", stopping: holdJob(1), mark: &queuepb.Mark{Attempt: self, Copy: 1, Page: 1, Closed: true}, state: Held, reason: reasonHold, printed: 1},

@@ -47,7 +47,7 @@ func TestDeadline(t *testing.T) {
 }
 
 func TestOlderVersionsIgnoreDeadlineAndRequest(t *testing.T) {
-	w := setUpAt(t, ClientVersion, nil)
+	w := setUpAt(t, clientVersion, nil)
 	for _, secret := range []string{"a", "b"} {
 		c := asRequest("r", addToken(secret, "ann", "submit"))
 		c.Deadline = 1

@@ -91,7 +91,7 @@ func (t *transition) stepAside(m *queuepb.StepAside) error {
 // job's printer was redirected away from the device, or the route changed in another way and the device cannot print.
 func (t *transition) followRoute(d *device) {
 	j := d.reserved
-	if t.version < PaperVersion || j == nil || j.printer.host() == d.printer {
+	if t.version < paperVersion || j == nil || j.printer.host() == d.printer {
 		return
 	}
 	waits := j.state() == Pending

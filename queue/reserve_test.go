@@ -243,7 +243,7 @@ func TestDefaultPolicy(t *testing.T) {
 }
 
 func TestRawQLInDoubtBlocks(t *testing.T) {
-	for version, next := range map[uint32]uint64{OwnerVersion - 1: 2, OwnerVersion: 0} {
+	for version, next := range map[uint32]uint64{ownerVersion - 1: 2, ownerVersion: 0} {
 		w := newWorldAt(t, version)
 		w.blindPrinter(&queuepb.PrinterSettings{InDoubt: policyWait}, 1)
 		c := submit("p", 1, 1)

@@ -207,7 +207,7 @@ func (t *transition) restoreJob(j *job, trays []*device) {
 // doubtRestored records a doubt for a job whose cancel was still in progress when the state was copied. The rest of the job may have
 // printed since then (R16).
 func (t *transition) doubtRestored(j *job) {
-	if t.version >= OutageVersion && j.attempt().GetOutcome() == reasonInDoubt && j.Printed < j.total() {
+	if t.version >= outageVersion && j.attempt().GetOutcome() == reasonInDoubt && j.Printed < j.total() {
 		t.recordDoubt(j, 0, "canceled-restored")
 	}
 }

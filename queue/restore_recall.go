@@ -93,7 +93,7 @@ func (t *transition) recall(d *device, m *queuepb.Resume) {
 	if same && !all && m.Mark.GetAttempt() == d.Recall.Attempt {
 		t.takeMark(d, m.Mark)
 	}
-	if t.version >= OutageVersion && !renumbered {
+	if t.version >= outageVersion && !renumbered {
 		t.reserveForTraces(d, traces)
 	}
 	t.endRecall(d, same && (all || m.Mark.GetAttempt() <= d.LastAttempt))
@@ -137,7 +137,7 @@ func (t *transition) endRecall(d *device, vouches bool) {
 	d.Recall = nil
 	last := len(t.unansweredTrays()) == 0
 	answered := func(id uint64) bool { return id == d.Id || id == otherTrays && last }
-	unheard := t.devices[d.Id] == nil && d.isTray() && t.version >= OutageVersion
+	unheard := t.devices[d.Id] == nil && d.isTray() && t.version >= outageVersion
 	for _, j := range t.order {
 		if unheard && j.Restored != nil && j.find(Unknown, d) {
 			t.jobChanged(j)

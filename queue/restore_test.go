@@ -304,7 +304,7 @@ func TestGoldenV4(t *testing.T) {
 	w.must(recordBackup(time.Time{}, nil))
 	w.must(recordBackup(dawn, named("backup")))
 	w.now = w.now.Add(time.Hour)
-	w.restoreAs(Restoration{Cluster: "c2", Member: 1, Key: named("new"), FromBackup: true, Now: w.now, version: BackupVersion})
+	w.restoreAs(Restoration{Cluster: "c2", Member: 1, Key: named("new"), FromBackup: true, Now: w.now, version: backupVersion})
 	w.recalls(1, listing(&queuepb.Trace{Job: 2, Attempt: 20, Copy: 1, Page: 3, Whole: true}, &queuepb.Trace{Job: 3, Attempt: 23, Copy: 1, Page: 2}))
 	w.must(releaseJob(2))
 	w.must(adoptPrinter("p"))

@@ -118,8 +118,8 @@ func (t *transition) reroute(p *printer) {
 			continue
 		}
 		t.deviceChanged(d) // Drive.Others has changed
-		// From OutageVersion on, takeBackUnsent does this instead.
-		if t.version < OutageVersion && j.Reserved == 0 && j.Stopping == notStopping && d.sentNothing() {
+		// From outageVersion on, takeBackUnsent does this instead.
+		if t.version < outageVersion && j.Reserved == 0 && j.Stopping == notStopping && d.sentNothing() {
 			t.giveBack(d, causeRedirected)
 		}
 	}

@@ -13,7 +13,7 @@ func promoteAlias(name string) *queuepb.Command {
 
 func TestPromoteAlias(t *testing.T) {
 	w := routed(t)
-	w.raise(UsageVersion)
+	w.raise(usageVersion)
 	w.must(aliasOf("b", "p"))
 	w.must(redirectTo("q", "p"))
 	w.must(pausing("p", true))
@@ -40,7 +40,7 @@ func TestPromoteAlias(t *testing.T) {
 
 func TestPromoteAliasBesideARedirectedOne(t *testing.T) {
 	w := routed(t)
-	w.raise(UsageVersion)
+	w.raise(usageVersion)
 	w.must(redirectTo("q", "p"))
 	w.must(aliasOf("q", "p"))
 	w.must(promoteAlias("a"))
@@ -51,7 +51,7 @@ func TestPromoteAliasBesideARedirectedOne(t *testing.T) {
 
 func TestPromoteAliasLeavesPaperAlone(t *testing.T) {
 	w := routed(t)
-	w.raise(UsageVersion)
+	w.raise(usageVersion)
 	w.refusesWith("no-printer", promoteAlias("nobody"))
 	w.must(redirectTo("p", "q"))
 	w.refusesWith("promote-redirected", promoteAlias("a"))
@@ -68,7 +68,7 @@ func TestPromoteAliasLeavesPaperAlone(t *testing.T) {
 
 func TestPromoteAliasDoesNotAdopt(t *testing.T) {
 	w := routed(t)
-	w.raise(UsageVersion)
+	w.raise(usageVersion)
 	w.printers["p"].Restored = true
 	w.refusesWith("promote-unadopted", promoteAlias("a"))
 	w.printers["p"].Restored = false
@@ -106,7 +106,7 @@ func TestPromoteAliasKeepsJobsReleased(t *testing.T) {
 
 func TestPromoteAliasRemembersTheDevice(t *testing.T) {
 	w := routed(t)
-	w.raise(UsageVersion)
+	w.raise(usageVersion)
 	w.answers(1, &queuepb.Resume{Class: uint32(Blind), Identity: w.Device(1).Identity, Formats: []string{"application/postscript"}})
 	w.renamed()
 	id := w.Printer("a").Devices[0]
@@ -121,7 +121,7 @@ func TestPromoteAliasRemembersTheDevice(t *testing.T) {
 
 func TestPromoteAliasWithAnUnsentJob(t *testing.T) {
 	w := routed(t)
-	w.raise(UsageVersion)
+	w.raise(usageVersion)
 	id := w.submit("p", 1, 1)
 	w.renamed()
 	if j := w.job(id); j.Device != 1 || j.PrintsAt != "a" {

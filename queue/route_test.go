@@ -33,7 +33,7 @@ func withoutPrinter(name string) *queuepb.Command {
 
 // routed returns a world with the printers p and q, whose blind devices are 1 and 2, and the alias a of p.
 func routed(t *testing.T) *world {
-	w := newWorldAt(t, FleetVersion)
+	w := newWorldAt(t, fleetVersion)
 	w.blindPrinter(&queuepb.PrinterSettings{}, 1)
 	w.must(setPrinter("q", &queuepb.PrinterSettings{Devices: []string{"socket://q"}, InDoubt: "reprint"}))
 	w.answers(2, &queuepb.Resume{Class: uint32(Blind)})

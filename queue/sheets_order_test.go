@@ -163,7 +163,7 @@ func differs(s Sheets, copies int, want [][][]int) string {
 }
 
 func TestUncollatedJob(t *testing.T) {
-	w, id := plannedAt(t, ClientVersion, func(m *queuepb.Submit) {
+	w, id := plannedAt(t, clientVersion, func(m *queuepb.Submit) {
 		m.Options, m.Intake = []*queuepb.Option{{Name: optionCollate, Value: uncollated}}, &queuepb.Intake{Edition: OrderEdition}
 	})
 	j := &job{Job: Job{Edition: OrderEdition, Planned: true, Pages: 13, Units: 13, Copies: 2, Options: w.job(id).Options}}

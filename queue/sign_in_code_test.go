@@ -38,7 +38,7 @@ func wantCodeRefused(t *testing.T, w *world, c *queuepb.Command, want string) {
 
 // TestGoldenV16Codes fixes the lines about sign-in codes. A retry writes no line.
 func TestGoldenV16Codes(t *testing.T) {
-	w := withWardToken(t, AdoptionVersion)
+	w := withWardToken(t, adoptionVersion)
 	w.must(addCode("a"))
 	w.must(useCode("a", 1))
 	w.must(useCode("a", 1))
@@ -48,7 +48,7 @@ func TestGoldenV16Codes(t *testing.T) {
 
 // Members check a code before they propose its use, but two members may do so at once.
 func TestSignInCodeWorksOnce(t *testing.T) {
-	w := withWardToken(t, AdoptionVersion)
+	w := withWardToken(t, adoptionVersion)
 	for i := range maxSignInCodes + 1 {
 		w.must(addCode(fmt.Sprint(i)))
 	}
@@ -69,7 +69,7 @@ func TestSignInCodeWorksOnce(t *testing.T) {
 }
 
 func TestRestoreDropsSignInCodes(t *testing.T) {
-	w := withWardToken(t, AdoptionVersion)
+	w := withWardToken(t, adoptionVersion)
 	w.must(addCode("a"))
 	w.restore("c2")
 	if _, code := w.Access().SignInCode(hashOf("a")); code != nil {
@@ -78,14 +78,14 @@ func TestRestoreDropsSignInCodes(t *testing.T) {
 }
 
 func TestSignInCodeNeedsVersion(t *testing.T) {
-	w := withWardToken(t, AdoptionVersion-1)
+	w := withWardToken(t, adoptionVersion-1)
 	if _, err := w.ask(addCode("a")); err == nil || len(w.accessTokens[1].Codes) > 0 {
 		t.Errorf("an older cluster has accepted a code: %v", err)
 	}
 }
 
 func TestSignOutsElsewhereSpareCodeSession(t *testing.T) {
-	w := withWardToken(t, AdoptionVersion)
+	w := withWardToken(t, adoptionVersion)
 	phone := browserSession(1, w.now.Add(MaxCodeSession))
 	phone.FromCode = true
 	for n := range MaxSignOuts + 1 {

@@ -20,7 +20,7 @@ func signOut(user string, s *queuepb.SignOut) *queuepb.Command {
 
 func withSessions(t *testing.T) *world {
 	w := setUpAt(t, firstVersion, nil)
-	w.raise(SessionVersion)
+	w.raise(sessionVersion)
 	return w
 }
 
@@ -110,8 +110,8 @@ func TestSignOutRefusals(t *testing.T) {
 			t.Errorf("%v: %v", c, err)
 		}
 	}
-	old := setUpAt(t, ClientVersion, nil)
+	old := setUpAt(t, clientVersion, nil)
 	if _, err := old.ask(signOut("ann", browserSession(1, w.now))); err == nil {
-		t.Errorf("cluster version %d accepts a sign-out", ClientVersion)
+		t.Errorf("cluster version %d accepts a sign-out", clientVersion)
 	}
 }

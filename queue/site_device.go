@@ -13,13 +13,13 @@ import (
 
 // addressOf parses a device URI by the rules of the current cluster version.
 func (s *State) addressOf(uri string) (address, error) {
-	if s.version < SiteVersion {
+	if s.version < siteVersion {
 		return plainAddressOf(uri)
 	}
 	return addressOf(uri)
 }
 
-// readdress rebuilds the indexes of device addresses. It runs when the cluster reaches SiteVersion, from which the URI option site= is
+// readdress rebuilds the indexes of device addresses. It runs when the cluster reaches siteVersion, from which the URI option site= is
 // part of an address.
 func (s *State) readdress() {
 	clear(s.locations)

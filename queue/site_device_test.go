@@ -50,7 +50,7 @@ func TestSiteIsPartOfAddress(t *testing.T) {
 }
 
 func TestSiteCountsFromItsVersion(t *testing.T) {
-	w := newWorldAt(t, ConfirmVersion)
+	w := newWorldAt(t, confirmVersion)
 	w.must(withDevices("p", till))
 	w.takeOver(1, &queuepb.Mark{Closed: true}, "e1")
 	w.drain()
@@ -61,7 +61,7 @@ func TestSiteCountsFromItsVersion(t *testing.T) {
 	if _, err := w.ask(w.tag(inviteSite("a", "x", w.now.Add(time.Hour), false))); codeOf(err) != "unknown-command" {
 		t.Errorf("a site in version 11: %v", err)
 	}
-	w.raise(SiteVersion)
+	w.raise(siteVersion)
 	w.must(withDevices("q", "socket://192.168.1.50"))
 }
 
@@ -265,7 +265,7 @@ func TestStuckCancelNamesTheSite(t *testing.T) {
 // The log has labels of the second format, and the agent's disk is from before that began.
 func TestAgentRolledBackInsideABatch(t *testing.T) {
 	w := tillWorld(t)
-	w.raise(PaperVersion)
+	w.raise(paperVersion)
 	c := document(zpl, 2, 1, 20)
 	c.GetSubmit().Intake.Quantities = []*queuepb.Quantity{formats(2, 10, "")}
 	w.send(c)

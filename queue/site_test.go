@@ -47,7 +47,7 @@ func (w *world) siteBack(name string) *queuepb.Command { return w.observeSites(n
 
 // siteWorld has the sites a and b, which joined an hour ago with the codes code-a and code-b and the keys key-a and key-b.
 func siteWorld(tb testing.TB) *world {
-	w := newWorldAt(tb, SiteVersion)
+	w := newWorldAt(tb, siteVersion)
 	for _, name := range []string{"a", "b"} {
 		w.must(inviteSite(name, "code-"+name, w.now.Add(time.Hour), false))
 		w.must(joinSite("code-"+name, "key-"+name))

@@ -27,7 +27,7 @@ func notified(m *queuepb.Notified) *queuepb.Command {
 
 // TestGoldenV5Targets fixes the lines of targets. The checkpoint covers their records.
 func TestGoldenV5Targets(t *testing.T) {
-	w := newWorldAt(t, FleetVersion)
+	w := newWorldAt(t, fleetVersion)
 	w.must(addTarget("hook", "ward3-*"))
 	mail := addTarget("desk")
 	mail.GetAddTarget().Settings.Mail = &queuepb.MailSettings{From: "printq@example.org", To: []string{"desk@example.org"}, Delay: 30e9}
@@ -49,9 +49,9 @@ func TestTargetsAreChecked(t *testing.T) {
 			t.Errorf("got %v, want %v", err, want)
 		}
 	}
-	w.raise(BackupVersion)
+	w.raise(backupVersion)
 	refused(addTarget("early"), ErrVoid)
-	w.raise(FleetVersion)
+	w.raise(fleetVersion)
 	refused(addTarget("a b"), ErrInvalid)
 	refused(&queuepb.Command{Body: &queuepb.Command_AddTarget{AddTarget: &queuepb.AddTarget{}}}, ErrInvalid)
 	refused(addTarget("a", "none"), ErrNoPrinter)
@@ -65,7 +65,7 @@ func TestTargetsAreChecked(t *testing.T) {
 }
 
 func TestNotified(t *testing.T) {
-	w := newWorldAt(t, FleetVersion)
+	w := newWorldAt(t, fleetVersion)
 	w.must(addTarget("a"))
 	first := w.Targets()[0].Id
 	w.must(removeTarget("a"))
@@ -117,7 +117,7 @@ func TestRemedyNamesTheDeviceOfAPool(t *testing.T) {
 }
 
 func TestTroubles(t *testing.T) {
-	w := newWorldAt(t, FleetVersion)
+	w := newWorldAt(t, fleetVersion)
 	w.must(setPrinter("p", &queuepb.PrinterSettings{Devices: []string{"tray:/a"}}))
 	w.takeOver(1, &queuepb.Mark{Closed: true}, "e1")
 	id := w.submit("p", 3, 1)
@@ -170,12 +170,12 @@ func TestTargetsInVersion9(t *testing.T) {
 	resume := func(name string) *queuepb.Command {
 		return &queuepb.Command{Body: &queuepb.Command_ResumeTarget{ResumeTarget: &queuepb.ResumeTarget{Name: name}}}
 	}
-	w := newWorldAt(t, ClientVersion)
+	w := newWorldAt(t, clientVersion)
 	w.must(slack("a"))
 	if _, err := w.ask(resume("a")); !errors.Is(err, ErrVoid) || w.Targets()[0].Settings.Slack {
 		t.Errorf("version 8 has %v: %v", w.Targets()[0], err)
 	}
-	w.raise(SessionVersion)
+	w.raise(sessionVersion)
 	w.must(slack("b"))
 	w.Targets()
 	w.must(resume("b"))

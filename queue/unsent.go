@@ -31,13 +31,13 @@ func (d *device) sentNothing() bool {
 
 // unsent reports whether the device has a job that can be taken from it immediately, without putting any page in doubt.
 func (s *State) unsent(d *device) bool {
-	return s.version >= OutageVersion && d.job != nil && d.sentNothing() && d.Pages == 0
+	return s.version >= outageVersion && d.job != nil && d.sentNothing() && d.Pages == 0
 }
 
 // canTakeBackForChange reports whether a stopped job can be taken back from its device, so that its settings can be changed.
 func (t *transition) canTakeBackForChange(j *job) bool {
 	d := j.device
-	return t.version >= ClientVersion && j.state() == Stopped && d != nil && d.job == j && t.unsent(d) && j.Stopping == notStopping && j.Reserved == 0 &&
+	return t.version >= clientVersion && j.state() == Stopped && d != nil && d.job == j && t.unsent(d) && j.Stopping == notStopping && j.Reserved == 0 &&
 		d.Attempt != t.entry.Index
 }
 
@@ -89,7 +89,7 @@ func (t *transition) takeBackUnsent() {
 // withdrawStuck is the counterpart of takeBackUnsent for fenced devices that cannot print. Only the device knows whether anything has
 // printed. So the driver is asked to close the attempt, and transition.done handles the answer. withdrawStuck runs after choose.
 func (t *transition) withdrawStuck() {
-	if t.version < OutageVersion {
+	if t.version < outageVersion {
 		return
 	}
 	for _, p := range t.consider {
@@ -108,7 +108,7 @@ func (t *transition) withdrawStuck() {
 // queue, a change of leader, agent or address cannot put it in doubt.
 func (s *State) returnable(d *device) bool {
 	j := d.job
-	return s.version >= PaperVersion && d.class() == Fenced && len(d.Ahead) == 0 &&
+	return s.version >= paperVersion && d.class() == Fenced && len(d.Ahead) == 0 &&
 		j.Stopping == notStopping && j.Reserved == 0 && !j.isCheck() && !j.begunAtDevice()
 }
 
@@ -120,7 +120,7 @@ func (s *State) returnsFor(d *device, reason string) bool {
 
 // wrongRoll reports whether the reason means that the device is a Brother QL with the wrong roll.
 func (s *State) wrongRoll(d *device, reason string) bool {
-	return s.version >= OwnerVersion && reason == "media-needed" && d.lists(formatQL)
+	return s.version >= ownerVersion && reason == "media-needed" && d.lists(formatQL)
 }
 
 // causeOfReturn returns the cause with which a withdrawn attempt ends if it has printed nothing.
@@ -165,7 +165,7 @@ func (t *transition) giveBack(d *device, cause string) {
 	case cause == causeExpired:
 		t.expireJob(j, Aborted, reasonTTL)
 	// The job's owner released it at this printer, and is not at the printer where it would now print.
-	case cause == causeRedirected && j.Released != 0 && t.version >= OutageVersion:
+	case cause == causeRedirected && j.Released != 0 && t.version >= outageVersion:
 		t.to(j, Held, reasonHold)
 		t.writeAction("hold", j, nil)
 	}
@@ -174,7 +174,7 @@ func (t *transition) giveBack(d *device, cause string) {
 // passOver sets an idle device aside if it cannot print while another device of the pool can print j. The device would otherwise get j
 // only to give it back at once. passOver reports whether it set the device aside.
 func (t *transition) passOver(d *device, j *job) bool {
-	if t.version < OutageVersion || d.reserved != nil || d.canPrint() || !d.printer.canPrint(j) {
+	if t.version < outageVersion || d.reserved != nil || d.canPrint() || !d.printer.canPrint(j) {
 		return false
 	}
 	t.setAside(d)

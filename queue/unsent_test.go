@@ -146,9 +146,9 @@ func TestStandbyTakesOverFromStoppedDevice(t *testing.T) {
 	w.prints(first, second)
 }
 
-// Before PaperVersion, the rest of a job has to step aside. It follows a redirect whether it is resolved before that, or after.
+// Before paperVersion, the rest of a job has to step aside. It follows a redirect whether it is resolved before that, or after.
 func TestResolvedJobStepsAsideToTarget(t *testing.T) {
-	w := newWorldAt(t, SiteVersion)
+	w := newWorldAt(t, siteVersion)
 	w.blindPrinter(&queuepb.PrinterSettings{}, 1)
 	w.must(replacing("q", "socket://q"))
 	w.answers(2, &queuepb.Resume{Class: uint32(Blind)})
@@ -239,7 +239,7 @@ func TestWithdrawal(t *testing.T) {
 }
 
 func TestUnreachedFencedDeviceGivesItsJobBack(t *testing.T) {
-	w := traysAt(t, PaperVersion)
+	w := traysAt(t, paperVersion)
 	id := w.submit("p", 2, 1)
 	yield := func(reason string) *queuepb.Command {
 		d := w.devices[1]
@@ -278,7 +278,7 @@ func TestWithdrawnJobDoesNotPrintAwayFromItsOwner(t *testing.T) {
 }
 
 func TestGoldenV7Outage(t *testing.T) {
-	w := traysAt(t, OutageVersion)
+	w := traysAt(t, outageVersion)
 	w.submitUrgent("p")
 	w.reports(1, "media-empty")
 	w.outlives()
@@ -311,7 +311,7 @@ func TestUnsentJobCanBeChanged(t *testing.T) {
 	w.reports(1, "media-empty")
 	w.refusesWith("job-printing", setJob(id, twice))
 
-	w = newWorldAt(t, ClientVersion-1)
+	w = newWorldAt(t, clientVersion-1)
 	w.blindPrinter(&queuepb.PrinterSettings{}, 1)
 	id = w.submit("p", 3, 1)
 	w.reports(1, Offline)

@@ -6,15 +6,15 @@ const (
 	// OldestRelease is the oldest release whose members and agents can work with this program.
 	OldestRelease = "0.16"
 	// OldestVersion is the cluster version of OldestRelease.
-	OldestVersion = AdoptionVersion
+	OldestVersion = adoptionVersion
 )
 
 // Outdated reports whether the cluster version is below OldestVersion.
 func (s *State) Outdated() bool { return s.version < OldestVersion }
 
 // CountsPaper reports whether a cluster of the given version wrote the audit log lines that count paper.
-func CountsPaper(version uint32) bool { return version >= UsageVersion }
+func CountsPaper(version uint32) bool { return version >= usageVersion }
 
-// TimeIsEvidence reports whether clocks that are far behind the log's time are probably wrong. Before PaperVersion, a log stayed ahead
+// TimeIsEvidence reports whether clocks that are far behind the log's time are probably wrong. Before paperVersion, a log stayed ahead
 // forever after one wrong clock.
-func (s *State) TimeIsEvidence() bool { return s.version >= PaperVersion }
+func (s *State) TimeIsEvidence() bool { return s.version >= paperVersion }

@@ -75,7 +75,7 @@ type output struct {
 
 // countAttempt counts the paper of an attempt that is ending, except for the units in doubt.
 func (t *transition) countAttempt(d *device, a *queuepb.Attempt) {
-	if t.version < UsageVersion {
+	if t.version < usageVersion {
 		return
 	}
 	from, to := d.job.span(a)
@@ -103,7 +103,7 @@ func (j *job) span(a *queuepb.Attempt) (from, to uint32) {
 // device's class changes later.
 func (t *transition) noteBlind(d *device) {
 	switch {
-	case t.version < UsageVersion || d.job == nil:
+	case t.version < usageVersion || d.job == nil:
 	case d.onlySends():
 		d.job.attempt().OnlySent = true
 		t.touch(d.job)
@@ -115,13 +115,13 @@ func (t *transition) noteBlind(d *device) {
 // countAnswer counts the pieces in doubt that an operator has confirmed as printed. If the operator's answer also skips pieces beyond
 // the doubt, those were never printed and do not count.
 func (t *transition) countAnswer(j *job, m *queuepb.Resolve, out uint32) {
-	if t.version < UsageVersion {
+	if t.version < usageVersion {
 		return
 	}
 	a := j.attempt()
 	from, to := j.span(a)
 	o := output{begin: from, from: to, to: out, device: t.devices[a.GetDevice()], count: countConfirmed}
-	if t.version >= PaperVersion { // only a printer confirms
+	if t.version >= paperVersion { // only a printer confirms
 		o.count = countSent
 	}
 	o.at = cmp.Or(a.GetAt(), j.PrintsAt, j.Printer)
@@ -161,13 +161,13 @@ func (s *State) deviceAt(uri string) *device {
 
 // countTrace counts what a device has printed of a restored job since the copy was made.
 func (t *transition) countTrace(d *device, j *job, units uint32) {
-	if t.version < UsageVersion {
+	if t.version < usageVersion {
 		return
 	}
 	p := j.pieces()
 	start := p.position(j.Start, j.StartPiece)
 	o := output{begin: start, from: start, to: p.in(units), at: d.printer.Name, device: d, count: countConfirmed}
-	if t.version >= ConfirmVersion && d.onlySends() {
+	if t.version >= confirmVersion && d.onlySends() {
 		o.count = countSent
 	}
 	t.rateOutput(j, outputUnknown) // whether the output was confirmed was recorded only in the lost log
@@ -229,14 +229,14 @@ func (j *job) wholeCopies(o *output, narrow bool) (lost bool) {
 
 // countDoubt adds one to the doubts in the job's pending usage line, unless the job is already in doubt.
 func (t *transition) countDoubt(j *job) {
-	if t.version >= UsageVersion && !j.inDoubt() {
+	if t.version >= usageVersion && !j.inDoubt() {
 		t.usageOf(j, "").doubts++
 	}
 }
 
 // countEnd adds the final usage line of a job that is ending.
 func (t *transition) countEnd(j *job) {
-	if t.version < UsageVersion {
+	if t.version < usageVersion {
 		return
 	}
 	if j.CopyOpenAt != 0 {
@@ -266,7 +266,7 @@ func (t *transition) writeUsed(u *usage) {
 	if p := t.printers[u.at]; p != nil {
 		t.str("location", p.Description.GetLocation())
 	}
-	if t.version >= PaperVersion {
+	if t.version >= paperVersion {
 		t.str("site", t.siteOf(u))
 	}
 	t.str("owner", j.Owner)
@@ -291,7 +291,7 @@ func (t *transition) writeUsed(u *usage) {
 		t.str("reason", j.Reason)
 		t.str("output", OutputOf(&j.Job))
 		t.naming("name", j.Name)
-		if t.version >= OwnerVersion {
+		if t.version >= ownerVersion {
 			t.naming("key", j.Key)
 		}
 		t.field("submitted")

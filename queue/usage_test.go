@@ -13,7 +13,7 @@ import (
 
 // counting returns a world in the first version that counts paper.
 func counting(t *testing.T) *world {
-	w := newWorldAt(t, UsageVersion)
+	w := newWorldAt(t, usageVersion)
 	return w
 }
 
@@ -118,7 +118,7 @@ func TestUsageByThePrintersReport(t *testing.T) {
 		"sides=10 sheets=5":  document(pcl, 1, 1, 0, "sides=two-sided-long-edge"),
 		"sides=3 sheets=3":   document(pcl, 1, 1, 3), // the pages are known
 	} {
-		w := newWorldAt(t, PaperVersion)
+		w := newWorldAt(t, paperVersion)
 		w.fencedAt("p", 1)
 		w.send(submit)
 		d := w.Drive(1)
@@ -338,7 +338,7 @@ func TestUsageByDevice(t *testing.T) {
 		w.uses("p labels=2 sent completed")
 	})
 	t.Run("a tray ignores sides", func(t *testing.T) {
-		w := setUpAt(t, UsageVersion, nil)
+		w := setUpAt(t, usageVersion, nil)
 		w.send(document(pdf, 1, 1, 5, twoSided))
 		must(t, w.warns(w.Drive(1).Work.Attempt, &queuepb.Warning{Option: "sides", Code: warningUnsupported}))
 		w.planPages(1, 5, "")
@@ -362,13 +362,13 @@ func TestUsageOfSeveralDocuments(t *testing.T) {
 
 // An attempt that is under way counts from its first page. One that ended before the upgrade is outside the counted time.
 func TestUsageAcrossUpgrade(t *testing.T) {
-	w := newWorldAt(t, UsageVersion-1)
+	w := newWorldAt(t, usageVersion-1)
 	w.blindPrinter(&queuepb.PrinterSettings{InDoubt: "hold"}, 1)
 	doubted, running := w.send(submitPages("p", 6, 1, 6)), w.send(submitPages("p", 4, 1, 4))
 	w.breakAt(1, 4)
 	w.sends(1, 3)
 	w.uses()
-	w.raise(UsageVersion)
+	w.raise(usageVersion)
 	w.finish(1)
 	w.is(running, Completed, reasonCompleted)
 	w.must(resolveJob(doubted, 2, 0))
@@ -398,7 +398,7 @@ func TestGoldenV10Usage(t *testing.T) {
 
 func TestLogOfNewClusters(t *testing.T) {
 	stored := store{}
-	stored.write(NewAt("c1", UsageVersion).Drain())
+	stored.write(NewAt("c1", usageVersion).Drain())
 	loaded, err := Load(stored.each)
 	must(t, err)
 	if got := loaded.LogSettings(); got.Keep < 63*24*time.Hour || got.Lines != newLogLines {
@@ -406,7 +406,7 @@ func TestLogOfNewClusters(t *testing.T) {
 	}
 	upgraded := counting(t)
 	upgraded.restore("c2")
-	for _, s := range []*State{NewAt("c1", UsageVersion-1), upgraded.State} {
+	for _, s := range []*State{NewAt("c1", usageVersion-1), upgraded.State} {
 		if got := s.LogSettings(); got.Keep != DefaultLogKeep || got.Lines != DefaultLogLines {
 			t.Errorf("an older cluster has %+v in version %d", got, s.Version())
 		}
@@ -415,7 +415,7 @@ func TestLogOfNewClusters(t *testing.T) {
 
 func TestUsageNamesTheSite(t *testing.T) {
 	w := siteWorld(t)
-	w.raise(PaperVersion)
+	w.raise(paperVersion)
 	w.must(withDevices("p", till, "socket://192.168.1.50?site=b"))
 	w.takeOver(2, &queuepb.Mark{Closed: true}, "e1")
 	w.submit("p", 2, 1)

@@ -30,60 +30,60 @@ const (
 	// Version is the newest cluster version that this program can apply.
 	Version      = 17
 	firstVersion = 1
-	// WaitVersion added in_doubt=wait with StepAside (R11), ids for doubts, and idempotency keys for actions (R12). From this version
+	// waitVersion added in_doubt=wait with StepAside (R11), ids for doubts, and idempotency keys for actions (R12). From this version
 	// on, recovery also puts a job in doubt if the page counter is too low, if a page was counted after a second claim, or if a mark
 	// covers a whole document but is still open.
-	WaitVersion = 2
-	// TicketVersion added edition 1 of the rules for documents, warnings on jobs and default options of printers. By
+	waitVersion = 2
+	// ticketVersion added edition 1 of the rules for documents, warnings on jobs and default options of printers. By
 	// default, it also keeps an ended job at least as long as its document.
-	TicketVersion = 3
-	// BackupVersion added records of backups, [LogSettings], and the states of jobs and devices after a restore (R13).
-	BackupVersion = 4
-	// FleetVersion added targets of notifications, what idle devices report, conditional changes of printers, redirection, and
+	ticketVersion = 3
+	// backupVersion added records of backups, [LogSettings], and the states of jobs and devices after a restore (R13).
+	backupVersion = 4
+	// fleetVersion added targets of notifications, what idle devices report, conditional changes of printers, redirection, and
 	// idempotency keys for each owner.
-	FleetVersion = 5
-	// PeopleVersion added people from a directory, roles for groups and for patterns of printers, and release at the printer.
-	PeopleVersion = 6
-	// OutageVersion added the rules for printers that are off, empty or gone (R15 to R20), and plans that depend on the device. It
+	fleetVersion = 5
+	// peopleVersion added people from a directory, roles for groups and for patterns of printers, and release at the printer.
+	peopleVersion = 6
+	// outageVersion added the rules for printers that are off, empty or gone (R15 to R20), and plans that depend on the device. It
 	// recognizes more spellings of a URI as the same device. The line that ends an attempt or a job now always includes the progress
 	// and any doubt.
-	OutageVersion = 7
-	// ClientVersion added edition 2 of the rules for documents, jobs that are held until a time, the address of an anonymous
+	outageVersion = 7
+	// clientVersion added edition 2 of the rules for documents, jobs that are held until a time, the address of an anonymous
 	// sender, and networks that may print without TLS.
-	ClientVersion = 8
-	// SessionVersion added sign-outs of single sessions, deadlines of requests, idempotency keys for all other changes, webhooks
+	clientVersion = 8
+	// sessionVersion added sign-outs of single sessions, deadlines of requests, idempotency keys for all other changes, webhooks
 	// for Slack, ResumeTarget, and more spellings of LPD devices. From it on, new people from FreeIPA are known by ipaUniqueID.
 	// It also lets an LPD device have the option reserve, and a queue whose name is empty or has spaces.
-	SessionVersion = 9
-	// UsageVersion added the audit log lines that count paper, edition 3 of the rules for documents, a longer log in new clusters, and
+	sessionVersion = 9
+	// usageVersion added the audit log lines that count paper, edition 3 of the rules for documents, a longer log in new clusters, and
 	// printers that enforce their offers or limit copies. It also added PromoteAlias.
-	UsageVersion = 10
-	// ConfirmVersion added whether a job was confirmed or only sent, counters of labels, and jobs that check a printer.
-	ConfirmVersion = 11
-	// SiteVersion added sites, and devices that are reached through a site's agent.
-	SiteVersion = 12
-	// PaperVersion added edition 4 of the rules for documents, and counts progress and people's answers in labels (R25). From this
+	usageVersion = 10
+	// confirmVersion added whether a job was confirmed or only sent, counters of labels, and jobs that check a printer.
+	confirmVersion = 11
+	// siteVersion added sites, and devices that are reached through a site's agent.
+	siteVersion = 12
+	// paperVersion added edition 4 of the rules for documents, and counts progress and people's answers in labels (R25). From this
 	// version on, a released job continues where it stopped.
 	// It also lets a device have images=columns or pjl=listed.
-	PaperVersion = 13
-	// OwnerVersion added edition 5 of the rules for documents, and lets in_doubt=reprint use all its tries before it asks a person
+	paperVersion = 13
+	// ownerVersion added edition 5 of the rules for documents, and lets in_doubt=reprint use all its tries before it asks a person
 	// (R27). A hold or move at a printer that confirms nothing now causes a warning or, on request, a doubt (R29). A device may have
 	// the options jobs=N, rewrite and waiteof. A job's last usage line has its idempotency key, and a device keeps the result of its
 	// last check and its late resets.
-	OwnerVersion = 14
-	// DailyVersion added edition 6 of the rules for documents. It also lets a device have render=always or tls=on, and lets a job open a
+	ownerVersion = 14
+	// dailyVersion added edition 6 of the rules for documents. It also lets a device have render=always or tls=on, and lets a job open a
 	// cash drawer (R38) and have more than MaxOptions options.
 	// A job that is closed because its document was refused keeps the cause as a warning. If a printer is out of labels or has its
 	// cover open, its label count is kept across a planned change of leader.
-	DailyVersion = 15
-	// AdoptionVersion added edition 7 of the rules for documents. It also lets a device with status=escpos have the option count.
+	dailyVersion = 15
+	// adoptionVersion added edition 7 of the rules for documents. It also lets a device with status=escpos have the option count.
 	// A job of which nothing was sent keeps its pulse for the cash drawer when the leader changes (R38).
 	// Labels that are counted after a planned change of leader during a roll change get no warning.
 	// A device may have the option length.
 	// A created job records that its client was told to send the document again.
 	// An access token may have sign-in codes.
 	// A printer may let its operators reprint its jobs.
-	AdoptionVersion = 16
+	adoptionVersion = 16
 	// defaultsVersion is the version of release 0.17.
 	defaultsVersion = 17
 )
@@ -91,189 +91,189 @@ const (
 // since maps each field of a command to the cluster version that added it. Fields of the first version are omitted. A whole command is
 // listed as a field of Command.
 var since = map[protoreflect.FullName]uint32{
-	"printq.queue.v1.Command.key":        WaitVersion,
-	"printq.queue.v1.Command.step_aside": WaitVersion,
-	"printq.queue.v1.Resolve.doubt":      WaitVersion,
+	"printq.queue.v1.Command.key":        waitVersion,
+	"printq.queue.v1.Command.step_aside": waitVersion,
+	"printq.queue.v1.Resolve.doubt":      waitVersion,
 
-	"printq.queue.v1.Submit.intake":            TicketVersion,
-	"printq.queue.v1.AttachDocument.intake":    TicketVersion,
-	"printq.queue.v1.CreateJob.warnings":       TicketVersion,
-	"printq.queue.v1.PrinterSettings.defaults": TicketVersion,
-	"printq.queue.v1.Command.warn":             TicketVersion,
+	"printq.queue.v1.Submit.intake":            ticketVersion,
+	"printq.queue.v1.AttachDocument.intake":    ticketVersion,
+	"printq.queue.v1.CreateJob.warnings":       ticketVersion,
+	"printq.queue.v1.PrinterSettings.defaults": ticketVersion,
+	"printq.queue.v1.Command.warn":             ticketVersion,
 
-	"printq.queue.v1.Command.set_log":       BackupVersion,
-	"printq.queue.v1.Command.record_backup": BackupVersion,
-	"printq.queue.v1.Resume.traces":         BackupVersion,
-	"printq.queue.v1.Resume.all_traces":     BackupVersion,
+	"printq.queue.v1.Command.set_log":       backupVersion,
+	"printq.queue.v1.Command.record_backup": backupVersion,
+	"printq.queue.v1.Resume.traces":         backupVersion,
+	"printq.queue.v1.Resume.all_traces":     backupVersion,
 
-	"printq.queue.v1.PrinterSettings.alias_of": FleetVersion,
-	"printq.queue.v1.Command.redirect_printer": FleetVersion,
+	"printq.queue.v1.PrinterSettings.alias_of": fleetVersion,
+	"printq.queue.v1.Command.redirect_printer": fleetVersion,
 
-	"printq.queue.v1.SetPrinter.condition":    FleetVersion,
-	"printq.queue.v1.SetPrinter.info":         FleetVersion,
-	"printq.queue.v1.SetPrinter.location":     FleetVersion,
-	"printq.queue.v1.SetPrinter.networks":     FleetVersion,
-	"printq.queue.v1.RemovePrinter.condition": FleetVersion,
+	"printq.queue.v1.SetPrinter.condition":    fleetVersion,
+	"printq.queue.v1.SetPrinter.info":         fleetVersion,
+	"printq.queue.v1.SetPrinter.location":     fleetVersion,
+	"printq.queue.v1.SetPrinter.networks":     fleetVersion,
+	"printq.queue.v1.RemovePrinter.condition": fleetVersion,
 
-	"printq.queue.v1.Command.observe": FleetVersion,
+	"printq.queue.v1.Command.observe": fleetVersion,
 
-	"printq.queue.v1.Command.add_target":    FleetVersion,
-	"printq.queue.v1.Command.remove_target": FleetVersion,
-	"printq.queue.v1.Command.notified":      FleetVersion,
+	"printq.queue.v1.Command.add_target":    fleetVersion,
+	"printq.queue.v1.Command.remove_target": fleetVersion,
+	"printq.queue.v1.Command.notified":      fleetVersion,
 
-	"printq.queue.v1.PrinterSettings.hold_for_release": PeopleVersion,
-	"printq.queue.v1.Release.at":                       PeopleVersion,
+	"printq.queue.v1.PrinterSettings.hold_for_release": peopleVersion,
+	"printq.queue.v1.Release.at":                       peopleVersion,
 
-	"printq.queue.v1.Command.set_person":        PeopleVersion,
-	"printq.queue.v1.Command.block_person":      PeopleVersion,
-	"printq.queue.v1.Command.sign_out_person":   PeopleVersion,
-	"printq.queue.v1.Command.change_group_role": PeopleVersion,
-	"printq.queue.v1.Expire.people":             PeopleVersion,
+	"printq.queue.v1.Command.set_person":        peopleVersion,
+	"printq.queue.v1.Command.block_person":      peopleVersion,
+	"printq.queue.v1.Command.sign_out_person":   peopleVersion,
+	"printq.queue.v1.Command.change_group_role": peopleVersion,
+	"printq.queue.v1.Expire.people":             peopleVersion,
 
-	"printq.queue.v1.Cancel.force":              OutageVersion,
-	"printq.queue.v1.Hold.force":                OutageVersion,
-	"printq.queue.v1.Resume.may_have_restarted": OutageVersion,
-	"printq.queue.v1.Resume.uptime_seconds":     OutageVersion,
-	"printq.queue.v1.Cancel.only":               OutageVersion,
-	"printq.queue.v1.Expire.devices":            OutageVersion,
+	"printq.queue.v1.Cancel.force":              outageVersion,
+	"printq.queue.v1.Hold.force":                outageVersion,
+	"printq.queue.v1.Resume.may_have_restarted": outageVersion,
+	"printq.queue.v1.Resume.uptime_seconds":     outageVersion,
+	"printq.queue.v1.Cancel.only":               outageVersion,
+	"printq.queue.v1.Expire.devices":            outageVersion,
 
-	"printq.queue.v1.Submit.hold_until":    ClientVersion,
-	"printq.queue.v1.CreateJob.hold_until": ClientVersion,
-	"printq.queue.v1.SetJob.hold_until":    ClientVersion,
-	"printq.queue.v1.Expire.holds":         ClientVersion,
+	"printq.queue.v1.Submit.hold_until":    clientVersion,
+	"printq.queue.v1.CreateJob.hold_until": clientVersion,
+	"printq.queue.v1.SetJob.hold_until":    clientVersion,
+	"printq.queue.v1.Expire.holds":         clientVersion,
 
-	"printq.queue.v1.Command.as_sender":         ClientVersion,
-	"printq.queue.v1.AllowNetwork.plain":        ClientVersion,
-	"printq.queue.v1.SetPrinter.plain_networks": ClientVersion,
-	"printq.queue.v1.Intake.moot":               ClientVersion,
-	"printq.queue.v1.AttachDocument.gather":     ClientVersion,
+	"printq.queue.v1.Command.as_sender":         clientVersion,
+	"printq.queue.v1.AllowNetwork.plain":        clientVersion,
+	"printq.queue.v1.SetPrinter.plain_networks": clientVersion,
+	"printq.queue.v1.Intake.moot":               clientVersion,
+	"printq.queue.v1.AttachDocument.gather":     clientVersion,
 
-	"printq.queue.v1.Remote.last": ClientVersion,
+	"printq.queue.v1.Remote.last": clientVersion,
 
-	"printq.queue.v1.TargetSettings.slack":  SessionVersion,
-	"printq.queue.v1.Command.resume_target": SessionVersion,
+	"printq.queue.v1.TargetSettings.slack":  sessionVersion,
+	"printq.queue.v1.Command.resume_target": sessionVersion,
 
-	"printq.queue.v1.Command.sign_out": SessionVersion,
-	"printq.queue.v1.Expire.sign_outs": SessionVersion,
-	"printq.queue.v1.Command.deadline": SessionVersion,
-	"printq.queue.v1.Command.request":  SessionVersion,
+	"printq.queue.v1.Command.sign_out": sessionVersion,
+	"printq.queue.v1.Expire.sign_outs": sessionVersion,
+	"printq.queue.v1.Command.deadline": sessionVersion,
+	"printq.queue.v1.Command.request":  sessionVersion,
 
-	"printq.queue.v1.MailSettings.supplies":      UsageVersion,
-	"printq.queue.v1.PrinterSettings.enforce":    UsageVersion,
-	"printq.queue.v1.PrinterSettings.max_copies": UsageVersion,
-	"printq.queue.v1.Command.promote_alias":      UsageVersion,
+	"printq.queue.v1.MailSettings.supplies":      usageVersion,
+	"printq.queue.v1.PrinterSettings.enforce":    usageVersion,
+	"printq.queue.v1.PrinterSettings.max_copies": usageVersion,
+	"printq.queue.v1.Command.promote_alias":      usageVersion,
 
-	"printq.queue.v1.Intent.batch": ConfirmVersion,
+	"printq.queue.v1.Intent.batch": confirmVersion,
 
-	"printq.queue.v1.Done.only_sent":  ConfirmVersion,
-	"printq.queue.v1.Resume.feedback": ConfirmVersion,
+	"printq.queue.v1.Done.only_sent":  confirmVersion,
+	"printq.queue.v1.Resume.feedback": confirmVersion,
 
-	"printq.queue.v1.Command.check_printer": ConfirmVersion,
+	"printq.queue.v1.Command.check_printer": confirmVersion,
 
-	"printq.queue.v1.Command.invite_site":   SiteVersion,
-	"printq.queue.v1.Command.join_site":     SiteVersion,
-	"printq.queue.v1.Command.remove_site":   SiteVersion,
-	"printq.queue.v1.Command.stop_site":     SiteVersion,
-	"printq.queue.v1.Command.observe_sites": SiteVersion,
+	"printq.queue.v1.Command.invite_site":   siteVersion,
+	"printq.queue.v1.Command.join_site":     siteVersion,
+	"printq.queue.v1.Command.remove_site":   siteVersion,
+	"printq.queue.v1.Command.stop_site":     siteVersion,
+	"printq.queue.v1.Command.observe_sites": siteVersion,
 
-	"printq.queue.v1.PinLeader.now": PaperVersion,
+	"printq.queue.v1.PinLeader.now": paperVersion,
 
-	"printq.queue.v1.Report.stalled_job": PaperVersion,
-	"printq.queue.v1.Chunk.printer":      PaperVersion,
-	"printq.queue.v1.Chunk.keep_alive":   PaperVersion,
-	"printq.queue.v1.Expire.for_space":   PaperVersion,
+	"printq.queue.v1.Report.stalled_job": paperVersion,
+	"printq.queue.v1.Chunk.printer":      paperVersion,
+	"printq.queue.v1.Chunk.keep_alive":   paperVersion,
+	"printq.queue.v1.Expire.for_space":   paperVersion,
 
-	"printq.queue.v1.Command.cancel_unstored": PaperVersion,
+	"printq.queue.v1.Command.cancel_unstored": paperVersion,
 
-	"printq.queue.v1.Seen.submitted":    PaperVersion,
-	"printq.queue.v1.Seen.documents":    PaperVersion,
-	"printq.queue.v1.Submit.unseen_for": PaperVersion,
-	"printq.queue.v1.Submit.streak":     PaperVersion,
-	"printq.queue.v1.Command.earliest":  PaperVersion,
+	"printq.queue.v1.Seen.submitted":    paperVersion,
+	"printq.queue.v1.Seen.documents":    paperVersion,
+	"printq.queue.v1.Submit.unseen_for": paperVersion,
+	"printq.queue.v1.Submit.streak":     paperVersion,
+	"printq.queue.v1.Command.earliest":  paperVersion,
 
-	"printq.queue.v1.Command.confirm_clock":  PaperVersion,
-	"printq.queue.v1.Command.clock_jump":     PaperVersion,
-	"printq.queue.v1.Command.doubt_clock":    PaperVersion,
-	"printq.queue.v1.Command.set_clock_back": PaperVersion,
+	"printq.queue.v1.Command.confirm_clock":  paperVersion,
+	"printq.queue.v1.Command.clock_jump":     paperVersion,
+	"printq.queue.v1.Command.doubt_clock":    paperVersion,
+	"printq.queue.v1.Command.set_clock_back": paperVersion,
 
-	"printq.queue.v1.Submit.unless_after":   OwnerVersion,
-	"printq.queue.v1.Submit.retried_within": OwnerVersion,
+	"printq.queue.v1.Submit.unless_after":   ownerVersion,
+	"printq.queue.v1.Submit.retried_within": ownerVersion,
 
-	"printq.queue.v1.ResumePrinter.restarted": OwnerVersion,
-	"printq.queue.v1.Observe.reset_job":       OwnerVersion,
+	"printq.queue.v1.ResumePrinter.restarted": ownerVersion,
+	"printq.queue.v1.Observe.reset_job":       ownerVersion,
 
-	"printq.queue.v1.Done.check": OwnerVersion,
-	"printq.queue.v1.Done.torn":  OwnerVersion,
+	"printq.queue.v1.Done.check": ownerVersion,
+	"printq.queue.v1.Done.torn":  ownerVersion,
 
-	"printq.queue.v1.Intake.layered":         OwnerVersion,
-	"printq.queue.v1.Intake.cuts_groups":     OwnerVersion,
-	"printq.queue.v1.Warn.label_bytes":       OwnerVersion,
-	"printq.queue.v1.Intake.longest_command": OwnerVersion,
+	"printq.queue.v1.Intake.layered":         ownerVersion,
+	"printq.queue.v1.Intake.cuts_groups":     ownerVersion,
+	"printq.queue.v1.Warn.label_bytes":       ownerVersion,
+	"printq.queue.v1.Intake.longest_command": ownerVersion,
 
-	"printq.queue.v1.Intake.quantities": PaperVersion,
-	"printq.queue.v1.Resume.drain":      PaperVersion,
-	"printq.queue.v1.Printed.part":      PaperVersion,
-	"printq.queue.v1.Printed.only_sent": PaperVersion,
-	"printq.queue.v1.Resume.only_sent":  PaperVersion,
-	"printq.queue.v1.Resume.dropped":    PaperVersion,
-	"printq.queue.v1.Resume.rested":     PaperVersion,
-	"printq.queue.v1.Resume.unwatched":  PaperVersion,
-	"printq.queue.v1.Resume.address":    PaperVersion,
-	"printq.queue.v1.Done.part":         PaperVersion,
-	"printq.queue.v1.Done.part_at_most": PaperVersion,
-	"printq.queue.v1.Resolve.came_out":  PaperVersion,
-	"printq.queue.v1.Resolve.partial":   PaperVersion,
+	"printq.queue.v1.Intake.quantities": paperVersion,
+	"printq.queue.v1.Resume.drain":      paperVersion,
+	"printq.queue.v1.Printed.part":      paperVersion,
+	"printq.queue.v1.Printed.only_sent": paperVersion,
+	"printq.queue.v1.Resume.only_sent":  paperVersion,
+	"printq.queue.v1.Resume.dropped":    paperVersion,
+	"printq.queue.v1.Resume.rested":     paperVersion,
+	"printq.queue.v1.Resume.unwatched":  paperVersion,
+	"printq.queue.v1.Resume.address":    paperVersion,
+	"printq.queue.v1.Done.part":         paperVersion,
+	"printq.queue.v1.Done.part_at_most": paperVersion,
+	"printq.queue.v1.Resolve.came_out":  paperVersion,
+	"printq.queue.v1.Resolve.partial":   paperVersion,
 
-	"printq.queue.v1.Release.start_over": PaperVersion,
-	"printq.queue.v1.Move.rest":          PaperVersion,
-	"printq.queue.v1.Move.start_over":    PaperVersion,
-	"printq.queue.v1.Reprint.from_label": PaperVersion,
-	"printq.queue.v1.Report.traits":      PaperVersion,
+	"printq.queue.v1.Release.start_over": paperVersion,
+	"printq.queue.v1.Move.rest":          paperVersion,
+	"printq.queue.v1.Move.start_over":    paperVersion,
+	"printq.queue.v1.Reprint.from_label": paperVersion,
+	"printq.queue.v1.Report.traits":      paperVersion,
 
-	"printq.queue.v1.Printed.room":   PaperVersion,
-	"printq.queue.v1.Intent.follows": PaperVersion,
-	"printq.queue.v1.Mark.further":   PaperVersion,
-	"printq.queue.v1.Done.further":   PaperVersion,
-	"printq.queue.v1.Done.sides":     PaperVersion,
+	"printq.queue.v1.Printed.room":   paperVersion,
+	"printq.queue.v1.Intent.follows": paperVersion,
+	"printq.queue.v1.Mark.further":   paperVersion,
+	"printq.queue.v1.Done.further":   paperVersion,
+	"printq.queue.v1.Done.sides":     paperVersion,
 
-	"printq.queue.v1.Mark.recent":       PaperVersion,
-	"printq.queue.v1.JobMark.attempt":   PaperVersion,
-	"printq.queue.v1.JobMark.out":       PaperVersion,
-	"printq.queue.v1.JobMark.only_sent": PaperVersion,
+	"printq.queue.v1.Mark.recent":       paperVersion,
+	"printq.queue.v1.JobMark.attempt":   paperVersion,
+	"printq.queue.v1.JobMark.out":       paperVersion,
+	"printq.queue.v1.JobMark.only_sent": paperVersion,
 
-	"printq.queue.v1.JobMark.discarded": OwnerVersion,
-	"printq.queue.v1.Done.cleared":      OwnerVersion,
-	"printq.queue.v1.Report.cleared":    OwnerVersion,
-	"printq.queue.v1.Drain.cleared":     OwnerVersion,
+	"printq.queue.v1.JobMark.discarded": ownerVersion,
+	"printq.queue.v1.Done.cleared":      ownerVersion,
+	"printq.queue.v1.Report.cleared":    ownerVersion,
+	"printq.queue.v1.Drain.cleared":     ownerVersion,
 
-	"printq.queue.v1.Drain.intact":     OwnerVersion,
-	"printq.queue.v1.Drain.stopped_at": OwnerVersion,
-	"printq.queue.v1.Move.ask":         OwnerVersion,
-	"printq.queue.v1.Printed.reported": OwnerVersion,
+	"printq.queue.v1.Drain.intact":     ownerVersion,
+	"printq.queue.v1.Drain.stopped_at": ownerVersion,
+	"printq.queue.v1.Move.ask":         ownerVersion,
+	"printq.queue.v1.Printed.reported": ownerVersion,
 
-	"printq.queue.v1.CloseJob.refused": DailyVersion,
-	"printq.queue.v1.Report.handover":  DailyVersion,
-	"printq.queue.v1.Printed.pulsed":   DailyVersion,
-	"printq.queue.v1.Done.pulsed":      DailyVersion,
+	"printq.queue.v1.CloseJob.refused": dailyVersion,
+	"printq.queue.v1.Report.handover":  dailyVersion,
+	"printq.queue.v1.Printed.pulsed":   dailyVersion,
+	"printq.queue.v1.Done.pulsed":      dailyVersion,
 
-	"printq.queue.v1.Command.add_sign_in_code": AdoptionVersion,
-	"printq.queue.v1.Command.use_sign_in_code": AdoptionVersion,
-	"printq.queue.v1.SignOut.from_code":        AdoptionVersion,
+	"printq.queue.v1.Command.add_sign_in_code": adoptionVersion,
+	"printq.queue.v1.Command.use_sign_in_code": adoptionVersion,
+	"printq.queue.v1.SignOut.from_code":        adoptionVersion,
 
-	"printq.queue.v1.Intake.background_use": AdoptionVersion,
-	"printq.queue.v1.LabelBatch.receipts":   AdoptionVersion,
-	"printq.queue.v1.Seen.told_to_resend":   AdoptionVersion,
+	"printq.queue.v1.Intake.background_use": adoptionVersion,
+	"printq.queue.v1.LabelBatch.receipts":   adoptionVersion,
+	"printq.queue.v1.Seen.told_to_resend":   adoptionVersion,
 
-	"printq.queue.v1.PrinterSettings.reprint_by": AdoptionVersion,
-	"printq.queue.v1.Reprint.as_operator":        AdoptionVersion,
+	"printq.queue.v1.PrinterSettings.reprint_by": adoptionVersion,
+	"printq.queue.v1.Reprint.as_operator":        adoptionVersion,
 }
 
 // keywords holds the values that each printer setting takes, with the version in which they were added.
 var keywords = map[string]map[string]uint32{
-	"in_doubt":   {policyHold: firstVersion, "reprint": firstVersion, "skip": firstVersion, policyWait: WaitVersion},
+	"in_doubt":   {policyHold: firstVersion, "reprint": firstVersion, "skip": firstVersion, policyWait: waitVersion},
 	"pool":       {poolBalanced: firstVersion, poolOrdered: firstVersion, poolStandby: firstVersion},
-	"enforce":    {enforceOffers: UsageVersion},
-	"reprint_by": {reprintByOperators: AdoptionVersion},
+	"enforce":    {enforceOffers: usageVersion},
+	"reprint_by": {reprintByOperators: adoptionVersion},
 	"durability": {string(ByMajority): firstVersion, string(InAllZones): firstVersion, string(ByAll): firstVersion},
 }
 
@@ -349,10 +349,10 @@ func (t *transition) raiseTo(version uint32) {
 	}
 	before := t.version
 	t.version, t.access = version, nil
-	if before < SiteVersion && version >= SiteVersion {
+	if before < siteVersion && version >= siteVersion {
 		t.readdress()
 	}
-	if before < AdoptionVersion {
+	if before < adoptionVersion {
 		for _, id := range slices.Sorted(maps.Keys(t.devices)) {
 			t.suspectBackground(t.devices[id])
 		}

@@ -197,7 +197,7 @@ func TestStuckJobsAreTheOldest(t *testing.T) {
 
 // The line of a job's end has its doubt, so that a webhook can say that a page may be missing.
 func TestLastLineHasTheDoubt(t *testing.T) {
-	for version, want := range map[uint32]bool{OutageVersion - 1: false, OutageVersion: true} {
+	for version, want := range map[uint32]bool{outageVersion - 1: false, outageVersion: true} {
 		w := newWorldAt(t, version)
 		w.blindPrinter(&queuepb.PrinterSettings{InDoubt: "skip"}, 1)
 		id := w.submit("p", 4, 1)

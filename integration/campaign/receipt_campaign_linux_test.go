@@ -40,7 +40,7 @@ func TestReceiptCampaign(t *testing.T) {
 	}
 	ctx := harness.Within(t, time.Minute+time.Duration(kills)*30*time.Second)
 	c := harness.StartCluster(ctx, t)
-	harness.Until(ctx, t, "the cluster has its version", func() bool { return c.Leader(ctx).Status(ctx).Version >= queue.AdoptionVersion })
+	harness.Until(ctx, t, "the cluster has its version", func() bool { return c.Leader(ctx).Status(ctx).Version >= queue.Version })
 	tills := []till{
 		{addByAddress(ctx, c, "epson-raw", "127.0.46.1", emulator.EpsonTMT88V), asReceipt},
 		{addByAddress(ctx, c, "epson-rendered", "127.0.46.2", emulator.EpsonTMT88V), asPDF},

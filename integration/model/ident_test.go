@@ -87,7 +87,7 @@ var unnamed = []string{
 	"SHA256", "Document", "Ext", "Size", "Body", "About", "Formats", "Capabilities", "Options", "progress", "waits", "draws", "stop", "abort", "extend", "pass",
 	"Drawing", "Layout", "layout", "ranges", "Warnings", "content", "inspection", "takeover", "Watcher", "Unwatched", "Uptime",
 	// The search has no watchdog, and its devices neither cut receipts nor discard labels.
-	"watchdog", "Torn", "TornBytes", "LabelBytes", "TornFormat", "KeepsTorn", "AwaitsRestart", "inherits", "discards", "discard", "Discard", "Holding", "Force", "Hold", "CalledOff", "Address", "Unfinished",
+	"watchdog", "Torn", "TornBytes", "LabelBytes", "TornFormat", "AwaitsRestart", "inherits", "discards", "discard", "Discard", "Holding", "Force", "Hold", "CalledOff", "Address", "Unfinished",
 	"foundOff", "Reprints", // none is a laser without a counter
 }
 

@@ -13,7 +13,6 @@ import (
 	"printq/http/api"
 	"printq/integration/internal/harness"
 	"printq/internal/directory/ldap/ldaptest"
-	"printq/queue"
 )
 
 // A desk is a computer at which people use the command line.
@@ -66,7 +65,7 @@ func TestCommandLine(t *testing.T) {
 	admin, ward := newDesk(ctx, c, true), newDesk(ctx, c, false)
 	harness.Until(ctx, t, "the members have announced their addresses and the newest version", func() bool {
 		v := c.Members[0].Status(ctx)
-		return v != nil && v.Version >= queue.PeopleVersion && !slices.ContainsFunc(v.Members, func(m api.Member) bool { return m.HTTP == "" })
+		return v != nil && !slices.ContainsFunc(v.Members, func(m api.Member) bool { return m.HTTP == "" })
 	})
 
 	admin.run("", "sign-in check mobrien", 1, "none of the groups has a role")

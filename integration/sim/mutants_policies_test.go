@@ -53,8 +53,8 @@ func TestPolicies(t *testing.T) {
 var policyBugs = []sourceBug{
 	{
 		name: "answer-beyond-what-was-sent",
-		old:  `case t.version >= PaperVersion && out > j.mostOut():`,
-		new:  `case t.version >= PaperVersion && out > j.mostOut() && !PLANTED:`,
+		old:  `case t.version >= paperVersion && out > j.mostOut():`,
+		new:  `case t.version >= paperVersion && out > j.mostOut() && !PLANTED:`,
 		plan: carelessPlan,
 		text: "(printed), but only",
 	},
@@ -67,8 +67,8 @@ var policyBugs = []sourceBug{
 	},
 	{
 		name:  "answer-counts-as-confirmed",
-		old:   `if t.version >= PaperVersion { // only a printer confirms`,
-		new:   `if t.version >= PaperVersion && !PLANTED {`,
+		old:   `if t.version >= paperVersion { // only a printer confirms`,
+		new:   `if t.version >= paperVersion && !PLANTED {`,
 		focus: []Kind{CutMidUnit, Kill},
 		text:  "printers have reported only",
 	},
