@@ -57,7 +57,7 @@ func TestSocketPostScript(t *testing.T) {
 			const n = 11
 			document := psOf(n)
 			j := newJet(t, c.o, c.options)
-			units := formats.Split(formats.PostScript, n, strings.NewReader(document), int64(len(document)))
+			units := formats.Split(0, formats.PostScript, n, strings.NewReader(document), int64(len(document)))
 			j.text = func(int) string {
 				u, err := units.Next()
 				if err != nil {
