@@ -48,7 +48,7 @@ func (p *planner) printUnit(w *queue.Work, n int) {
 	p.begin(&Operation{Kind: PrintUnit, Work: w, Number: page, Follows: len(p.drive.Ahead()) > 0, Unit: device.Unit{
 		Token: p.drive.Token, Epoch: p.drive.Epoch, Attempt: w.Attempt, Job: w.Job,
 		Copy: n/w.Units + 1, Page: page, PerCopy: w.Units,
-		Torn: w.Torn && n == w.Start, TornBytes: w.TornBytes, TornFormat: w.TornFormat, KeepsTorn: true, Limited: true,
+		Torn: w.Torn && n == w.Start, TornBytes: w.TornBytes, TornFormat: w.TornFormat,
 		First: n == w.Start, Last: n+1 == w.Units*w.Copies, Sides: sides, Options: options, Expires: expires, Run: p.run(w, n+1),
 	}})
 }

@@ -115,17 +115,6 @@ func TestSkippedBlankPages(t *testing.T) {
 	}
 }
 
-// With in_doubt=reprint, a document that always lacks a page must not use up the paper.
-func TestRepeatedLoss(t *testing.T) {
-	inVirtualTime(t, "one of two pages", emulator.Options{}, stream.Options{}, func(t *testing.T, j *jet) {
-		for _, want := range []error{device.ErrUnclear, device.ErrUnclear, device.ErrFormat} {
-			if _, err := j.print(t.Context(), device.Job{Format: "text/plain", Units: 1, Pages: 2, Copies: 1}); !errors.Is(err, want) {
-				t.Errorf("got %v, want %v", err, want)
-			}
-		}
-	})
-}
-
 // A counter that has been behind the paper cannot say what came out after a reset: it would have pages printed twice.
 func TestLaggingCounterIsNoEvidence(t *testing.T) {
 	for _, lag := range []time.Duration{0, 10 * time.Second} {

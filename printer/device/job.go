@@ -31,11 +31,6 @@ type Job struct {
 	TornBytes int64
 	// TornFormat, with Torn, is the media type of the document that may have been cut off. It is empty if none is recorded.
 	TornFormat string
-	// KeepsTorn means that the log records TornFormat for the next job if this job is cut off.
-	KeepsTorn bool
-	// Limited means that the log limits how often a job in doubt is retried (R27), so the device need not fail the job to prevent
-	// endless retries. A cluster that has this limit also remembers Sent.NoPaper through a failover.
-	Limited bool
 	// Sides is the number of printed sides in each unit if the units are sheets, and 0 otherwise.
 	Sides int
 	// Blanks returns how many sides of a unit are blank, and how many of those are at the unit's end. Units count from 1 over all

@@ -206,7 +206,7 @@ func (d *Device) Print(ctx context.Context, u device.Unit) error {
 	d.mu.Unlock()
 	unit := Unit{
 		Token: tokenOf(u.Token), Epoch: u.Epoch, Attempt: u.Attempt, Job: u.Job, Copy: u.Copy, Page: u.Page, PerCopy: u.PerCopy,
-		Torn: u.Torn, TornBytes: u.TornBytes, TornFormat: u.TornFormat, KeepsTorn: u.KeepsTorn, Limited: u.Limited,
+		Torn: u.Torn, TornBytes: u.TornBytes, TornFormat: u.TornFormat, KeepsTorn: true, Limited: true,
 		First: u.First, Last: u.Last, Sides: u.Sides, Format: u.Format, Size: u.Size, Options: u.Options, Confirmed: confirmed, Run: u.Run,
 	}
 	if unit.inRun() {

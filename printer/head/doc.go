@@ -117,12 +117,13 @@ type Unit struct {
 	Options string `json:"options,omitempty"`
 	// Confirmed says that the unit will count as confirmed. It is refused if the printer no longer confirms.
 	Confirmed bool `json:"confirmed,omitempty"`
-	// Torn, TornBytes, TornFormat, KeepsTorn and Limited are as in device.Unit.
+	// Torn, TornBytes and TornFormat are as in device.Unit.
 	Torn       bool   `json:"torn,omitempty"`
 	TornBytes  int64  `json:"torn_bytes,omitempty"`
 	TornFormat string `json:"torn_format,omitempty"`
-	KeepsTorn  bool   `json:"keeps_torn,omitempty"`
-	Limited    bool   `json:"limited,omitempty"`
+	// KeepsTorn and Limited are always true. Without them, an agent of 0.16 would follow the rules of an older cluster.
+	KeepsTorn bool `json:"keeps_torn,omitempty"`
+	Limited   bool `json:"limited,omitempty"`
 	// Run is as in device.Unit.
 	Run device.Run `json:"run,omitzero"`
 }

@@ -306,7 +306,7 @@ func (s *Server) prepare(ctx context.Context, u Unit, job device.Job, to int) (*
 	if u.Confirmed && !confirms(s.about) { // a new claim tells the log
 		return nil, fmt.Errorf("%w: the printer no longer confirms its pages", device.ErrRefused)
 	}
-	if u.Limited && s.hasDropped(u.Attempt) { // likewise
+	if s.hasDropped(u.Attempt) { // likewise
 		return nil, errPagesLost
 	}
 	if s.ready.attempt != u.Attempt || s.ready.Single || s.hungUp() {
@@ -315,7 +315,7 @@ func (s *Server) prepare(ctx context.Context, u Unit, job device.Job, to int) (*
 		if err != nil {
 			return nil, asTrouble(err)
 		}
-		if u.Limited && s.hasDropped(u.Attempt) { // Ready may have found the last connection reset
+		if s.hasDropped(u.Attempt) { // Ready may have found the last connection reset
 			return nil, errPagesLost
 		}
 		s.ready = readiness{attempt: u.Attempt, base: to - 1, Readiness: ready}
@@ -344,7 +344,7 @@ func (u *Unit) job() device.Job {
 	j := device.Job{
 		Cluster: "head", ID: u.Job, Attempt: u.Attempt, Format: u.Format, Units: u.PerCopy, Pages: u.PerCopy, Copies: u.Copy + 1, Sides: u.Sides, Bytes: u.Size,
 		Start: u.number() - 1, Options: setting.Decode(u.Options),
-		Torn: u.Torn, TornBytes: u.TornBytes, TornFormat: u.TornFormat, KeepsTorn: u.KeepsTorn, Limited: u.Limited,
+		Torn: u.Torn, TornBytes: u.TornBytes, TornFormat: u.TornFormat,
 	}
 	if u.Last {
 		j.Copies = u.Copy

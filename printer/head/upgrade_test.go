@@ -26,6 +26,13 @@ func earlierAgent(t *testing.T, version string) *Device {
 			fmt.Fprintf(w, `{"version":%q}`, version)
 			return
 		}
+		if r.URL.Path == "/v1/print" {
+			if unit := r.Header.Get("Printq-Unit"); !strings.Contains(unit, `"keeps_torn":true,"limited":true`) {
+				t.Errorf("the agent would follow the rules of an older cluster: %s", unit)
+			}
+			w.WriteHeader(http.StatusNoContent)
+			return
+		}
 		fmt.Fprintf(w, `{"epoch":"e","confirms":true,"options":true,"column_drawing":%s}`, drawing)
 	}))
 	t.Cleanup(server.Close)
@@ -43,9 +50,13 @@ func TestOldAgentIsRefused(t *testing.T) {
 
 func TestAgentOfLastRelease(t *testing.T) {
 	for _, version := range []string{"0.16.0", "0.16.0-dev.20270105104157.g2869023"} {
-		s, err := earlierAgent(t, version).Open(t.Context(), opening(1))
+		d := earlierAgent(t, version)
+		s, err := d.Open(t.Context(), opening(1))
 		if err != nil || !s.Confirms || !s.Drawing.Columns {
 			t.Errorf("version %q: %+v, %v", version, s, err)
+		}
+		if err := d.Print(t.Context(), page(s, 1, 1, 1, "a")); err != nil {
+			t.Errorf("version %q: %v", version, err)
 		}
 	}
 }

@@ -121,7 +121,7 @@ func (b *pageBurst) send(jobs int) error {
 	ctx, cancel := context.WithTimeout(b.T.Context(), 20*time.Minute)
 	defer cancel()
 	for n, last := len(b.verdicts)+1, len(b.verdicts)+jobs; n <= last; n++ {
-		job, text := currentJob(1), "a\f"
+		job, text := TextJob(1), "a\f"
 		if job.ID, job.Attempt = uint64(n), uint64(n); b.before != nil {
 			b.before(n, &job, &text)
 		}

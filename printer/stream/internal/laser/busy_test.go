@@ -18,7 +18,7 @@ import (
 )
 
 func TestPrinterThatStaysBusyAfterAJob(t *testing.T) {
-	p, job := &FakePrinter{Status: Ready}, currentJob(2)
+	p, job := &FakePrinter{Status: Ready}, TextJob(2)
 	WithPrinter(t, p, stream.Options{}, job, func(t *testing.T, d *Device) {
 		p.Show(Printing)
 		for n := range 3 {
@@ -38,7 +38,7 @@ func TestPrinterThatStaysBusyAfterAJob(t *testing.T) {
 
 // The counter is where the last job left it, but only because the other host's first page is not out yet.
 func TestAnotherHostsJobIsWaitedFor(t *testing.T) {
-	p, job := &FakePrinter{Status: Ready, Pages: true, Ends: "END"}, currentJob(2)
+	p, job := &FakePrinter{Status: Ready, Pages: true, Ends: "END"}, TextJob(2)
 	WithPrinter(t, p, stream.Options{}, job, func(t *testing.T, d *Device) {
 		p.Show(Printing)
 		WantOut(t, d, Window(job, 0, 2, Page))
@@ -53,7 +53,7 @@ func TestAnotherHostsJobIsWaitedFor(t *testing.T) {
 }
 
 func TestBusyPrinterThatCountsAtTheEndOfAJob(t *testing.T) {
-	p, job := &FakePrinter{Status: Ready, Blank: true}, currentJob(10)
+	p, job := &FakePrinter{Status: Ready, Blank: true}, TextJob(10)
 	WithPrinter(t, p, stream.Options{}, job, func(t *testing.T, d *Device) {
 		p.Show(Printing)
 		time.AfterFunc(90*time.Second, func() {
@@ -75,7 +75,7 @@ func TestBusyPrinterThatCountsAtTheEndOfAJob(t *testing.T) {
 }
 
 func TestPrinterThatWasIdleAfterAJobIsWaitedFor(t *testing.T) {
-	p, job := &FakePrinter{Status: Ready}, currentJob(2)
+	p, job := &FakePrinter{Status: Ready}, TextJob(2)
 	WithPrinter(t, p, stream.Options{}, job, func(t *testing.T, d *Device) {
 		WantOut(t, d, Window(job, 0, 2, Page))
 		p.Show(Printing)
@@ -98,7 +98,7 @@ func TestEarlyJobIsNotConfirmedByOtherPages(t *testing.T) {
 		"job report":   {true, "PAGES=2", 2, false},
 		"lost page":    {true, "PAGES=1", 1, false},
 	} {
-		p, job := &FakePrinter{Status: Ready, Pages: c.reports}, currentJob(2)
+		p, job := &FakePrinter{Status: Ready, Pages: c.reports}, TextJob(2)
 		WithPrinter(t, p, stream.Options{}, job, func(t *testing.T, d *Device) {
 			p.Show(Printing)
 			WantOut(t, d, Window(job, 0, 2, Page))
@@ -127,13 +127,13 @@ func TestEarlyJobIsNotConfirmedByOtherPages(t *testing.T) {
 
 // The printer drops the early job, and prints as many pages for another host.
 func TestEarlyJobWithoutANamedCountIsOnlySent(t *testing.T) {
-	unknown := currentJob(1)
+	unknown := TextJob(1)
 	unknown.Pages = 0
-	for _, job := range []device.Job{currentJob(2), unknown} {
+	for _, job := range []device.Job{TextJob(2), unknown} {
 		for _, p := range []*FakePrinter{{Status: Ready}, {Status: Ready, Pages: true}, {Status: Ready, Pages: true, Ends: "END"}} {
 			WithPrinter(t, p, stream.Options{}, job, func(t *testing.T, d *Device) {
 				p.Show(Printing)
-				WantOut(t, d, Window(currentJob(2), 0, 2, Page))
+				WantOut(t, d, Window(TextJob(2), 0, 2, Page))
 				if _, err := d.Ready(t.Context(), job); err != nil {
 					t.Fatal(err)
 				}
@@ -159,7 +159,7 @@ func TestOpenAtAPrinterThatStaysBusy(t *testing.T) {
 		"another term":    {device.Opening{Token: queue.Token{Term: 2}}, device.ErrUsed},
 		"pages in flight": {device.Opening{InFlight: true}, device.ErrUsed},
 	} {
-		p, job := &FakePrinter{Status: Ready}, currentJob(2)
+		p, job := &FakePrinter{Status: Ready}, TextJob(2)
 		WithPrinter(t, p, stream.Options{}, job, func(t *testing.T, d *Device) {
 			p.Show(Printing)
 			WantOut(t, d, Window(job, 0, 2, Page))
@@ -172,27 +172,9 @@ func TestOpenAtAPrinterThatStaysBusy(t *testing.T) {
 	}
 }
 
-// currentJob is a textJob of a cluster at the current version.
-func currentJob(pages int) device.Job {
-	j := TextJob(pages)
-	j.Limited = true
-	return j
-}
-
-func TestNoEarlyJobInAnOlderCluster(t *testing.T) {
-	p, job := &FakePrinter{Status: Ready}, TextJob(2)
-	WithPrinter(t, p, stream.Options{}, job, func(t *testing.T, d *Device) {
-		p.Show(Printing)
-		WantOut(t, d, Window(job, 0, 2, Page))
-		if _, err := d.Ready(t.Context(), job); !errors.Is(err, device.ErrUsed) {
-			t.Errorf("the next job does not wait: %v", err)
-		}
-	})
-}
-
 // The printer drops the first window of a longer job, and prints as many pages for another host.
 func TestEarlyWindowAsksForItsCount(t *testing.T) {
-	p, job := &FakePrinter{Status: Ready, Pages: true}, currentJob(3)
+	p, job := &FakePrinter{Status: Ready, Pages: true}, TextJob(3)
 	WithPrinter(t, p, stream.Options{}, job, func(t *testing.T, d *Device) {
 		p.Show(Printing)
 		WantOut(t, d, Window(job, 0, 3, Page))
@@ -218,7 +200,7 @@ func TestEarlyWindowAsksForItsCount(t *testing.T) {
 
 // A printer that reports its pages is not asked for its status during a job.
 func TestEarlyJobAtAPrinterThatReportsJobs(t *testing.T) {
-	p, job := &FakePrinter{Status: Ready, Pages: true}, currentJob(2)
+	p, job := &FakePrinter{Status: Ready, Pages: true}, TextJob(2)
 	WithPrinter(t, p, stream.Options{}, job, func(t *testing.T, d *Device) {
 		WantOut(t, d, Window(job, 0, 2, func(n int) (device.Piece, error) {
 			io.WriteString(p.Conns[len(p.Conns)-1], "@PJL USTATUS JOB\r\nSTART\r\nNAME=\""+job.Title()+"\"\r\n\f")

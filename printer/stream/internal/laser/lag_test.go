@@ -68,7 +68,6 @@ func TestUntriedCounterSettlesBeforeAPageIsSentAgain(t *testing.T) {
 func TestCounterOfASharedPrinterConfirmsNothingAfterAFailover(t *testing.T) {
 	for count, want := range map[int]queue.Traits{1: queue.CountsPromptly, 2: queue.Shared} {
 		p, job := &FakePrinter{Status: Ready, Ends: "END\r\nPAGES=1"}, TextJob(1)
-		job.Limited = true
 		WithPrinter(t, p, stream.Options{}, job, func(t *testing.T, d *Device) {
 			WantOut(t, d, Window(job, 0, 1, Page))
 			p.Mu.Lock()

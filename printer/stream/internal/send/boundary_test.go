@@ -57,15 +57,14 @@ func (p *slowPort) cancel(t *testing.T, job device.Job, unit string) (received s
 func TestCanceledPostScriptAtPort(t *testing.T) {
 	data := "%!PS\n" + strings.Repeat("0 0 moveto\n", 3000)
 	for name, c := range map[string]struct {
-		pages            int
-		keepsTorn, stops bool
+		pages int
+		stops bool
 	}{
-		"several pages": {9, true, true},
-		"one page":      {1, true, false},
-		"older cluster": {9, false, false},
+		"several pages": {9, true},
+		"one page":      {1, false},
 	} {
 		job, p := TextJob(1), slowPort{options: stream.Options{PJL: stream.Off}}
-		job.Format, job.Pages, job.KeepsTorn = document.PostScript, c.pages, c.keepsTorn
+		job.Format, job.Pages = document.PostScript, c.pages
 		if got, sent := p.cancel(t, job, data); strings.Contains(got, data) == c.stops || sent.Unclear != c.stops {
 			t.Errorf("%s: the printer has %d of %d bytes: %+v", name, len(got), len(data), sent)
 		}
@@ -84,7 +83,7 @@ func TestCanceledDocumentWithoutAResetAtPort(t *testing.T) {
 	} {
 		data := "\x1b@" + strings.Repeat("a", c.size-2)
 		job, p := TextJob(1), slowPort{options: stream.Options{PJL: stream.Off, Speaks: c.speaks}}
-		job.Format, job.Pages, job.KeepsTorn = document.OctetStream, 0, true
+		job.Format, job.Pages = document.OctetStream, 0
 		if got, sent := p.cancel(t, job, data); (got != data) != c.stops || sent.Unclear != c.stops || (sent.Out == 0) != c.stops {
 			t.Errorf("%s: the printer has %d of %d bytes: %+v", name, len(got), len(data), sent)
 		}
@@ -94,7 +93,7 @@ func TestCanceledDocumentWithoutAResetAtPort(t *testing.T) {
 func TestCanceledPCLFinishesItsLastPage(t *testing.T) {
 	data := "\x1bEfirst\f" + strings.Repeat("second page", 3000) + "\f\x1bE"
 	job, p := TextJob(1), slowPort{options: stream.Options{PJL: stream.Off}}
-	job.Format, job.Pages, job.KeepsTorn = document.PCL, 2, true
+	job.Format, job.Pages = document.PCL, 2
 	if got, _ := p.cancel(t, job, data); got != data {
 		t.Errorf("the printer has %d of %d bytes", len(got), len(data))
 	}

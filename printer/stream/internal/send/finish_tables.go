@@ -17,16 +17,15 @@ type facts struct {
 	calledOff bool // the context has ended with the cause device.ErrCalledOff
 
 	// The progress of the window.
-	settled      bool // every unit that was begun is out, so nothing is in doubt
-	sentAny      bool // a unit of this window was begun
-	unitsLeft    bool // the job has units that were not begun
-	partial      bool // only a part of a unit was written
-	passed       bool // the job is now ahead, so that the next job can follow it
-	follows      bool // the job has joined earlier jobs on their connection
-	single       bool // each unit needs a connection of its own
-	watched      bool // see Ending.Watched
-	discarded    bool // the command to drop the labels has reached the printer
-	lostTooOften bool // see maxLosses
+	settled   bool // every unit that was begun is out, so nothing is in doubt
+	sentAny   bool // a unit of this window was begun
+	unitsLeft bool // the job has units that were not begun
+	partial   bool // only a part of a unit was written
+	passed    bool // the job is now ahead, so that the next job can follow it
+	follows   bool // the job has joined earlier jobs on their connection
+	single    bool // each unit needs a connection of its own
+	watched   bool // see Ending.Watched
+	discarded bool // the command to drop the labels has reached the printer
 
 	// These are known only if deposed is set.
 	resetHarms bool // a reset could destroy units that already count as printed
@@ -45,18 +44,17 @@ var (
 	isDeposed   = decision.Is("the leadership has ended", func(f facts) bool { return f.deposed })
 	isCalledOff = decision.Is("the job was stopped by force", func(f facts) bool { return f.calledOff })
 
-	isSettled      = decision.Is("nothing is in doubt", func(f facts) bool { return f.settled })
-	hasSent        = decision.Is("a unit was begun", func(f facts) bool { return f.sentAny })
-	hasUnitsLeft   = decision.Is("the job has further units", func(f facts) bool { return f.unitsLeft })
-	isPartial      = decision.Is("a unit is half written", func(f facts) bool { return f.partial })
-	hasPassed      = decision.Is("the next job may follow", func(f facts) bool { return f.passed })
-	isFollower     = decision.Is("the job has followed others", func(f facts) bool { return f.follows })
-	isSingle       = decision.Is("each unit needs its own connection", func(f facts) bool { return f.single })
-	isWatched      = decision.Is("only this connection can report the units", func(f facts) bool { return f.watched })
-	isDiscarded    = decision.Is("the printer has been told to drop its labels", func(f facts) bool { return f.discarded })
-	isLostTooOften = decision.Is("the same unit was lost too often", func(f facts) bool { return f.lostTooOften })
-	resetHarms     = decision.Is("a reset could destroy printed units", func(f facts) bool { return f.resetHarms })
-	mustDrop       = decision.Is("data must not arrive late", func(f facts) bool { return f.mustDrop })
+	isSettled    = decision.Is("nothing is in doubt", func(f facts) bool { return f.settled })
+	hasSent      = decision.Is("a unit was begun", func(f facts) bool { return f.sentAny })
+	hasUnitsLeft = decision.Is("the job has further units", func(f facts) bool { return f.unitsLeft })
+	isPartial    = decision.Is("a unit is half written", func(f facts) bool { return f.partial })
+	hasPassed    = decision.Is("the next job may follow", func(f facts) bool { return f.passed })
+	isFollower   = decision.Is("the job has followed others", func(f facts) bool { return f.follows })
+	isSingle     = decision.Is("each unit needs its own connection", func(f facts) bool { return f.single })
+	isWatched    = decision.Is("only this connection can report the units", func(f facts) bool { return f.watched })
+	isDiscarded  = decision.Is("the printer has been told to drop its labels", func(f facts) bool { return f.discarded })
+	resetHarms   = decision.Is("a reset could destroy printed units", func(f facts) bool { return f.resetHarms })
+	mustDrop     = decision.Is("data must not arrive late", func(f facts) bool { return f.mustDrop })
 )
 
 // A closing is what happens to the connection after a window.
@@ -94,7 +92,6 @@ type result int
 const (
 	success     result = iota
 	refusal            // the error is returned as it is, and nothing is in doubt
-	givenUp            // the job fails with device.ErrFormat
 	unreachable        // the job can be tried again
 	inDoubt            // the units that were begun, but are not out, are in doubt
 )
@@ -107,7 +104,6 @@ var results = decision.Table[facts, result]{
 	whenResult("wrong format", isBadFormat).Then(refusal, "Another attempt would fail, too."),
 	whenResult("unreadable unit", isSettled, isUnread).Then(refusal, "The printer is not at fault."),
 	whenResult("handover between units", isSettled, isDeposed).Then(refusal, "The printer is not at fault."),
-	whenResult("repeated loss", isLostTooOften).Then(givenUp, "A policy would otherwise reprint the unit until the paper runs out."),
 	whenResult("nothing sent").Unless(hasSent, isLost).Then(unreachable, "No byte of this window can have printed."),
 	whenResult("interruption").Then(inDoubt, "The printer may have printed units that it has not reported."),
 }

@@ -80,10 +80,10 @@ func endings(yield func(facts) bool) {
 	var f facts
 	decisiontest.Combinations(&f,
 		decisiontest.AtMost(2, &f.stopped, &f.unread, &f.lost, &f.badFormat),
-		decisiontest.AtMost(2, &f.passed, &f.follows, &f.single, &f.watched, &f.discarded, &f.calledOff, &f.lostTooOften),
+		decisiontest.AtMost(2, &f.passed, &f.follows, &f.single, &f.watched, &f.discarded, &f.calledOff),
 		decisiontest.Flags(&f.ok, &f.stopping, &f.deposed, &f.settled, &f.sentAny, &f.unitsLeft, &f.partial, &f.resetHarms, &f.mustDrop),
 	)(func(f facts) bool {
-		impossible := f.ok && (f.stopped || f.unread || f.lost || f.badFormat) || f.lost && f.settled || f.lostTooOften && !f.lost
+		impossible := f.ok && (f.stopped || f.unread || f.lost || f.badFormat) || f.lost && f.settled
 		return impossible || yield(f)
 	})
 }
@@ -165,20 +165,17 @@ func TestSendDistrustsCounterAfterBreak(t *testing.T) {
 	}
 }
 
-// However often a job with a limit loses a page, somebody has to say what came out. Any other job fails in the end.
+// However often a job loses a page, somebody has to say what came out. The log limits the tries.
 func TestRepeatedLossStaysADoubt(t *testing.T) {
-	for _, limited := range []bool{true, false} {
-		withUnitInFlight(t, func(t *testing.T, s *Window, _ *quietConn) {
-			for n := 1; n <= maxLosses+1; n++ {
-				s.Job.Limited = limited
-				sent, err := s.finish(Ending{}, device.Lost("jam"))
-				if fails := !limited && n >= maxLosses; errors.Is(err, device.ErrFormat) != fails || sent.Unclear == fails {
-					t.Errorf("limited %t, loss %d: %+v, %v", limited, n, sent, err)
-				}
-				s, _ = inFlight(t, s.d, s.w)
+	withUnitInFlight(t, func(t *testing.T, s *Window, _ *quietConn) {
+		for n := 1; n <= 4; n++ {
+			sent, err := s.finish(Ending{}, device.Lost("jam"))
+			if errors.Is(err, device.ErrFormat) || !sent.Unclear {
+				t.Errorf("loss %d: %+v, %v", n, sent, err)
 			}
-		})
-	}
+			s, _ = inFlight(t, s.d, s.w)
+		}
+	})
 }
 
 func TestAwaitClose(t *testing.T) {

@@ -81,7 +81,7 @@ func TestResetInsteadOfAClose(t *testing.T) {
 			})
 			d.Printer.CrashResets, d.Printer.WaitEOF = c.windows, c.waitEOF
 			w, completed := DocumentWindow(document.ZPL, "^XA^FDlabel^FS^XZ"), false
-			w.Job.KeepsTorn, w.Progress = true, func(s device.Sent) { completed = completed || s.Out > 0 }
+			w.Progress = func(s device.Sent) { completed = completed || s.Out > 0 }
 			_, err := d.Open(t.Context(), device.Opening{})
 			Must(t, err)
 			_, err = d.Ready(t.Context(), w.Job)
@@ -170,7 +170,7 @@ func TestStalledDocumentIsNotLeftToTheSystem(t *testing.T) {
 		"one label":   {"tspl", document.TSPL, "BITMAP 0,0,100,2000,0," + strings.Repeat("U", 200_000) + "\r\nPRINT 1\r\n", 0, true},
 	} {
 		w := DocumentWindow(c.format, c.data)
-		w.Job.Pages, w.Job.Copies, w.Job.KeepsTorn, w.From, w.To = 0, c.before+1, true, c.before, c.before+1
+		w.Job.Pages, w.Job.Copies, w.From, w.To = 0, c.before+1, c.before, c.before+1
 		d, printer := readySocket(t, c.speaks, w.Job)
 		Must(t, printer.SetReadBuffer(32<<10))
 		ctx, exit := context.WithCancel(t.Context())
@@ -199,7 +199,6 @@ func TestPacedDocumentArrivesWhole(t *testing.T) {
 	t.Parallel()
 	data := strings.Repeat(strings.Repeat("item\n", 1000)+"\x1dV\x00", 400)
 	w := DocumentWindow(document.ESCPOS, data)
-	w.Job.KeepsTorn = true
 	d, printer := readySocket(t, "escpos", w.Job)
 	received := make(chan []byte)
 	go func() {
@@ -245,7 +244,7 @@ func TestResetAfterACompletedJobIsReported(t *testing.T) {
 			Must(t, err)
 			for _, id := range []uint64{7, 8} {
 				w := DocumentWindow(document.EPL, "N\nP1\n")
-				w.Job.ID, w.Job.KeepsTorn = id, true
+				w.Job.ID = id
 				_, err = d.Ready(ctx, w.Job)
 				Must(t, err)
 				if sent, err := d.Send(ctx, w); err != nil || sent.Out != 1 {
@@ -297,17 +296,16 @@ func TestHoldFinishesALongReceipt(t *testing.T) {
 func TestConnectionEndsBetweenUnits(t *testing.T) {
 	t.Parallel()
 	for name, c := range map[string]struct {
-		oldCluster, halfClosed, reset bool
-		want                          risk.Level
+		halfClosed, reset bool
+		want              risk.Level
 	}{
 		"reset":                    {reset: true, want: risk.Reset},
 		"reset after a half-close": {halfClosed: true, reset: true, want: risk.Reset},
-		"reset in an old cluster":  {oldCluster: true, reset: true, want: risk.Disconnected},
 		"idle timeout":             {want: risk.Disconnected},
 	} {
 		unit := func(n int) device.Window {
 			w := DocumentWindow(document.ESCPOS, "item\n")
-			w.Job.Copies, w.Job.KeepsTorn, w.From, w.To = 3, !c.oldCluster, n-1, n
+			w.Job.Copies, w.From, w.To = 3, n-1, n
 			return w
 		}
 		d, printer := readySocket(t, "escpos", unit(1).Job)
@@ -332,7 +330,7 @@ func TestConnectionEndsBetweenUnits(t *testing.T) {
 func TestSteppingDownInsideAPageKeepsEarlierPages(t *testing.T) {
 	t.Parallel()
 	w := DocumentWindow(document.Text, strings.Repeat("line\n", 4<<20))
-	w.Job.Units, w.Job.KeepsTorn, w.From, w.To = 3, true, 1, 2
+	w.Job.Units, w.From, w.To = 3, 1, 2
 	ctx, stepDown := context.WithCancel(t.Context())
 	defer stepDown()
 	w.Waits = func(string, string) { stepDown() }
@@ -372,7 +370,7 @@ func TestResetOfAnEarlierConnectionIsReported(t *testing.T) {
 			_, err := d.Open(ctx, device.Opening{})
 			Must(t, err)
 			w := DocumentWindow(document.EPL, "N\nP1\n")
-			w.Job.Copies, w.Job.KeepsTorn = 3, true
+			w.Job.Copies = 3
 			_, err = d.Ready(ctx, w.Job)
 			Must(t, err)
 			if sent, err := d.Send(ctx, w); err != nil || sent.Out != 1 {
@@ -417,7 +415,6 @@ func TestHabitualResetHidesARestart(t *testing.T) {
 		}
 		ctx := witness.With(t.Context(), witness.Recorder{LateReset: func(uint64) { reported = true }})
 		w := DocumentWindow(document.ZPL, "^XA^FDlabel^FS^XZ")
-		w.Job.KeepsTorn = true
 		_, err := d.Open(ctx, device.Opening{})
 		Must(t, err)
 		_, err = d.Ready(ctx, w.Job)

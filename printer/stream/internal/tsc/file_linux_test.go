@@ -170,7 +170,7 @@ func TestPaddingBehindABuffer(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		d, w := new(slowLabelPrinter).behindBuffer(), DocumentWindow(document.TSPL, LongLabel)
 		d.Printer.Speaks, w.Waits = []string{"tspl"}, func(string, string) {}
-		w.Job.KeepsTorn, w.Job.Torn, w.Job.TornBytes = true, true, 30_000
+		w.Job.Torn, w.Job.TornBytes = true, 30_000
 		_, err := d.Ready(t.Context(), w.Job)
 		Must(t, err)
 		d.Printer.Conn().AtPort = true
@@ -282,7 +282,7 @@ func TestProgressEndsWithItsCopy(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		d, w := new(slowLabelPrinter).atPort(), DocumentWindow(document.TSPL, strings.Repeat(LongLabel, 3))
 		var got [][2]int
-		w.Job.KeepsTorn, w.Job.Copies = true, 2
+		w.Job.Copies = 2
 		w.Progress = func(s device.Sent) { got = slices.Compact(append(got, [2]int{s.Out, s.Part})) }
 		_, err := d.Ready(t.Context(), w.Job)
 		Must(t, err)

@@ -65,7 +65,7 @@ func TestSecondCopyDoesNotHideARestart(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		p := printerWithFiles(func(p *slowLabelPrinter, line string) bool { return p.labels.Load() == 0 && line == "CLS\r\n" })
 		d, w := p.atPort("window=2"), DocumentWindow(document.TSPL, LongLabel)
-		w.Job.KeepsTorn, w.Job.Copies, w.To = true, 2, 2
+		w.Job.Copies, w.To = 2, 2
 		_, err := d.Ready(t.Context(), w.Job)
 		Must(t, err)
 		d.Printer.Conn().AtPort = true

@@ -90,7 +90,7 @@ func sendLongLabels(t *testing.T, d *Device, labels int, cancelAfter time.Durati
 
 func sendLabelFile(t *testing.T, d *Device, data string, cancelAfter time.Duration, usb bool) (device.Sent, error) {
 	w, stop := DocumentWindow(document.TSPL, data), make(chan struct{})
-	w.Job.Pages, w.Job.KeepsTorn, w.Stop, w.Discard = 0, true, stop, stop
+	w.Job.Pages, w.Stop, w.Discard = 0, stop, stop
 	w.Waits, w.Holding = func(string, string) {}, func() bool { return d.Printer.Socket } // a hold must act like a cancel
 	if next := w.Next; cancelAfter > 0 {
 		w.Next = func(ctx context.Context) (device.Piece, error) {
