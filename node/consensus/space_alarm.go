@@ -104,24 +104,24 @@ func (c *Core) spaceAlarms() (texts []string) {
 	return append(texts, c.memoryAlarms()...)
 }
 
-// rationed is the error from Hindrance while small jobs are still accepted, except for the printers in refused.
-type rationed struct {
+// RationedError is the error from Hindrance while small jobs are still accepted, except for the printers in refused.
+type RationedError struct {
 	res     resource
 	where   string
 	refused []string
 }
 
-func (e *rationed) Error() string {
+func (e *RationedError) Error() string {
 	if e.res == memory {
 		return fmt.Sprintf("%v %s: jobs are refused for the printers that use the most", ErrLowMemory, e.where)
 	}
 	return fmt.Sprintf("%v %s: only small jobs are accepted, and none for the printers that use the most", ErrDiskFull, e.where)
 }
 
-func (e *rationed) Unwrap() []error { return []error{ErrLeaderRefuses, e.res.err()} }
+func (e *RationedError) Unwrap() []error { return []error{ErrLeaderRefuses, e.res.err()} }
 
 // Spares reports whether small jobs for a printer are accepted.
-func (e *rationed) Spares(printer string) bool {
+func (e *RationedError) Spares(printer string) bool {
 	return !slices.ContainsFunc(e.refused, func(name string) bool { return strings.EqualFold(name, printer) })
 }
 
@@ -160,7 +160,7 @@ func (c *Core) rationing(res resource, refused []string) error {
 	case r.any < 0:
 		refused = append(refused, c.overShares(memory, r)...)
 	}
-	return &rationed{res, c.whereShort(res), refused}
+	return &RationedError{res, c.whereShort(res), refused}
 }
 
 // overShares returns the printers that get no more of the reserve.

@@ -74,7 +74,7 @@ func TestSmallestMemoryCounts(t *testing.T) {
 		t.Error("a retry makes another job")
 	}
 	w.run(statusTicks)
-	if e, ok := errors.AsType[*rationed](roomy.core.Hindrance()); !ok || e.Spares("p") || !e.Spares("q") {
+	if e, ok := errors.AsType[*RationedError](roomy.core.Hindrance()); !ok || e.Spares("p") || !e.Spares("q") {
 		t.Errorf("hindrance: %v", roomy.core.Hindrance())
 	}
 	leader.core.SetMemory(testBudget / 8) // a minority with far too little

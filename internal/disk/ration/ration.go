@@ -31,15 +31,9 @@ func From(ctx context.Context) Claim {
 	return c
 }
 
-// A Shortage is a hindrance that may affect only some printers.
-type Shortage interface {
-	error
-	Spares(printer string) bool
-}
-
 // Spares reports whether a member's hindrance is a shortage in which jobs for a printer are still accepted.
 func Spares(hindrance error, printer string) bool {
-	r, ok := errors.AsType[Shortage](hindrance)
+	r, ok := errors.AsType[*consensus.RationedError](hindrance)
 	return ok && r.Spares(printer)
 }
 
