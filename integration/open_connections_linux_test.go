@@ -67,6 +67,29 @@ func TestLoadBalancerKeepsRawConnectionDuringElection(t *testing.T) {
 	s.printLabels(labels, "after", 1)
 }
 
+// A member takes a close for the end of a job, so HAProxy must not close the connections of a member that is only stopping.
+func TestLoadBalancerLetsStoppingMemberFinishRawJob(t *testing.T) {
+	t.Parallel()
+	s := newBalancedRack(t)
+	stopping := s.serving()
+	c := s.dial("9100")
+	s.printLabels(c, "before", 1)
+	first, rest := label("slow", 0)[:8], label("slow", 0)[8:]
+	s.write(c, "~HS"+first)
+	if _, err := c.Read(make([]byte, 1)); err != nil { // the answer shows that the job's first bytes have arrived
+		s.t.Fatal(err)
+	}
+
+	s.members[stopping].Terminate()
+	s.awaitBalancerStatus(stopping, "DOWN")
+	s.write(c, rest)
+	harness.Until(s.ctx, t, "the label has printed whole", func() bool {
+		harness.Sleep(s.ctx, pause)
+		return s.printed()[label("slow", 0)] == 1
+	})
+	s.printLabels(s.dial("9100"), "after", 1)
+}
+
 // newBalancedRack starts members whose raw jobs end at each label, behind the shipped configuration of HAProxy.
 func newBalancedRack(t *testing.T) *rack {
 	t.Helper()

@@ -52,6 +52,8 @@ type failoverPorts struct {
 	// dismissed is closed and replaced when raw senders should turn to another member. A shortage of disk space is no such
 	// cause: their jobs can wait here, and they may miss a reset.
 	dismissed chan struct{}
+	// muteServers counts the running servers of mute ports.
+	muteServers sync.WaitGroup
 
 	mu     sync.Mutex
 	closed error // why a port is closed; nil: all are open. Guarded by mu.
@@ -104,9 +106,11 @@ func (f *failoverPorts) alarms() []string {
 	return f.raised
 }
 
-// run opens and closes the ports until ctx ends or a server fails. It returns when all their connections have ended.
-func (f *failoverPorts) run(ctx context.Context) error {
+// run opens and closes the ports until ctx ends or a server fails. It calls drained when the mute ports have finished their
+// jobs after that, and returns when all connections have ended.
+func (f *failoverPorts) run(ctx context.Context, drained func()) error {
 	if len(f.ports) == 0 {
+		context.AfterFunc(ctx, drained)
 		return nil
 	}
 	group, ctx := errgroup.WithContext(ctx)
@@ -140,6 +144,11 @@ func (f *failoverPorts) run(ctx context.Context) error {
 		defer f.mu.Unlock()
 		f.closed, f.raised = closed, alarms
 	})
+	f.mu.Lock()
+	f.closed = node.ErrStopping
+	f.mu.Unlock()
+	f.muteServers.Wait()
+	drained()
 	return group.Wait()
 }
 
@@ -178,7 +187,13 @@ func (f *failoverPorts) open(ctx context.Context, group *errgroup.Group, p *fail
 	}
 	p.listener = l
 	f.logger.Info("listening", "for", p.protocol, "on", l.Addr())
+	if p.mute {
+		f.muteServers.Add(1)
+	}
 	group.Go(func() error {
+		if p.mute {
+			defer f.muteServers.Done()
+		}
 		if err := p.serve(ctx, l); !errors.Is(err, net.ErrClosed) {
 			return err
 		}

@@ -58,7 +58,7 @@ func TestFailoverPorts(t *testing.T) {
 		}
 		cause.Store(&node.ErrNoQuorum)
 		ctx, cancel := context.WithCancel(t.Context())
-		ended := start(func() error { return f.run(ctx) })
+		ended := start(func() error { return f.run(ctx, func() {}) })
 		for i, step := range []struct {
 			cause error
 			taken bool
@@ -96,7 +96,7 @@ func TestUndrainedPortRaisesAnAlarm(t *testing.T) {
 		f := &failoverPorts{logger: slog.New(slog.DiscardHandler), probe: func(context.Context) error { return node.ErrDiskFull }}
 		// This socket takes no filter, like those of other systems than Linux.
 		f.add(&failoverPort{protocol: "raw", mute: true, listener: closingListener{closed: make(chan struct{})}, socket: &net.TCPListener{}})
-		start(func() error { return f.run(t.Context()) })
+		start(func() error { return f.run(t.Context(), func() {}) })
 		time.Sleep(time.Second)
 		if got := f.alarms(); len(got) != 1 || !strings.Contains(got[0], "the port for raw closed at") {
 			t.Errorf("alarms %q", got)

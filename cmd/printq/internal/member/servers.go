@@ -174,15 +174,19 @@ func (m *Member) serveClients(ctx context.Context) error {
 	recordingRaw := start(func() error { m.rawRecord.run(recordCtx); return nil })
 
 	group, ctx := errgroup.WithContext(ctx)
-	serve := func(l net.Listener, protocol string, server func(context.Context, net.Listener) error) {
+	// The HTTP port outlasts the raw jobs in progress. If /livez failed, a load balancer would close their connections, and a raw
+	// server takes that for the end of a document.
+	httpCtx, stopHTTP := context.WithCancel(context.WithoutCancel(ctx))
+	defer stopHTTP()
+	serve := func(ctx context.Context, l net.Listener, protocol string, server func(context.Context, net.Listener) error) {
 		if l != nil {
 			m.logger.Info("listening", "for", protocol, "on", l.Addr())
 			group.Go(func() error { return server(ctx, l) })
 		}
 	}
-	serve(proxy.Listen(m.ports.http, m.proxies, proxySilence, m.logger), "http", m.http.Serve)
-	serve(m.ports.pprof, "pprof", servePprof)
-	group.Go(func() error { return m.failover.run(ctx) })
+	serve(httpCtx, proxy.Listen(m.ports.http, m.proxies, proxySilence, m.logger), "http", m.http.Serve)
+	serve(ctx, m.ports.pprof, "pprof", servePprof)
+	group.Go(func() error { return m.failover.run(ctx, stopHTTP) })
 	group.Go(func() error { m.certificate.watch(ctx); return nil })
 	if runtime.GOOS != "windows" { // files have no mode there that would protect a socket
 		group.Go(func() error { return m.serveAdministrator(ctx) })
