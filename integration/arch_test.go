@@ -25,9 +25,9 @@ type wall struct {
 }
 
 var walls = []wall{
-	{of: "printq/queue", never: []string{"printq"}, allowed: []string{"printq/queue", "printq/internal/device/evidence", "printq/internal/device/decision", "printq/internal/device/winpath"}},
+	{of: "printq/queue", never: []string{"printq"}, allowed: []string{"printq/queue", "printq/queue/evidence", "printq/internal/device/decision", "printq/internal/device/winpath"}},
 	// Without the package time, a decision table cannot read a clock.
-	{of: "printq/internal/device/evidence", never: []string{"printq", "time"}, allowed: []string{"printq/internal/device/decision"}},
+	{of: "printq/queue/evidence", never: []string{"printq", "time"}, allowed: []string{"printq/internal/device/decision"}},
 	{of: "printq/printer/internal/risk", never: []string{"printq", "time"}, allowed: []string{"printq/internal/device/decision"}},
 	{of: "printq/log", never: []string{"printq/queue", "printq/node", "printq/http", "printq/printer"}},
 	{of: "printq/printer", never: []string{"printq/node", "printq/http"}},

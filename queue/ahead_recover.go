@@ -3,7 +3,7 @@ package queue
 import (
 	"slices"
 
-	"printq/internal/device/evidence"
+	"printq/queue/evidence"
 	"printq/queue/queuepb"
 )
 

@@ -1,7 +1,7 @@
 package queue
 
 import (
-	"printq/internal/device/evidence"
+	"printq/queue/evidence"
 	"printq/queue/queuepb"
 )
 

@@ -3,7 +3,7 @@ package queue
 import (
 	"math"
 
-	"printq/internal/device/evidence"
+	"printq/queue/evidence"
 	"printq/queue/queuepb"
 )
 

@@ -4,7 +4,7 @@ import (
 	"cmp"
 	"math"
 
-	"printq/internal/device/evidence"
+	"printq/queue/evidence"
 	"printq/queue/queuepb"
 )
 

@@ -4,7 +4,7 @@ import (
 	"strings"
 	"time"
 
-	"printq/internal/device/evidence"
+	"printq/queue/evidence"
 	"printq/queue/queuepb"
 )
 

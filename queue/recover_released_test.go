@@ -8,7 +8,7 @@ import (
 
 	"printq/integration/testsize"
 	"printq/internal/device/decision/decisiontest"
-	"printq/internal/device/evidence"
+	"printq/queue/evidence"
 	"printq/queue/queuepb"
 )
 

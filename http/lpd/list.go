@@ -192,7 +192,7 @@ func named(list []string, j *node.JobStatus) bool {
 
 // owns reports whether the user of this client sent the job, as far as can be known: it came from the same address and for
 // the same name. Nobody has verified the name, so no name has more rights than others, not even root. With --insecure the
-// job's key is not hidden, and tells this also before cluster version 8.
+// job's key is not hidden, and tells this too.
 func (n *session) owns(caller *access.Caller, j *node.JobStatus) bool {
 	return caller.Sent(j.Job) || caller.For == j.User && strings.HasPrefix(j.Key, keysOf(n.Host()))
 }

@@ -3,9 +3,9 @@ package device
 import (
 	"errors"
 
-	"printq/internal/device/evidence"
 	"printq/printer/internal/risk"
 	"printq/queue"
+	"printq/queue/evidence"
 )
 
 // ErrLate is returned by Window.Next if the next unit has not arrived. The window ends before that unit, and the next window may reuse

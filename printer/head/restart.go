@@ -6,11 +6,11 @@ import (
 	"math"
 	"time"
 
-	"printq/internal/device/evidence"
 	"printq/printer/device"
 	"printq/printer/document"
 	"printq/printer/internal/risk"
 	"printq/queue"
+	"printq/queue/evidence"
 )
 
 // awaitPages waits until a laser without a counter has put out what it has of an unfinished job.

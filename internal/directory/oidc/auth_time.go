@@ -69,7 +69,7 @@ func (rule AuthTime) check(id claims, began, date time.Time) error {
 		now = date
 	}
 	age := now.Sub(authenticated)
-	elapsed := min(max(time.Since(began), 0), maxAge) // an attempt from an older member has no time
+	elapsed := min(max(time.Since(began), 0), maxAge) // another member may have begun it, by its own clock
 	switch {
 	case rule == AuthTimeIgnored, rule == AuthTimeOptional && id["auth_time"] == nil:
 		return nil

@@ -23,7 +23,7 @@ type Event string
 const (
 	Reported   Event = "the printer's reports were added up"
 	Broke      Event = "sending failed"
-	WasReset   Event = "a connection was reset, or a port failed, after units that the printer does not report (from cluster version 14)"
+	WasReset   Event = "a connection was reset, or a port failed, after units that the printer does not report"
 	HungUp     Event = "the printer closed an idle connection"
 	Jam        Event = "paper was stuck"
 	Off        Event = "the printer cannot be reached"
@@ -38,9 +38,9 @@ const (
 
 // Facts are an event and its circumstances. The conditions below describe the flags.
 type Facts struct {
-	Event                                                          Event
-	Printer                                                        Printer // the zero value is ReportingLaser
-	Missing, Unreported, Endangered, Unwanted, ByAgent, OldCluster bool
+	Event                                              Event
+	Printer                                            Printer // the zero value is ReportingLaser
+	Missing, Unreported, Endangered, Unwanted, ByAgent bool
 }
 
 // After returns the risk to the units inside the printer.
@@ -61,7 +61,6 @@ var (
 	endangered = is("the printer has stopped or has already lost pages", func(f Facts) bool { return f.Endangered })
 	unwanted   = is("the rest of the job is not wanted", func(f Facts) bool { return f.Unwanted })
 	byAgent    = is("an agent has told the driver so", func(f Facts) bool { return f.ByAgent })
-	oldCluster = is("the driver runs below cluster version 13", func(f Facts) bool { return f.OldCluster })
 )
 
 // The first row that matches wins. docs/internals/what-came-out.md is generated from this table, and explains how to add a row.
@@ -72,7 +71,7 @@ var table = decision.Table[Facts, Level]{
 	when("broken connection", on(Broke)).Then(Disconnected, "Nothing points to a loss, but the printer may have dropped data."),
 	when("confirmed units", confirming).Then(None, "Such units count as out only when the printer says so."),
 	when("jam", on(Jam)).Then(Jammed, "Most printers repeat the stuck sheets, but not all."),
-	when("laser off", on(Off), reporting).Unless(oldCluster).Then(Dropped, "It may have lost power with pages inside."),
+	when("laser off", on(Off), reporting).Then(Dropped, "It may have lost power with pages inside."),
 	when("off behind an agent", on(Off), byAgent).Then(Disconnected, "The agent's connection to the printer has ended."),
 	when("not awaited", on(Left), laser).Then(Unwatched, "A later jam or power cut would go unnoticed."),
 	when("no reports").Unless(reporting).Then(None, "The remaining cases are about reports, which this printer never sends."),
@@ -82,7 +81,7 @@ var table = decision.Table[Facts, Level]{
 	when("absence", on(Absent)).Then(Dropped, "No later connection can tell what became of the pages."),
 	when("released in danger", on(Released), endangered).Then(Dropped, "Somebody may switch a stopped printer off."),
 	when("released early", on(Released), unreported).Unless(unwanted).Then(Dropped, "The job could continue after a gap."),
-	when("canceled at a stop", on(Abandoned), unwanted).Unless(oldCluster).Then(Dropped, "Some pages that count as out are not on paper."),
+	when("canceled at a stop", on(Abandoned), unwanted).Then(Dropped, "Some pages that count as out are not on paper."),
 	when("ended at a stop", on(Abandoned)).Then(Unwatched, "The pages inside print only if somebody fixes the printer."),
 	when("several jobs, jam, no reports", on(Together), endangered, unreported).Then(Dropped, "The stuck sheet may be that of any job."),
 	when("several jobs, jam", on(Together), endangered).Then(Jammed, "The printer has reported each page, but may not have repeated a stuck sheet."),

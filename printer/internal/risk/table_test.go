@@ -14,7 +14,7 @@ func inputs(yield func(Facts) bool) {
 	decisiontest.Combinations(&f,
 		decisiontest.OneOf(&f.Event, Reported, Broke, WasReset, HungUp, Jam, Off, Returned, FellSilent, Absent, Released, Abandoned, Left, Together),
 		decisiontest.OneOf(&f.Printer, ReportingLaser, SilentLaser, Blind, Confirming),
-		decisiontest.Flags(&f.Missing, &f.Unreported, &f.Endangered, &f.Unwanted, &f.ByAgent, &f.OldCluster),
+		decisiontest.Flags(&f.Missing, &f.Unreported, &f.Endangered, &f.Unwanted, &f.ByAgent),
 	)(yield)
 }
 

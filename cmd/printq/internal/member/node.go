@@ -62,7 +62,7 @@ func (m *Member) newDriver() error {
 	m.driver = printer.New(driverLog{m.node}, printer.Options{
 		Member: m.ID, Open: deviceOpener(m.opener), Renderer: m.renderer, Dir: pages, Logger: m.logger,
 		Unwritable: m.node.SetPagesUnwritable, NoRenderer: m.node.SetNoRenderer,
-		Poll: m.Poll, Version: func() uint32 { return m.node.Cluster().Version }, Check: checks.Run, Sites: m.sites,
+		Poll: m.Poll, Check: checks.Run, Sites: m.sites,
 		RecordReset: func(device, job uint64) { go m.recordReset(device, job) },
 	})
 	return nil
