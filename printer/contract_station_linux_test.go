@@ -44,6 +44,7 @@ type defaultPrinter struct {
 	ttl           time.Duration                // of each job
 	oneSheet      bool                         // in each job
 	onWiFi        bool                         // see stalls
+	beforeUpgrade bool                         // its cluster begins with the previous version
 	asksAfterKill bool                         // it reports only on the leader's connection, and has no counter
 }
 
@@ -213,6 +214,9 @@ func atStation(t *testing.T, p defaultPrinter, way string, seed uint64, test fun
 	synctest.Test(t, func(t *testing.T) {
 		s := &station{printer: p}
 		s.route = &route{zebraRig: newFakeLog(t).listen(), way: way, uri: p.uri, dir: t.TempDir()}
+		if p.beforeUpgrade {
+			s.state = queue.NewAt("c", queue.Version-1)
+		}
 		s.random, s.ledUntil = rand.New(rand.NewPCG(seed, 0)), map[uint64]time.Time{}
 		if p.onWiFi {
 			s.wiFi = newStalls(seed)

@@ -81,9 +81,9 @@ func TestUnattendedShifts(t *testing.T) {
 }
 
 func (e routineEvent) measure(t *testing.T, p defaultPrinter, way string) {
-	perShift, version := 5, uint32(queue.Version)
+	perShift := 5
 	if e.name == rollingUpgrade {
-		perShift, version = 1, version-1
+		perShift, p.beforeUpgrade = 1, true
 	}
 	if !testsize.Long() {
 		e.count = perShift
