@@ -97,7 +97,7 @@ func (c *Core) send(messages []*raftpb.Message) {
 			continue
 		}
 		c.shortenProbe(m)
-		ok := listsReceiver(m) && c.shell.Send(m.GetTo(), raftFrame(m))
+		ok := !c.peer(m.GetTo()).tooOld && listsReceiver(m) && c.shell.Send(m.GetTo(), raftFrame(m))
 		switch {
 		case m.GetType() == raftpb.MsgSnap:
 			c.snapshotSent(m.GetTo(), ok)

@@ -10,6 +10,9 @@ import (
 // their own alarms.
 func (c *Core) whyUnfit(id uint64) string {
 	const remedy = "although heartbeats do: check its network for an MTU mismatch, or a firewall that drops large packets"
+	if c.peer(id).tooOld { // it takes its refusal for a network fault
+		return ""
+	}
 	switch c.shortageOf(id) {
 	case nodepb.Health_STALLED:
 		return fmt.Sprintf("member %d is unfit to lead: its log entries do not reach a majority, %s", id, remedy)

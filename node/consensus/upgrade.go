@@ -63,7 +63,7 @@ func (c *Core) errOutdated() error {
 }
 
 func (c *Core) whyOutdated() string {
-	step := "stop all members, and start a majority of them with this release"
+	step := "stop all members, copy their data directories, and start a majority of them with this release, which cannot be undone"
 	if c.leader != 0 && c.queue.VersionHeld() {
 		step = "run `printq version release` at the leader"
 	}

@@ -162,3 +162,17 @@ func TestMemberOfAnOldReleaseIsRefused(t *testing.T) {
 		t.Errorf("alarms after the upgrade: %s", alarms)
 	}
 }
+
+// A refused member must not look like one with a faulty network.
+func TestRefusedMemberRaisesOneAlarm(t *testing.T) {
+	w := newWorldAt(t, 3, queue.OldestVersion-1)
+	w.runOldRelease(3)
+	leader := w.leader()
+	w.run(60 * statusTicks)
+	if alarms := leader.core.Alarms(); !slices.Equal(alarms, []string{whyTooOld(3)}) {
+		t.Errorf("the leader's alarms: %q", alarms)
+	}
+	if alarms := strings.Join(w.members[3].core.Alarms(), "\n"); strings.Contains(alarms, "MTU") {
+		t.Errorf("the refused member's alarms: %s", alarms)
+	}
+}
