@@ -106,7 +106,7 @@ func (d *device) nextStep() string {
 	case d.Stopped:
 		return d.stoppedStep()
 	case d.away() && d.site != nil && d.site.Joined != 0 && d.site.Cloned == 0: // for other site problems, siteSentence has the remedy
-		return "check the site's computer and its line"
+		return "run printq site show " + d.address.site + ", or check the site's computer and its line"
 	case d.Reason == RestartNeeded && len(d.printer.devices) == 1 && d.AwaitsRestart != 0:
 		return RestartStep(d.printer.Name, d.AwaitsRestart)
 	case d.Reason == RestartNeeded:

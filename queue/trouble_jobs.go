@@ -84,7 +84,8 @@ func (s *State) stuck(j *job, standsFor int) StuckJob {
 		x.Cause = fmt.Sprintf("the %s waits until printer %s says what came out", j.stopping(), j.device.printer.Name)
 		x.Remedy = "repair the printer; or if it will not come back, run " + j.forceCommand()
 		if d := j.device; d.away() || d.Reason == WaitsForSite {
-			x.Remedy = fmt.Sprintf("site %s is not connected: check its computer and its line; or if it will not come back, run %s", d.address.site, j.forceCommand())
+			x.Remedy = fmt.Sprintf("site %s is not connected: run printq site show %[1]s, or check its computer and its line; "+
+				"if it will not come back, run %s", d.address.site, j.forceCommand())
 		}
 	case NeedRestored:
 		x.Cause, x.Remedy = "the cluster was restored, and the old one may have printed them", j.printer.restoredRemedy()
