@@ -70,7 +70,7 @@ func TestJobLimitInAgentURI(t *testing.T) {
 	t.Parallel()
 	onWay(t, behindHead, contractPrinters["laser"].model, withPJL, func(x *route) {
 		x.server.Load().Close()
-		s, err := head.NewServer("", head.Options{Dir: x.dir, Printer: stream.New("printer", x.connect, x.options), URI: routeURI + "?jobs=1", Secret: "secret"})
+		s, err := newAgent(head.Options{Dir: x.dir, Printer: stream.New("printer", x.connect, x.options), URI: routeURI + "?jobs=1", Secret: "secret"})
 		if err != nil {
 			x.t.Fatal(err)
 		}

@@ -162,11 +162,19 @@ func (x *route) startAgentFor(uri string, p device.Stream) {
 	if x.way == atShop {
 		o.Secret, o.Open = "", func(string) (device.Stream, error) { return p, nil }
 	}
-	s, err := head.NewServer("", o)
+	s, err := newAgent(o)
 	if err != nil {
 		x.t.Fatal(err)
 	}
 	x.server.Store(s)
+}
+
+// newAgent starts an agent on a directory that may have been used before. No parallel test can fork meanwhile: until its exec, the
+// child would keep the shared lock with which head.db is checked, and the agent's wait for that lock takes no real time here.
+func newAgent(o head.Options) (*head.Server, error) {
+	syscall.ForkLock.RLock()
+	defer syscall.ForkLock.RUnlock()
+	return head.NewServer("", o)
 }
 
 // listen returns a rig that is only a listener so far.
