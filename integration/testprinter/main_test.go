@@ -96,6 +96,7 @@ func TestSheetsAreReadable(t *testing.T) {
 		{"rendered receipt", "receipt", "\x1dv0\x00\x01\x00\x01\x00A\x1dVA0", "0001.png", "(image)", "\x89PNG"},
 		{"Star raster", "star", "\x1b*rAb\x01\x00A\x1b*rB", "0001.png", "(image)", "\x89PNG"},
 		{"StarPRNT", "starprnt", "\x1b@Tea\n\x1bd3", "0001.txt", "Tea", "Tea\n"},
+		{"StarPRNT with a binary cut", "starprnt", "\x1b@Tea\n\x1bd\x00", "0001.txt", "Tea", "Tea\n"},
 		{"page", "laser", "\x1bE\x1b&k2GDear Ann\f", "0001.txt", "Dear Ann", "Dear Ann"},
 	} {
 		t.Run(c.name, func(t *testing.T) {

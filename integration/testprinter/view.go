@@ -23,6 +23,7 @@ type view struct {
 var (
 	zplField   = regexp.MustCompile(`\^FD([^^]*)`)
 	escposCut  = regexp.MustCompile("\x1dV|\x1b[im]")
+	starCut    = regexp.MustCompile("\x1bd[\x00-\x030-3]$")
 	pclCommand = regexp.MustCompile("\x1b(?:[!-/][-+.0-9`-~]*[@-^]|[0-~])")
 )
 
@@ -66,7 +67,7 @@ func readReceipt(sheet []byte) (v view) {
 
 // readStar is like readReceipt, for Star's languages.
 func readStar(sheet []byte) (v view) {
-	defer func() { v.uncut = !bytes.HasSuffix(sheet, []byte(emulator.StarCut)) }()
+	defer func() { v.uncut = !starCut.Match(sheet) }()
 	text, _ := star.ReceiptText(sheet, 1, "")
 	if len(bytes.TrimSpace(text)) > 0 {
 		return textView(append(text, '\n'))
