@@ -232,7 +232,7 @@ func (p *printer) adoptionSentence() (sentence, next string) {
 func (s *State) doubtSentence(j *job) (sentence, next string) {
 	why, at := Sentence(j.InDoubt.Why, j.InDoubt.Values), cmp.Or(s.whereToLook(j), "the printer")
 	if why != "" {
-		why = " (" + why + ")"
+		why = " (" + why + s.counterAdvice(j) + ")"
 	}
 	group, torn := s.askedWith(j), j.tornAdvice()
 	for _, x := range group {
@@ -240,6 +240,20 @@ func (s *State) doubtSentence(j *job) (sentence, next string) {
 	}
 	question := cmp.Or(groupQuestion(group), j.question("this job's")) + holdAdvice(j, group)
 	return advise(fmt.Sprintf("in doubt, %s%s: %s", ProgressOf(&j.Job).InDoubt(), why, j.retriesExhaustedText()), torn+"once "+at+" has paper and is idle, "+question, "")
+}
+
+// DistrustWords is part of the description of a device whose counter is distrusted. Unlike the trait CountDistrusted, the description
+// also reaches the log from an agent. Descriptions are stored, so these words must not change.
+const DistrustWords = "printq does not trust its "
+
+// counterAdvice names a distrusted counter and its cure, if a trusted counter could have prevented the job's doubt.
+func (s *State) counterAdvice(j *job) string {
+	d := s.devices[j.attempt().GetDevice()]
+	uncounted := j.InDoubt.Why == "device-cannot-tell" || j.InDoubt.Why == "cut-off"
+	if d == nil || !uncounted || !strings.Contains(d.About, DistrustWords) {
+		return ""
+	}
+	return ", and " + DistrustWords + "counter; once nothing else prints there, " + runAdopt + d.printer.Name + " tries the counter again for later jobs"
 }
 
 // whereToLook names the device or printer that has a job's paper. It returns "" if the name of the job's own printer is enough.

@@ -51,11 +51,11 @@ const ServerOnlySends = "but completes a job when it has sent it to its printer"
 const UncountedLabels = "a label printer that answers ~HS: a label is out when the printer has nothing left to print"
 
 // CountDistrusted ends the description of a printer with count=on whose count is not used. It must not change either.
-const CountDistrusted = "printq does not trust its label count, which is missing or did not match the labels, so it works as with window=auto: " +
+const CountDistrusted = queue.DistrustWords + "label count, which is missing or did not match the labels, so it works as with window=auto: " +
 	"printq printer check tests the count, and printq printer adopt tries it again"
 
 // ReceiptCountDistrusted ends the description of a receipt printer whose counter was once too high or late.
-const ReceiptCountDistrusted = "printq does not trust its counter, which was too high or late, so a failover leaves the current receipt in doubt: " +
+const ReceiptCountDistrusted = queue.DistrustWords + "counter, which was too high or late, so a failover leaves the current receipt in doubt: " +
 	"if no other computer prints there, printq printer adopt tries the counter again"
 
 // NeverAnswered ends the description of a Star printer that is driven as with confirm=off. It must not change either.
