@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"strings"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"printq/queue"
@@ -56,6 +57,17 @@ func (s *station) wantDistrust(want bool) {
 	}
 }
 
+// wantAdoptionAdvice checks whether the explanation of the last job names the counter and its cure.
+func (s *station) wantAdoptionAdvice(want bool) {
+	s.t.Helper()
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	got := s.state.Waits(uint64(len(s.sizes)))
+	if strings.Contains(got, "counter") != want || strings.Contains(got, "printq printer adopt p ") != want {
+		s.t.Errorf("the job is explained as %q, want advice about the counter: %t", got, want)
+	}
+}
+
 // wantCounted checks that the counter confirms a receipt after a crash.
 func (s *station) wantCounted() {
 	s.t.Helper()
@@ -75,6 +87,11 @@ func TestContractSharedReceiptCounter(t *testing.T) {
 			s.printSome(3)
 			s.loseReceipt(s.printDirectly)
 			s.wantDistrust(true)
+			s.wantAdoptionAdvice(true)
+		})
+		atTills(t, "lost with a trusted counter", way, nil, func(s *station) {
+			s.loseReceipt(func() {})
+			s.wantAdoptionAdvice(false)
 		})
 		atTills(t, "adopted", way, nil, func(s *station) {
 			s.printDirectly()
@@ -205,5 +222,24 @@ func TestContractFeedFollowsReceipt(t *testing.T) {
 				})
 			})
 		}
+	}
+}
+
+func TestContractReceiptDistrustIsLogged(t *testing.T) {
+	t.Parallel()
+	till := accidentTills["epson"]
+	for _, way := range []string{direct, behindHead, atShop} {
+		(&route{way: way, uri: routeURI, query: till.query, dir: t.TempDir()}).connectTo(t, till.model, func(x *route) {
+			for n := 1; n <= 3; n++ {
+				x.submitReceipts(till.format, till.receipt, n, n)
+				time.Sleep(time.Minute)
+				x.zebra.AddCuts(1)
+			}
+			synctest.Wait()
+			log := x.warned.String()
+			if strings.Count(log, "printq printer adopt") != 1 || strings.Contains(log, "failed") {
+				x.t.Errorf("%s: want the cure once, and no failure:\n%s", way, log)
+			}
+		})
 	}
 }
