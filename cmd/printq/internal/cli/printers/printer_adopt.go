@@ -2,16 +2,18 @@ package printers
 
 import (
 	"cmp"
-	"context"
 	"crypto/rand"
+	"fmt"
 	"net/http"
 	"slices"
+	"strings"
 
 	"github.com/spf13/cobra"
 
 	"printq/cmd/printq/internal/cli"
 	"printq/http/api"
 	"printq/http/client"
+	"printq/queue"
 )
 
 func newPrinterAdoptCmd(a *cli.App) *cobra.Command {
@@ -24,7 +26,11 @@ func newPrinterAdoptCmd(a *cli.App) *cobra.Command {
 after you restored a backup. printq status lists the printers that must be adopted. First make sure
 that it is the right device, and that no other cluster still prints on it.
 
-Adopting also makes printq try a page or label counter again that it had stopped trusting.`,
+Adopting also makes printq try a page, label or receipt counter again that it had stopped trusting.
+First make sure that no other computer prints there.
+
+--all adopts only the printers that are waiting for adoption, and tries their counters again too.
+To try the counter of any other printer again, name that printer.`,
 		Example: "  printq printer adopt office\n  printq printer adopt --all",
 		Args: func(c *cobra.Command, args []string) error {
 			if all {
@@ -34,11 +40,15 @@ Adopting also makes printq try a page or label counter again that it had stopped
 		},
 		RunE: func(cmd *cobra.Command, names []string) error {
 			c, err := a.Client()
-			if err == nil && all {
-				names, err = toAdopt(cmd.Context(), c)
-			}
 			if err != nil {
 				return err
+			}
+			var before api.Printers
+			if err := c.Get(cmd.Context(), "/v1/printers", nil, &before); err != nil {
+				return err
+			}
+			if all {
+				names = toAdopt(before.Printers)
 			}
 			if noted := cli.GivenFor(cmd); all && len(names) > 1 && slices.Contains(names, noted) {
 				return cli.Usage("--for is only a note for the log, and selects no printer: name the printers instead of --all")
@@ -52,7 +62,9 @@ Adopting also makes printq try a page or label counter again that it had stopped
 			if len(printers) == 0 && err != nil {
 				return err
 			}
-			return cmp.Or(printPrinters(a, printers...), err)
+			err = cmp.Or(printPrinters(a, printers...), err)
+			explainAdoption(a, before.Printers, printers, all)
+			return err
 		},
 	}
 	c.Flags().BoolVar(&all, "all", false, "adopt all printers that are waiting for adoption, such as after a restore")
@@ -61,14 +73,42 @@ Adopting also makes printq try a page or label counter again that it had stopped
 	return c
 }
 
-// toAdopt returns the printers that wait to be adopted. They need not have a device, nor print on those that they have.
-func toAdopt(ctx context.Context, c *client.Client) (names []string, err error) {
-	var list api.Printers
-	err = c.Get(ctx, "/v1/printers", nil, &list)
-	for _, p := range list.Printers {
-		if p.ToAdopt == p.Name || slices.ContainsFunc(p.Status, func(d api.Device) bool { return d.Stopped }) {
+// toAdopt returns the printers that wait to be adopted.
+func toAdopt(printers []api.Printer) (names []string) {
+	for _, p := range printers {
+		if awaitsAdoption(&p) {
 			names = append(names, p.Name)
 		}
 	}
-	return names, err
+	return names
+}
+
+// awaitsAdoption reports whether a printer waits to be adopted. It need not have a device, nor print on those that it has.
+func awaitsAdoption(p *api.Printer) bool {
+	return p.ToAdopt == p.Name || slices.ContainsFunc(p.Status, func(d api.Device) bool { return d.Stopped })
+}
+
+// explainAdoption says what the table does not show: what became of distrusted counters, and whether there was nothing to do.
+func explainAdoption(a *cli.App, before, adopted []api.Printer, all bool) {
+	for _, p := range before {
+		isAdopted := slices.ContainsFunc(adopted, func(q api.Printer) bool { return q.Name == p.Name })
+		distrusted := slices.ContainsFunc(p.Status, func(d api.Device) bool { return strings.Contains(d.About, queue.DistrustWords) })
+		var note string
+		switch {
+		case isAdopted && distrusted:
+			note = "its counter was distrusted, and will be tested again"
+		case awaitsAdoption(&p):
+			continue
+		case isAdopted:
+			note = "it was not waiting for adoption, and had no distrusted label or receipt counter"
+		case all && distrusted:
+			note = "--all skips its distrusted counter; once nothing else prints there, run printq printer adopt " + cli.ShellWord(p.Name)
+		default:
+			continue
+		}
+		fmt.Fprintln(a.Stderr, cli.Printable("printq: "+p.Name+": "+note))
+	}
+	if all && len(adopted) == 0 {
+		fmt.Fprintln(a.Stderr, "printq: no printer is waiting for adoption")
+	}
 }
