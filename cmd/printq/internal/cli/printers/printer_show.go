@@ -177,8 +177,7 @@ func cutCountAdvice(p *api.Printer, old, proposed, keyword string) string {
 	case keyword != promise.Confirmed.Keyword() && keyword != promise.Exact.Keyword():
 		return ""
 	case uri.Has(proposed, "site"):
-		return "If this printer is made by Epson and the site's agent has release 0.16 or later, " +
-			"count=on can confirm a receipt that would be in doubt after a crash of the agent: " + command
+		return "If this printer is made by Epson, count=on can confirm a receipt that would be in doubt after a crash of the agent: " + command
 	}
 	return "If this printer is made by Epson, count=on can confirm a receipt that would be in doubt after a failover: " + command
 }
