@@ -22,7 +22,7 @@ import (
 var nextVersion = map[string]struct{ old, new string }{
 	"queue/version.go": {fmt.Sprintln("	Version      =", queue.Version), fmt.Sprintln("	Version      =", queue.Version+1)},
 	"queue/apply.go":   {`return refuse("unknown-command", t.version)`, `return t.note(c)`},
-	"node/consensus/leadership.go": {
+	"node/consensus/upgrade.go": {
 		"	if !c.decides() || c.queue.VersionHeld() {\n",
 		"	if c.decides() {\n		c.Decide(queue.Note(c.term))\n	}\n	if !c.decides() || c.queue.VersionHeld() {\n",
 	},
