@@ -44,7 +44,7 @@ func TestCountAdviceForReceipts(t *testing.T) {
 }
 
 func TestCheckReportAboutReceiptCounter(t *testing.T) {
-	const doubt, advice, agent = "the page that was being printed is reported as in doubt", "count=on can confirm", "agent has release 0.16"
+	const doubt, advice, agent = "the page that was being printed is reported as in doubt", "count=on can confirm", "after a crash of the agent"
 	for _, c := range []struct{ record, device, want, not string }{
 		{"escpos", "socket://a?status=escpos", advice, agent},
 		{"escpos", "socket://a?status=escpos", doubt, "nothing to change"},
