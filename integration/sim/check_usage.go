@@ -13,6 +13,7 @@ const usageInvariant = 27
 
 // jobUsage is what the usage lines of a job add up to.
 type jobUsage struct {
+	complete        bool // this cluster has written the job's first line, so the job is not from a backup
 	ended           bool
 	confirmed, sent int
 	output          string         // of the last line
@@ -23,6 +24,8 @@ type jobUsage struct {
 func (h *committedLog) observeUsage(l line, j *jobHistory) {
 	u := &j.usage
 	switch l.Type {
+	case "submit", "create", "part", "reprint":
+		u.complete = true
 	case "resolve":
 		if a := h.attempts[attemptKey{l.Job, j.latest}]; a != nil && a.answered == 0 {
 			a.answered = l.Printed
@@ -47,7 +50,7 @@ func (h *committedLog) observeUsage(l line, j *jobHistory) {
 // checkLastUsage checks that a job gets its last usage line in the entry that ends it.
 func (h *committedLog) checkLastUsage(id uint64) {
 	job, j := h.job(id), h.jobs[id]
-	if job != nil && j != nil && queue.JobState(job.State).Ended() != j.usage.ended {
+	if job != nil && j != nil && j.usage.complete && queue.JobState(job.State).Ended() != j.usage.ended {
 		h.w.violated(usageInvariant, "job %d is %v, and has its last usage line: %v", id, queue.JobState(job.State), j.usage.ended)
 	}
 }
@@ -58,6 +61,9 @@ func (w *World) checkUsage() {
 	h := &w.committed
 	for _, id := range slices.Sorted(maps.Keys(h.jobs)) {
 		j := h.jobs[id]
+		if !j.usage.complete {
+			continue
+		}
 		w.checkOutput(id, j)
 		if j.labels != nil {
 			w.checkLabels(id, j)
