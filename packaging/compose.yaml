@@ -7,6 +7,7 @@ x-member: &member
   pull_policy: never # the image comes from "docker load", not from a registry
   restart: unless-stopped
   stop_grace_period: 45s # to finish the page in the printer, and to hand over
+  ulimits: {core: 0} # a core dump would contain documents and keys
   networks:
     default:
       aliases: [printq] # one name for all members

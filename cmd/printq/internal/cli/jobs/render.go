@@ -104,7 +104,7 @@ func renderFile(ctx context.Context, a *cli.App, name string, f *renderFlags) er
 		}
 		f.file = fmt.Sprintf("%s-%d%s.png", strings.TrimSuffix(base, filepath.Ext(base)), f.page, side)
 	}
-	if err := os.WriteFile(f.file, p.PNG, 0o666); err != nil {
+	if err := os.WriteFile(f.file, p.PNG, 0o600); err != nil { // as private as the document
 		return err
 	}
 	_, err = fmt.Fprintln(a.Stdout, f.file)
