@@ -118,3 +118,23 @@ func TestConsoleFiles(t *testing.T) {
 		t.Errorf("a file that is not there: %d", w.Code)
 	}
 }
+
+func TestSessionCookieBehindProxy(t *testing.T) {
+	n := nodetest.New("p")
+	s, token := newServer(t, n, strict(t, n)), ann(n)
+	for header, secure := range map[string]bool{
+		"X-Forwarded-Proto: https":               true,
+		"X-Forwarded-Proto: HTTPS, http":         true,
+		"Forwarded: for=192.0.2.1;proto=https":   true,
+		`Forwarded: for=192.0.2.1;Proto="https"`: true,
+		"Origin: https://127.0.0.1:1":            true, // the proxy adds no header
+		"Origin: http://127.0.0.1:1":             false,
+		"X-Forwarded-Proto: http":                false,
+		"X: y":                                   false,
+	} {
+		w := ask(s, "POST", "/v1/session", "", "Authorization: Bearer "+token, header)
+		if cookies := w.Result().Cookies(); len(cookies) == 0 || cookies[0].Name != access.SessionCookie || cookies[0].Secure != secure {
+			t.Errorf("with %s: status %d and cookies %v, want Secure to be %v", header, w.Code, cookies, secure)
+		}
+	}
+}

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"math"
 	nethttp "net/http"
+	"regexp"
 	"time"
 
 	"printq/http/access"
@@ -110,6 +111,15 @@ func (h *Handler) hasSignedOut(ctx context.Context) bool {
 func sessionCookie(r *nethttp.Request, text string, seconds int) *nethttp.Cookie {
 	return &nethttp.Cookie{
 		Name: access.SessionCookie, Value: text, Path: "/", MaxAge: seconds,
-		HttpOnly: true, SameSite: nethttp.SameSiteStrictMode, Secure: r.TLS != nil,
+		HttpOnly: true, SameSite: nethttp.SameSiteStrictMode, Secure: browserUsesTLS(r),
 	}
 }
+
+// browserUsesTLS reports whether a request began with TLS, which a proxy may have ended. Origin shows this even if the proxy
+// adds no header. The headers need no trust, because a false one only restricts the sender's own cookie.
+func browserUsesTLS(r *nethttp.Request) bool {
+	told := r.Header.Get("Origin") + " " + r.Header.Get("X-Forwarded-Proto") + " " + r.Header.Get("Forwarded")
+	return r.TLS != nil || namesHTTPS.MatchString(told)
+}
+
+var namesHTTPS = regexp.MustCompile(`(?i)(^| |proto="?)https\b`)
