@@ -140,14 +140,16 @@ func (c *Caller) howToAllow(printer, flags string) string {
 	return fmt.Sprintf("an administrator allows it with printq printer allow %s %s%s", printer, c.Addr, flags)
 }
 
-// Allow checks a command for the caller of the context, and writes into it who makes it.
+// Allow checks a command for the caller of the context, and writes into it who makes it. It also replaces any token in the
+// command's texts, because the commands of all protocols pass here.
 func (g *Gate) Allow(ctx context.Context, cmd *queuepb.Command) error {
+	c := From(ctx)
+	c.redactTokens(reflect.ValueOf(cmd), nil, 0)
 	o := subjectOf(cmd)
 	right := commands[reflect.TypeOf(o.message)]
 	if right == Anybody {
 		return nil
 	}
-	c := From(ctx)
 	var err error
 	switch {
 	case g.endsCheck(c, cmd):

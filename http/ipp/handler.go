@@ -21,6 +21,7 @@ import (
 	"printq/http/internal/unstored"
 	httpwire "printq/http/internal/wire"
 	"printq/internal/disk/ration/memlimit"
+	"printq/internal/text/redact"
 	"printq/internal/wait/turn"
 	"printq/node"
 	"printq/queue"
@@ -214,7 +215,8 @@ func (h *Handler) serve(r *nethttp.Request, q *request) (*response, error) {
 	if q.caller, err = h.options.Access.Caller(r, queue.ViaIPP); err != nil {
 		return nil, err
 	}
-	q.caller.For, _ = q.user() // operations that need it check it themselves
+	user, _ := q.user() // operations that need it check it themselves
+	q.caller.For = redact.Tokens(user)
 	t.printer = h.options.Access.PrinterNamed(t.printer)
 	right, _ := access.Operation(q.op)
 	if err := h.options.Access.Enter(q.caller, right, t.printer); err != nil {

@@ -12,6 +12,7 @@ import (
 
 	"printq/http/access"
 	"printq/internal/disk/ration/memlimit"
+	"printq/internal/text/redact"
 	"printq/queue/queuepb"
 )
 
@@ -134,9 +135,6 @@ func (q *request) describesNewJob() bool {
 // user returns requesting-user-name, which nothing verifies, or "anonymous".
 func (q *request) user() (string, error) {
 	user, err := textOf(q.operation, "requesting-user-name")
-	if access.IsCredential(user) { // CUPS repeats the user name that it signs in with, which may be a token
-		user = q.caller.Name
-	}
 	if user == "" {
 		user = "anonymous"
 	}
@@ -148,7 +146,8 @@ func (q *request) self() (string, error) {
 	if q.caller.Name != "" {
 		return q.caller.Name, nil
 	}
-	return q.user()
+	user, err := q.user()
+	return redact.Tokens(user), err // as its jobs have it
 }
 
 // cause returns who asks and why, for the audit trail. CUPS's "cupsdisable -r" and "cupsreject -r" send the reason as

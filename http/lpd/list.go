@@ -15,6 +15,7 @@ import (
 	"printq/http/tcpserver"
 	"printq/internal/disk/ration/memlimit"
 	"printq/internal/text/clip"
+	"printq/internal/text/redact"
 	"printq/node"
 	"printq/queue"
 	"printq/queue/queuepb"
@@ -199,7 +200,7 @@ func (n *session) owns(caller *access.Caller, j *node.JobStatus) bool {
 
 // remove cancels the listed jobs, or the active one if there is no list, if they are the user's own.
 func (n *session) remove(ctx context.Context, c command) error {
-	access.From(ctx).For = tcpserver.Text([]byte(c.agent))
+	access.From(ctx).For = redact.Tokens(tcpserver.Text([]byte(c.agent))) // as its jobs have it
 	jobs, more, err := n.jobs(ctx, c)
 	if err != nil {
 		return err

@@ -14,6 +14,7 @@ import (
 	"printq/http/internal/view"
 	"printq/internal/audit/period"
 	"printq/internal/audit/search"
+	"printq/internal/text/redact"
 	"printq/queue"
 )
 
@@ -52,7 +53,7 @@ func (h *Handler) parseFilter(q *call.Query, r *nethttp.Request) *filter {
 		caller: access.From(r.Context()), printer: h.PrinterNamed(q.Text("printer")), site: q.Text("site"), states: parseStates(q, "state"),
 		reason: q.Text("reason"), failed: q.Flag("failed"), owner: q.Text("owner"), find: phraseOf(q.Text("find")), words: phraseOf(q.Text("words")),
 		search: phraseOf(q.Text("search")),
-		key:    strings.Trim(q.Text("with_key"), " "), // as HTTP trims the header that gave the job its key
+		key:    redact.Tokens(strings.Trim(q.Text("with_key"), " ")), // as HTTP trims the header that gave the job its key
 	}
 	if q.Has("with_key") && f.key == "" {
 		q.Fail(call.Invalid("with_key is empty: give the Idempotency-Key of the submit"))

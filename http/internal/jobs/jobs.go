@@ -13,6 +13,7 @@ import (
 	"printq/http/api"
 	"printq/http/internal/call"
 	"printq/internal/disk/ration/memlimit"
+	"printq/internal/text/redact"
 	"printq/node"
 	"printq/queue"
 )
@@ -26,8 +27,9 @@ func (h *Handler) jobs(w *call.Response, r *nethttp.Request) (err error) {
 	withHistory := q.Flag("history")
 	related := q.Flag("related")
 	records := node.JobFilter{
-		Before: parseCursor(q, "cursor"), Key: q.Text("key"), KeyOwner: f.caller.Name, Visible: func(j *queue.Job) bool { return f.selects(j, "") },
-		States: f.states, Limit: limit + 1, // the last one tells whether there is another page
+		Before: parseCursor(q, "cursor"), Key: redact.Tokens(q.Text("key")), KeyOwner: f.caller.Name,
+		Visible: func(j *queue.Job) bool { return f.selects(j, "") },
+		States:  f.states, Limit: limit + 1, // the last one tells whether there is another page
 		EndedAt: f.printer, User: f.owner, Context: r.Context(),
 	}
 	if q.Has("key") && records.Key == "" {

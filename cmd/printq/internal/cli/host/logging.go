@@ -15,6 +15,7 @@ import (
 
 	"printq/cmd/printq/internal/cli"
 	"printq/cmd/printq/internal/logbuffer"
+	"printq/internal/text/redact"
 )
 
 // loggingFlags say how a server writes its messages.
@@ -31,6 +32,7 @@ func (f *loggingFlags) logger(w io.Writer) (*slog.Logger, error) {
 	if level.UnmarshalText([]byte(f.level)) != nil {
 		return nil, cli.Usage("--log-level must be debug, info, warn or error, got %q", f.level)
 	}
+	w = withoutTokens{w}
 	switch strings.ToLower(f.format) {
 	case "text":
 		return slog.New(slog.NewTextHandler(w, &slog.HandlerOptions{Level: level})), nil
@@ -38,6 +40,14 @@ func (f *loggingFlags) logger(w io.Writer) (*slog.Logger, error) {
 		return slog.New(slog.NewJSONHandler(w, &slog.HandlerOptions{Level: level, ReplaceAttr: asInText})), nil
 	}
 	return nil, cli.Usage("--log-format must be text or json, got %q", f.format)
+}
+
+// withoutTokens replaces the tokens in messages that quote a client. A handler of package slog writes each message in one call.
+type withoutTokens struct{ w io.Writer }
+
+func (t withoutTokens) Write(message []byte) (int, error) {
+	_, err := io.WriteString(t.w, redact.Tokens(string(message)))
+	return len(message), err
 }
 
 // serve runs a server, unless err says that its configuration is invalid. All output goes through a buffer, including the final
