@@ -1,11 +1,17 @@
 package http
 
 import (
+	"context"
 	"net/url"
 	"strings"
+	"sync"
 	"testing"
+	"time"
 
+	"printq/http/api"
 	"printq/http/nodetest"
+	"printq/node"
+	"printq/queue/queuepb"
 )
 
 func TestHoldForReleaseSetting(t *testing.T) {
@@ -26,6 +32,44 @@ func TestHoldForReleaseSetting(t *testing.T) {
 	} {
 		if w := ask(s, c.method, "/v1/printers/"+c.printer, c.body); w.Code != c.status || !strings.Contains(w.Body.String(), c.says) {
 			t.Errorf("%s %s %s: %d %s", c.method, c.printer, c.body, w.Code, w.Body)
+		}
+	}
+}
+
+func TestPutKeepsSecureRelease(t *testing.T) {
+	s := newServer(t, nodetest.New("p"))
+	for _, c := range []struct{ body, header, want string }{
+		{`{"device":"tray:/a","hold_for_release":"8h"}`, "Accept: */*", "8h0m0s"},
+		{`{"device":"tray:/b"}`, "Accept: */*", "8h0m0s"},
+		{`{"device":"tray:/c"}`, "If-Match: *", "8h0m0s"},
+		{`{"device":"tray:/c","hold_for_release":"0"}`, "Accept: */*", ""},
+		{`{"device":"tray:/d"}`, "Accept: */*", ""},
+	} {
+		w := ask(s, "PUT", "/v1/printers/p", c.body, c.header)
+		if w.Code != 200 || decodeAs[api.Printer](t, w).HoldForRelease != c.want {
+			t.Errorf("%s: got %d %s, want hold_for_release %q", c.body, w.Code, w.Body, c.want)
+		}
+	}
+}
+
+// An overtakenNode turns secure release on just before its first proposal, as another administrator might.
+type overtakenNode struct {
+	*nodetest.Node
+	once sync.Once
+}
+
+func (n *overtakenNode) Propose(ctx context.Context, cmd *queuepb.Command, payload []byte) (node.Answer, error) {
+	n.once.Do(func() {
+		n.SetPrinter("p", &queuepb.PrinterSettings{Devices: []string{"tray:/a"}, HoldForRelease: int64(time.Hour)})
+	})
+	return n.Node.Propose(ctx, cmd, payload)
+}
+
+func TestPutKeepsSecureReleaseThatWasJustTurnedOn(t *testing.T) {
+	for _, n := range []*nodetest.Node{nodetest.New("p"), nodetest.New()} {
+		w := ask(newServer(t, &overtakenNode{Node: n}), "PUT", "/v1/printers/p", `{"device":"tray:/b"}`)
+		if p := decodeAs[api.Printer](t, w); p.Device != "tray:/b" || p.HoldForRelease != "1h0m0s" {
+			t.Errorf("%d %s", w.Code, w.Body)
 		}
 	}
 }

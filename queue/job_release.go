@@ -9,9 +9,10 @@ import (
 	"printq/queue/queuepb"
 )
 
-// This file implements secure release. When a job with an owner arrives at a printer with hold_for_release, the job is marked
+// This file implements secure release. When a job arrives at a printer with hold_for_release, the job is marked
 // permanently (Job.HoldForRelease). A marked job waits for its owner (Job.ReleaseBy) whenever it is new, held, moved, redirected or
 // restored. Only a Release that names a printer ends the wait. Until then, transition.to does not let the job become pending.
+// An operator releases a job that has no owner.
 
 // The reasons that only jobs under secure release can have.
 const (
@@ -35,7 +36,8 @@ func (p *printer) onlyHolds() bool {
 	return len(host.devices) == 0 && host.Settings.GetHoldForRelease() != 0
 }
 
-// checkOwner refuses a job without an owner if the printer has no device and only holds jobs. Nobody could ever release that job.
+// checkOwner refuses a job without an owner if the printer has no device and only holds jobs. Only an owner can release a job at
+// another printer.
 func (p *printer) checkOwner(owner string) error {
 	if owner == "" && p.onlyHolds() {
 		return refuse("needs-owner", p.Name)
@@ -43,9 +45,10 @@ func (p *printer) checkOwner(owner string) error {
 	return nil
 }
 
-// markForRelease marks a job for secure release if the job has an owner and a printer on its route has hold_for_release.
-func (j *job) markForRelease() {
-	if j.Owner != "" && j.HoldForRelease == 0 {
+// markForRelease marks a job for secure release if a printer on its route has hold_for_release. Before defaultsVersion, it marks only
+// jobs that have an owner.
+func (t *transition) markForRelease(j *job) {
+	if j.HoldForRelease == 0 && (j.Owner != "" || t.version >= defaultsVersion) {
 		j.HoldForRelease = j.printer.holder().settings().GetHoldForRelease()
 	}
 }

@@ -63,6 +63,13 @@ func TestEveryWayInHoldsForRelease(t *testing.T) {
 		"alias":           func(w *world) uint64 { w.must(aliasOf("a", "p")); return w.annSends("a") },
 		"redirect to it":  func(w *world) uint64 { w.must(redirectTo("q", "p")); return w.annSends("q") },
 		"redirect away":   func(w *world) uint64 { w.must(redirectTo("p", "q")); return w.annSends("p") },
+		"no owner":        func(w *world) uint64 { return w.submit("p", 1, 1) },
+		"no owner, moved": func(w *world) uint64 {
+			w.must(pausing("q", true))
+			id := w.submit("q", 1, 1)
+			w.must(moveJob(id, "p", false))
+			return id
+		},
 		"submit on hold": func(w *world) uint64 {
 			c := by("ann", submit("p", 1, 1))
 			c.GetSubmit().Hold = true
@@ -229,11 +236,19 @@ func TestReleaseAtOnce(t *testing.T) {
 }
 
 func TestJobsWithoutAnOwner(t *testing.T) {
+	old := releasingAt(t, defaultsVersion-1)
+	old.prints(old.submit("p", 1, 1))
+
 	w := releasing(t)
 	id := w.submit("p", 1, 1)
-	w.prints(id)
+	w.waitsForOwner(id)
+	w.waitsSays(id, "waiting for an operator until 2026-01-02T04:04:05Z: run printq job release 1 --at p")
+	w.refusesWith("held-for-release", releaseJob(id))
+	w.refusesWith("release-not-owner", releaseAt("olaf", id, "q"))
 	w.refusesWith("needs-owner", createJob("all"))
 	w.refusesWith("needs-owner", moveJob(id, "all", false))
+	w.must(releaseAt("olaf", id, "p"))
+	w.prints(id)
 	if c := w.PrinterCounts(); c.Stopped != 0 {
 		t.Errorf("a queue that only holds jobs counts as stopped: %+v", c)
 	}

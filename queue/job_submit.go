@@ -104,7 +104,7 @@ func (t *transition) add(j *job, p *printer) {
 	t.nextJob++
 	j.Printed, j.OwnerName = j.Start, t.people.nameOf(j.Owner)
 	j.Submitted = &queuepb.Position{Index: t.entry.Index, Term: t.entry.Term, Time: t.time}
-	j.markForRelease()
+	t.markForRelease(j)
 	t.admit(j)
 }
 

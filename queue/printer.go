@@ -295,7 +295,7 @@ type Settings struct {
 	Defaults map[string]string
 	// AliasOf is the printer whose devices this one shares; empty: none.
 	AliasOf string
-	// HoldForRelease is how long jobs with an owner wait to be released at a printer; 0: they print at once.
+	// HoldForRelease is how long jobs wait to be released at a printer; 0: they print at once.
 	HoldForRelease time.Duration
 	// Enforce and MaxCopies are this printer's own settings. An alias may also inherit limits from its base printer. [Route.Limits] has
 	// the limits in effect.

@@ -85,6 +85,7 @@ const (
 	// A printer may let its operators reprint its jobs.
 	adoptionVersion = 16
 	// defaultsVersion is the version of release 0.17.
+	// Secure release also holds jobs without an owner.
 	defaultsVersion = 17
 )
 

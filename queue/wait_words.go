@@ -202,11 +202,15 @@ func (s *State) releaseSentence(j *job) (sentence, next string) {
 	if j.printer.onlyHolds() {
 		at = "PRINTER"
 	}
-	alternative := fmt.Sprintf(", or run "+runReleaseAt, j.Id, at)
+	run, until := fmt.Sprintf("run "+runReleaseAt, j.Id, at), stamp(Expires(&j.Job).UnixNano())
+	effect := ""
 	if j.piecesOut() > 0 {
-		alternative += ", which " + s.releaseEffect(j)
+		effect = ", which " + s.releaseEffect(j)
 	}
-	return advise("waiting for its owner until "+stamp(Expires(&j.Job).UnixNano())+": ", "scan the sign at the printer", alternative)
+	if j.Owner == "" {
+		return advise("sent without signing in, so waiting for an operator until "+until+": ", run, effect)
+	}
+	return advise("waiting for its owner until "+until+": ", "scan the sign at the printer", ", or "+run+effect)
 }
 
 func (s *State) earlierSentence(first *job) (sentence, next string) {

@@ -15,7 +15,7 @@ import (
 // holdingWorld returns a world in which printer p holds jobs for release.
 func holdingWorld(t *testing.T) *world {
 	w := newWorld(t)
-	if a := w.ask(callers["admin"], "PATCH", "/v1/printers/p", `{"hold_for_release":"8h"}`, ""); a.Code != 200 || !strings.Contains(a.Body.String(), "anonymous-not-held") {
+	if a := w.ask(callers["admin"], "PATCH", "/v1/printers/p", `{"hold_for_release":"8h"}`, ""); a.Code != 200 {
 		t.Fatal(a.Code, a.Body)
 	}
 	return w
@@ -44,6 +44,20 @@ func TestWhoMayReleaseWhere(t *testing.T) {
 		if j := w.job(t, 3); a.Code != c.status || !strings.Contains(a.Body.String(), c.says) || (c.status == 200) == (j.Reason == queue.HeldForRelease && j.Printer == "p") {
 			t.Errorf("%s with %s at %q: %d %s\n%v", c.name, c.roles, c.at, a.Code, a.Body, j)
 		}
+	}
+}
+
+func TestOnlyOperatorsReleaseJobsWithoutAnOwner(t *testing.T) {
+	for _, sender := range []string{"network", "local"} {
+		w := holdingWorld(t)
+		w.wantStatus(t, sender, "POST /v1/printers/p/jobs", "x", 201, queue.HeldForRelease)
+		w.wantStatus(t, sender, "POST /v1/jobs/3/release", `{"at":"p"}`, 401, "")
+		w.wantStatus(t, "bob", "POST /v1/jobs/3/release", `{"at":"p"}`, 403, "")
+		if a := w.ask(callers[sender], "POST", "/v1/jobs/3/release", "", ""); a.Code == 200 || w.job(t, 3).Reason != queue.HeldForRelease {
+			t.Errorf("%s has released its job: %d %s", sender, a.Code, a.Body)
+		}
+		w.addToken("operator", "operate:p", "submit:p")
+		w.wantStatus(t, "operator", "POST /v1/jobs/3/release", `{"at":"p"}`, 200, `"released"`)
 	}
 }
 

@@ -141,7 +141,8 @@ type Printers struct {
 	Printers []Printer `json:"printers"`
 }
 
-// PrinterSettings is the body of PUT /v1/printers/{printer}. Missing fields take their defaults.
+// PrinterSettings is the body of PUT /v1/printers/{printer}. Missing fields take their defaults, except for InDoubt and
+// HoldForRelease.
 type PrinterSettings struct {
 	// One of Device, Devices (for a pool) and AliasOf is required, unless HoldForRelease is set.
 	Device  string   `json:"device,omitempty"`
@@ -157,8 +158,8 @@ type PrinterSettings struct {
 	Pool string `json:"pool,omitempty"`
 	// TTL is how long a job may wait to be started. Default: forever.
 	TTL string `json:"ttl,omitempty"`
-	// HoldForRelease holds jobs that have an owner until they are released at a printer, and cancels them if that does not
-	// happen within this time. Default: they print at once.
+	// HoldForRelease holds jobs until they are released at a printer, and cancels them if that does not happen within this
+	// time. With "0", they print at once, which is a new printer's default. If it is empty, the printer keeps its setting.
 	HoldForRelease string `json:"hold_for_release,omitempty"`
 	// Keep is how long documents are kept after their jobs have ended, for reprints; "none" is stored as 1ns. Default, also
 	// for 0: 1h.

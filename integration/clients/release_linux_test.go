@@ -56,7 +56,7 @@ func TestReleaseAtThePrinter(t *testing.T) {
 	printq(0, "office", "printer", "edit", "office", "--hold-for-release", "1s")
 	printq(9, "nobody released it in time", "submit", "-p", "office", letter, "--wait")
 	cups("request id is office-3", "lp", "-d", "office", letter) // it has no owner
-	if job, err := c.WaitJob(ctx, 3, harness.Ended); err != nil || job.State != "completed" {
+	if job, err := c.WaitJob(ctx, 3, harness.Ended); err != nil || job.Reason != "job-release-expired" {
 		t.Errorf("job 3: %+v, %v", job, err)
 	}
 }

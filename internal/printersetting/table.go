@@ -76,7 +76,7 @@ var Table = complete([]*Setting{
 		Name: "hold_for_release", Kind: Duration, Max: queue.MaxHoldForRelease, OmitZero: true, Label: "holds jobs",
 		Help: "the `TIME` limit for secure release: jobs are canceled unless their owner releases them at a printer by then", Example: "8h",
 		Default: "0: jobs print at once",
-		More:    "With this setting, a printer needs no device. Jobs without an owner are not held.",
+		More:    "With this setting, a printer needs no device. An operator releases jobs that have no owner. If printer set or PUT leaves this out, the printer keeps it; 0 turns it off.",
 	},
 	{
 		Name: "plain_networks", Flag: "plain-network", Kind: Networks, Apart: true,

@@ -27,7 +27,7 @@ const doubtNotes = {
 /** A job outlives its printer's retention in the audit log. */
 const retentionNote = (log) => `Their ${log?.job_names === false ? "senders" : "names and senders"} stay in the audit log, and on the page Jobs${log?.keep ? `, for up to ${spelled(log.keep)}` : ""}.`;
 
-const holdNote = ({ warnings = [] }) => warnings.filter((w) => ["held-by-route", "anonymous-not-held"].includes(w.code)).map((w) => sentence(w.message)).join(" ");
+const holdNote = ({ warnings = [] }) => warnings.filter((w) => w.code === "held-by-route").map((w) => sentence(w.message)).join(" ");
 
 const hours = (time) => Number(time?.match(/^(\d+)h/)?.[1] ?? 0);
 

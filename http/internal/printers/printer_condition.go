@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"printq/http/internal/call"
+	"printq/queue"
 	"printq/queue/queuepb"
 )
 
@@ -39,4 +40,12 @@ func conditionOf(r *nethttp.Request) (*queuepb.Precondition, error) {
 		c.Tags = append(c.Tags, m[1]+m[2]) // a weak tag keeps its W/, so it matches nothing (§13.1.1)
 	}
 	return c, nil
+}
+
+// unchanged returns the condition that a printer is still old. Nil means that the printer does not exist.
+func unchanged(old *queue.Printer) *queuepb.Precondition {
+	if old == nil {
+		return &queuepb.Precondition{Absent: true}
+	}
+	return &queuepb.Precondition{Tags: []string{queue.TagOf(old)}}
 }

@@ -100,10 +100,7 @@ func (h *Handler) patchCommand(name string, old *queue.Printer, body patch) (*qu
 			return nil, err
 		}
 	}
-	m := &queuepb.SetPrinter{Name: name, Info: v.Info, Location: v.Location, Condition: &queuepb.Precondition{Absent: true}}
-	if old != nil {
-		m.Condition = &queuepb.Precondition{Tags: []string{queue.TagOf(old)}}
-	}
+	m := &queuepb.SetPrinter{Name: name, Info: v.Info, Location: v.Location, Condition: unchanged(old)}
 	m.Networks, m.PlainNetworks = networksOf(v.Networks), networksOf(v.Plain)
 	var badSettings, badCause error
 	m.Settings, badSettings = h.settingsOf(&v.PrinterSettings, old.GetSettings().GetDevices()...)

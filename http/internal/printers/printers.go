@@ -84,24 +84,44 @@ func (h *Handler) proposeForPrinter(w *call.Response, r *nethttp.Request, body a
 	return err
 }
 
-// setPrinter creates a printer or replaces all of its settings.
+// setPrinter creates a printer or replaces its settings.
 func (h *Handler) setPrinter(w *call.Response, r *nethttp.Request) error {
 	var warnings []api.Warning
 	if other := h.PrinterNamed(r.PathValue("printer")); other != r.PathValue("printer") {
 		warnings = []api.Warning{{Code: "name-alike", Message: "this is a new printer: " + other + ", whose name differs only in case, is unchanged"}}
 	}
+	name := r.PathValue("printer")
+	if err := call.CheckText("the printer's name", name); err != nil {
+		return err
+	}
 	var body api.PrinterSettings
-	err := h.proposeForPrinter(w, r, &body, &body.Cause, func(name string, c *queuepb.Cause) (*queuepb.Command, error) {
-		settings, err := h.settingsOf(&body)
-		condition, badCondition := conditionOf(r)
-		return &queuepb.Command{Body: &queuepb.Command_SetPrinter{
-			SetPrinter: &queuepb.SetPrinter{Name: name, Settings: settings, Cause: c, Condition: condition},
-		}}, cmp.Or(h.checkNewAddresses(r.Context(), name, devicesOf(&body)), err, badCondition)
-	})
+	cause, err := h.ReadCause(w, r, &body, &body.Cause)
 	if err != nil {
 		return err
 	}
-	return h.showPrinter(w, r, warnings...)
+	asked, badCondition := conditionOf(r)
+	for merges := 1; ; merges++ {
+		if asked != nil || merges > 1 { // otherwise, the command's own condition detects that this member is behind
+			if _, err := h.Barrier(r.Context()); err != nil {
+				return err
+			}
+		}
+		merged, condition := h.keepRelease(name, body, asked)
+		settings, badSettings := h.settingsOf(&merged)
+		if err := cmp.Or(h.checkNewAddresses(r.Context(), name, devicesOf(&body)), badSettings, badCondition); err != nil {
+			return err
+		}
+		m := &queuepb.SetPrinter{Name: name, Settings: settings, Cause: cause, Condition: condition}
+		answer, err := h.ProposeAction(w, r, &queuepb.Command{Body: &queuepb.Command_SetPrinter{SetPrinter: m}})
+		if errors.Is(err, queue.ErrCondition) && condition != asked && merges < maxMerges {
+			continue
+		}
+		w.At = answer.Position
+		if err != nil {
+			return err
+		}
+		return h.showPrinter(w, r, warnings...)
+	}
 }
 
 func (h *Handler) removePrinter(w *call.Response, r *nethttp.Request) error {

@@ -3,12 +3,14 @@ package printers
 import (
 	"fmt"
 	nethttp "net/http"
-	"strings"
+	"time"
 
 	"printq/http/api"
 	"printq/http/internal/call"
 	"printq/http/internal/qrlink"
 	"printq/node"
+	"printq/queue"
+	"printq/queue/queuepb"
 )
 
 // sign answers with the QR code that opens a printer's release page at the given server.
@@ -30,15 +32,28 @@ func (h *Handler) sign(w *call.Response, r *nethttp.Request) error {
 	return w.JSON(nethttp.StatusOK, sign)
 }
 
-// releaseWarnings says where holding jobs for release reaches further, or less far, than the printer's own setting suggests.
+// keepRelease fills in the printer's hold_for_release if a PUT leaves it out. It also returns the condition for the command, which
+// ensures that the kept value is still current. If the printer fails the client's condition, it returns that condition.
+func (h *Handler) keepRelease(name string, body api.PrinterSettings, asked *queuepb.Precondition) (api.PrinterSettings, *queuepb.Precondition) {
+	var old *queue.Printer
+	if p, err := h.node.Printer(name); err == nil {
+		old = p.Printer
+	}
+	if body.HoldForRelease != "" {
+		return body, asked
+	}
+	body.HoldForRelease = time.Duration(old.GetSettings().GetHoldForRelease()).String()
+	if queue.Unmet(asked, name, old) != nil {
+		return body, asked
+	}
+	return body, unchanged(old)
+}
+
+// releaseWarnings says when a printer's jobs are held because of another printer's setting.
 func releaseWarnings(p *node.PrinterStatus) (warnings []api.Warning) {
 	if by := p.Route.HeldBy; by != "" && by != p.Name {
 		warnings = append(warnings, api.Warning{Code: "held-by-route", Message: fmt.Sprintf(
-			"new jobs of people and tokens wait until their owners release them, because printer %s holds them", by)})
-	}
-	if p.Route.HeldBy != "" && len(p.Networks) > 0 && !p.Route.OnlyHolds {
-		warnings = append(warnings, api.Warning{Code: "anonymous-not-held", Message: fmt.Sprintf(
-			"jobs that come from %s without signing in have no owner, so they print at once", strings.Join(p.Networks, ", "))})
+			"new jobs wait until they are released, because printer %s holds them", by)})
 	}
 	return warnings
 }

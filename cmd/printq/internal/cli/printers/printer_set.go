@@ -35,7 +35,8 @@ func newPrinterSetCmd(a *cli.App) *cobra.Command {
 edit.
 
 Settings that you omit are reset to their defaults, and the command lists them. The description,
-location and networks are kept. An --in-doubt policy of wait or hold is also kept.
+location and networks are kept. An --in-doubt policy of wait or hold is also kept, and so is secure
+release. To turn secure release off, use --hold-for-release 0.
 
 You can repeat --device, --default and --offer. You can omit --device if you use --alias-of or
 --hold-for-release.
@@ -65,6 +66,9 @@ in each zone (see printq serve --zone). If that takes more than 5 seconds, a maj
 		}
 		if len(body.Devices) == 0 && body.AliasOf == "" && body.HoldForRelease == "" {
 			return cli.Usage("--device is missing: say where the printer is, such as --device socket://10.0.0.7")
+		}
+		if _, named := patch["hold_for_release"]; named && body.HoldForRelease == "" {
+			body.HoldForRelease = "0" // an empty value would keep the setting
 		}
 		return setPrinter(ctx, a, cl, name, body, patch)
 	})
