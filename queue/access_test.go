@@ -234,3 +234,17 @@ func TestAuthorityIsRenewed(t *testing.T) {
 		t.Error("it is forgotten at the next start")
 	}
 }
+
+func TestMetricsRoleNeedsItsVersion(t *testing.T) {
+	for _, c := range []*queuepb.Command{addToken("m", "prometheus", RoleMetrics), changeRole(1, RoleMetrics, false), changeGroupRole("g", RoleMetrics, false)} {
+		if got := VersionOf(c); got != defaultsVersion {
+			t.Errorf("%v needs version %d", c, got)
+		}
+		w := traysAt(t, defaultsVersion-1)
+		w.must(addToken("a", "ann", RoleSubmit))
+		w.refusesWith("role", c)
+		w.raise(defaultsVersion)
+		w.must(c)
+		w.refusesWith("role", changeRole(1, RoleMetrics+":p", false))
+	}
+}

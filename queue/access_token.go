@@ -19,7 +19,10 @@ const (
 	RoleAudit   = "audit"
 )
 
-// Roles lists the roles.
+// RoleMetrics may read the metrics and nothing else. It cannot be limited to printers.
+const RoleMetrics = "metrics"
+
+// Roles lists the roles that apply to printers. Together they have every right.
 var Roles = []string{RoleSubmit, RoleOperate, RoleAdmin, RoleAudit}
 
 // Administrator is the user name of anybody who can read a member's files. Commands on the member's host act under this name without an
@@ -97,6 +100,7 @@ func isTokenName(name string) bool {
 func (t *transition) checkRole(text string) error {
 	role, printer, one := strings.Cut(text, ":")
 	switch {
+	case text == RoleMetrics && t.version >= defaultsVersion:
 	case !slices.Contains(Roles, role):
 		return refuse("role", text)
 	case strings.Contains(printer, "*") && t.version >= peopleVersion:
@@ -107,6 +111,17 @@ func (t *transition) checkRole(text string) error {
 		return refuse("no-printer", printer)
 	}
 	return nil
+}
+
+// rolesIn returns the roles that a command gives or takes.
+func rolesIn(c *queuepb.Command) []string {
+	switch b := c.GetBody().(type) {
+	case *queuepb.Command_ChangeRole:
+		return []string{b.ChangeRole.GetRole()}
+	case *queuepb.Command_ChangeGroupRole:
+		return []string{b.ChangeGroupRole.GetRole()}
+	}
+	return c.GetAddToken().GetRoles()
 }
 
 func (t *transition) revokeToken(m *queuepb.RevokeToken) error {

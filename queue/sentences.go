@@ -79,7 +79,7 @@ var sentences = map[string]sentence{
 	"role-pattern":        {ErrInvalid, "role %q must end in the beginning of printers' names and one *, such as submit:ward4-*"},
 	"group-name":          {ErrInvalid, "the name of a group must have 1 to %s bytes, got %s"},
 	"account-without-id":  {ErrInvalid, "the directory has no stable id for the account"},
-	"role":                {ErrInvalid, "role %q must be submit, operate, admin or audit, and for one printer ROLE:PRINTER"},
+	"role":                {ErrInvalid, "role %q must be submit, operate, admin or audit, and for one printer ROLE:PRINTER; or metrics, which takes no printer"},
 	"plain-not-allowed":   {ErrInvalid, "network %s is in plain_networks but not in networks: name it in both, or in neither"},
 	"network":             {ErrInvalid, "network %q must be written as 10.1.0.0/16 or 2001:db8::/32, with zeros after the prefix"},
 	"subscriber-too-long": {ErrInvalid, "user must be at most %s bytes, user data and language at most %s"},

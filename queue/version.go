@@ -86,6 +86,7 @@ const (
 	adoptionVersion = 16
 	// defaultsVersion is the version of release 0.17.
 	// Secure release also holds jobs without an owner.
+	// An access token or a group may have the role metrics.
 	defaultsVersion = 17
 )
 
@@ -307,8 +308,11 @@ func clearNewer(m protoreflect.Message, version uint32) {
 	})
 }
 
-// VersionOf returns the cluster version that the fields of a command need; 0 if every version knows them.
+// VersionOf returns the cluster version that the fields and roles of a command need; 0 if every version knows them.
 func VersionOf(c *queuepb.Command) (version uint32) {
+	if slices.Contains(rolesIn(c), RoleMetrics) {
+		version = defaultsVersion
+	}
 	eachField(c.ProtoReflect(), func(_ protoreflect.Message, f protoreflect.FieldDescriptor) {
 		version = max(version, since[f.FullName()])
 	})

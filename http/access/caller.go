@@ -140,7 +140,13 @@ func (c *Caller) Hide(j *queue.Job) {
 func (c *Caller) LoginOf(id string) string { return c.rules.Person(id).GetAccount().GetLogin() }
 
 // MayLook reports whether the caller may see printers and jobs, and not only what printers offer.
-func (c *Caller) MayLook() bool { return len(c.Roles()) > 0 }
+func (c *Caller) MayLook() bool { return len(c.Roles()) > 0 && !c.onlyScrapes() }
+
+// onlyScrapes reports whether metrics is the caller's only role.
+func (c *Caller) onlyScrapes() bool {
+	other := func(role string) bool { return role != queue.RoleMetrics }
+	return !c.all && len(c.roles) > 0 && !slices.ContainsFunc(c.roles, other)
+}
 
 // MayWatch reports whether the caller may see how the cluster works.
 func (c *Caller) MayWatch() bool { return c.mayHave(Watch, everywhere) }

@@ -63,7 +63,7 @@ func RetryAfter(err error) time.Duration {
 var roleOf = map[Right]string{
 	Look: queue.RoleSubmit, Print: queue.RoleSubmit, Continue: queue.RoleSubmit, Own: queue.RoleOperate, Read: queue.RoleAdmin,
 	Operate: queue.RoleOperate, Watch: queue.RoleOperate, Admin: queue.RoleAdmin, Audit: queue.RoleAudit, Answer: queue.RoleOperate,
-	Sent: queue.RoleOperate, Trace: queue.RoleOperate,
+	Sent: queue.RoleOperate, Trace: queue.RoleOperate, Scrape: queue.RoleMetrics,
 }
 
 // Enter checks a request as soon as it arrives, by what its address says. An empty printer means that it is about none,
@@ -93,13 +93,15 @@ func (c *Caller) mayHave(right Right, printer string) bool {
 	case Answer:
 		return c.mayHave(Own, printer) || c.has(queue.RoleAdmin, at)
 	case Read:
-		return c.Name != "" || c.all
+		return c.Name != "" && !c.onlyScrapes() || c.all
 	case Operate:
 		return c.has(queue.RoleOperate, at)
 	case Watch:
 		return c.has(queue.RoleOperate, somewhere) || c.has(queue.RoleAdmin, somewhere) || c.has(queue.RoleAudit, somewhere)
 	case Admin, Audit:
 		return c.has(roleOf[right], printer)
+	case Scrape:
+		return c.has(queue.RoleMetrics, everywhere) || c.has(queue.RoleAudit, everywhere)
 	}
 	return false
 }

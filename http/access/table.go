@@ -17,7 +17,7 @@ const (
 	Never Right = iota
 	// Anybody: also a stranger.
 	Anybody
-	// Look: whoever has any role, and whoever may print without a name.
+	// Look: whoever has any role other than metrics, and whoever may print without a name.
 	Look
 	// Print: submit at the printer.
 	Print
@@ -42,6 +42,8 @@ const (
 	Sent
 	// Trace: as Own, or admin or audit at the job's printer.
 	Trace
+	// Scrape: metrics, or audit for all printers.
+	Scrape
 )
 
 // table is the one place that says which right something needs. Routes are a method and a path; HEAD is like GET.
@@ -170,7 +172,11 @@ var table = []struct {
 	},
 	{
 		right:  Audit,
-		routes: []string{"GET /v1/log", "GET /metrics"},
+		routes: []string{"GET /v1/log"},
+	},
+	{
+		right:  Scrape,
+		routes: []string{"GET /metrics"},
 	},
 	{
 		right: Never,

@@ -9,7 +9,7 @@ type Caller struct {
 	// FullName is set for a person from the directory. Name is then the person's id.
 	FullName string `json:"full_name,omitempty"`
 	// Roles are submit, operate, admin and audit: for all printers, as ROLE:PRINTER for one, or as ROLE:PREFIX* for those whose
-	// names begin with PREFIX.
+	// names begin with PREFIX. The role metrics takes no printer.
 	Roles []string `json:"roles"`
 	// Via is http, or socket for the administrator's socket. From is the client's address.
 	Via  string `json:"via"`

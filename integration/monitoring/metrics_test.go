@@ -119,7 +119,7 @@ const introduction = `# Metrics
 
 <!-- Generated from a running member: PRINTQ_FULL=1 go test ./integration/monitoring -run TestMetrics -rewrite -->
 
-Each member serves these at ` + "`GET /metrics`" + `, in the text format of Prometheus, to tokens with the role ` + "`audit`" + `.
+Each member serves these at ` + "`GET /metrics`" + `, in the text format of Prometheus, to tokens with the role ` + "`metrics` or `audit`" + `.
 [Monitoring](../operating/monitoring.md) says how to scrape them and which alerts to set.
 
 Counters start at 0 with the process, except ` + "`printq_void_total`" + `. Figures about jobs and printers are those of the

@@ -1,9 +1,9 @@
 # A Prometheus configuration for one printq cluster. Merge it into yours, and keep the job's name: the alerts use it.
 #
-# /metrics needs TLS and an access token with the role audit. On a member, write the two files with
+# /metrics needs TLS and an access token with the role metrics. On a member, write the two files with
 #
 #   printq ca > printq-ca.pem
-#   printq token new prometheus --role audit > printq.token
+#   printq token new prometheus --role metrics > printq.token
 #
 # and put them next to this file, with the rules. Only Prometheus should be able to read the token.
 

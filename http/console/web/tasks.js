@@ -24,6 +24,7 @@ const matching = (start) => [...printers.value.keys()].filter((name) => name.sta
 
 /** @param {string} role */
 export function taskOf(role) {
+  if (role === "metrics") return "Read the metrics"; // not among the tasks, because it takes no printer
   const [name, printer] = role.split(":");
   const [everywhere, at] = tasks[name] ?? [`Act as ${name}`, `Act as ${name} at`];
   if (!printer) return everywhere;

@@ -37,7 +37,7 @@ func (h *Handler) changeGroupRole(w *call.Response, r *nethttp.Request) error {
 		return err
 	}
 	m := &queuepb.ChangeGroupRole{Group: access.GroupName(body.Group), Role: h.RoleNamed(body.Role), Take: body.Take, Cause: cause}
-	answer, err := h.Propose(r.Context(), &queuepb.Command{Body: &queuepb.Command_ChangeGroupRole{ChangeGroupRole: m}}, nil)
+	answer, err := h.proposeRoles(r.Context(), &queuepb.Command{Body: &queuepb.Command_ChangeGroupRole{ChangeGroupRole: m}})
 	if err != nil {
 		return err
 	}

@@ -1,6 +1,7 @@
 package people
 
 import (
+	"context"
 	"fmt"
 	nethttp "net/http"
 	"time"
@@ -9,6 +10,7 @@ import (
 	"printq/http/api"
 	"printq/http/internal/call"
 	"printq/http/internal/view"
+	"printq/node"
 	"printq/queue"
 	"printq/queue/queuepb"
 )
@@ -85,7 +87,7 @@ func (h *Handler) addToken(w *call.Response, r *nethttp.Request) error {
 			return err
 		}
 	}
-	answer, err := h.Propose(r.Context(), &queuepb.Command{Body: &queuepb.Command_AddToken{AddToken: m}}, nil)
+	answer, err := h.proposeRoles(r.Context(), &queuepb.Command{Body: &queuepb.Command_AddToken{AddToken: m}})
 	if err != nil {
 		return err
 	}
@@ -150,7 +152,15 @@ func (h *Handler) proposeForToken(w *call.Response, r *nethttp.Request, body any
 	if err != nil {
 		return err
 	}
-	answer, err := h.Propose(r.Context(), command(id, c), nil)
+	answer, err := h.proposeRoles(r.Context(), command(id, c))
 	w.At = answer.Position
 	return err
+}
+
+// proposeRoles commits a command that may name a role which the cluster version does not have yet.
+func (h *Handler) proposeRoles(ctx context.Context, cmd *queuepb.Command) (node.Answer, error) {
+	if err := h.CheckVersion(ctx, queue.VersionOf(cmd)); err != nil {
+		return node.Answer{}, err
+	}
+	return h.Propose(ctx, cmd, nil)
 }

@@ -25,9 +25,9 @@ func GrantCmd(a *cli.App) *cobra.Command {
 		Long: `Grant a role to an access token, or to a group in your organization's directory. TOKEN is a token's
 ID, or a name to select all tokens with that name. Use --take to revoke the role.
 
-The roles are submit, operate, admin and audit (see printq token --help). ROLE:PRINTER limits a role
-to one printer. ROLE:PREFIX* covers all printers whose names start with PREFIX, including printers
-that you add later.
+The roles are submit, operate, admin, audit and metrics (see printq token --help). ROLE:PRINTER
+limits a role to one printer. ROLE:PREFIX* covers all printers whose names start with PREFIX,
+including printers that you add later.
 
 Group names are not case-sensitive. The group "everyone" contains all people who can sign in. If the
 LDAP directory does not have the group, the command grants the role and shows a warning.`,

@@ -26,9 +26,10 @@ func TokenCmd(a *cli.App) *cobra.Command {
   operate   pause printers; move, resolve and cancel any job
   admin     change settings, devices, tokens and roles
   audit     read the audit log and the metrics
+  metrics   read only the metrics
 
-A role can apply to all printers (submit), to one printer (submit:labels), or to printers whose
-names start with a prefix (submit:ward4-*).`,
+A role other than metrics can apply to all printers (submit), to one printer (submit:labels), or to
+printers whose names start with a prefix (submit:ward4-*).`,
 	}
 	c.AddCommand(newTokenNewCmd(a), newTokenListCmd(a), newTokenQRCmd(a), newTokenRevokeCmd(a))
 	return c
