@@ -12,7 +12,7 @@ import (
 // ErrPIN refuses a job that is to wait at the printer until its sender enters a PIN. printq cannot ask a device for that, and
 // would otherwise print the pages where anyone can take them. It is a queue.ErrInvalid.
 var ErrPIN error = refusal{queue.ErrInvalid, "printq cannot keep a job for a PIN, so it is not printed: sign in, and send it without one " +
-	"to a printer that has release at the printer (--hold-for-release 8h). A job that is sent without a password prints at once, even there"}
+	"to a printer that has release at the printer (--hold-for-release 8h)"}
 
 // pinOptions are IPP's attributes for a PIN (PWG 5100.11), and the options of Canon, HP, Konica Minolta, Lexmark, Ricoh and Sharp.
 var pinOptions = regexp.MustCompile(`^(?i:job-release-action|HPPinPrnt|PnH|JobPassword|LockedPrintPassword|JCLRetentionPassword|CNSecuredPrint|UseSecure|KMSecPass)$`)

@@ -98,6 +98,6 @@ func (h *Handler) attemptCipher(ctx context.Context) (cipher.AEAD, error) {
 func setAttemptCookie(w *call.Response, r *nethttp.Request, value string, seconds int) {
 	nethttp.SetCookie(w, &nethttp.Cookie{
 		Name: attemptCookie, Value: value, Path: "/v1/sign-in/", MaxAge: seconds,
-		HttpOnly: true, SameSite: nethttp.SameSiteLaxMode, Secure: r.TLS != nil,
+		HttpOnly: true, SameSite: nethttp.SameSiteLaxMode, Secure: browserUsesTLS(r),
 	})
 }
