@@ -50,7 +50,7 @@ func (f *failures) add(c *Caller, reason string, err error) error {
 func (f *failures) expired(c *Caller, token string) error {
 	f.count.WithLabelValues("expired").Inc()
 	f.logAs("token "+token, "sign-in failed", "reason", "expired", "from", c.Addr, "via", c.Via, "token", token)
-	return refuse(ErrSignIn, "the access token of %s has expired: an administrator makes a new one with printq token new %[1]s", token)
+	return refuse(ErrSignIn, "the access token of %s has expired: an administrator makes a new one with printq token new %[1]s --rotate", token)
 }
 
 // ProviderFailed counts a sign-in at an OpenID provider that has failed, and logs some of them with the attributes.

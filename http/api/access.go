@@ -48,6 +48,9 @@ type NewToken struct {
 	Roles []string `json:"roles"`
 	// Expires is when the token ends; zero: never.
 	Expires time.Time `json:"expires,omitzero"`
+	// Rotate confirms that the token is for the same person or program as earlier tokens with this name, whose jobs it can access.
+	// Without it, a name is refused if a token or a kept job has it. The earlier tokens stay valid until they are revoked.
+	Rotate bool `json:"rotate,omitempty"`
 	Cause
 }
 

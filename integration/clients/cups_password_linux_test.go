@@ -27,7 +27,7 @@ func TestCUPSPassword(t *testing.T) {
 	tokens := map[string]string{}
 	for _, role := range []string{"submit", "operate"} {
 		var made api.AccessToken
-		if err := c.Call(ctx, http.MethodPost, "/v1/tokens", api.NewToken{Name: "ann", Roles: []string{role}}, &made); err != nil {
+		if err := c.Call(ctx, http.MethodPost, "/v1/tokens", api.NewToken{Name: "ann", Roles: []string{role}, Rotate: true}, &made); err != nil {
 			t.Fatal(err)
 		}
 		tokens[role] = made.Token

@@ -52,7 +52,7 @@ func (h *hospital) holdFor(ctx context.Context, names ...string) (jobs []uint64)
 func (h *hospital) wantJobs(ctx context.Context, want int) {
 	h.T.Helper()
 	for _, m := range h.Members {
-		if err := h.ClientOf(m).Call(ctx, http.MethodPost, "/v1/tokens", api.NewToken{Name: fmt.Sprint("after-", m.ID), Roles: []string{"submit"}}, nil); err != nil {
+		if err := h.ClientOf(m).Call(ctx, http.MethodPost, "/v1/tokens", api.NewToken{Name: fmt.Sprint("after-", m.ID), Roles: []string{"submit"}, Rotate: true}, nil); err != nil {
 			h.T.Fatal(err)
 		}
 	}

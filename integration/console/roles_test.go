@@ -54,7 +54,7 @@ func TestConsoleRoles(t *testing.T) {
 	var got strings.Builder
 	for _, role := range []string{"submit", "operate", "admin", "audit", "operate:kitchen", "admin:kitchen"} {
 		made := new(api.AccessToken)
-		h.must(ctx, http.MethodPost, "/v1/tokens", api.NewToken{Name: "Ben", Roles: []string{role}}, made)
+		h.must(ctx, http.MethodPost, "/v1/tokens", api.NewToken{Name: "Ben", Roles: []string{role}, Rotate: true}, made)
 		b.run(chromedp.EmulateViewport(1280, 844), chromedp.Navigate("about:blank"), chromedp.Navigate(home+made.Token))
 		b.reads("Paused")
 		fmt.Fprintf(&got, "\n%s: %s", role, b.offered("header"))

@@ -130,7 +130,7 @@ func (c *comparison) age(t *testing.T) {
 		tokens := map[*harness.Member]string{}
 		for _, cluster := range pair {
 			var made api.AccessToken
-			if err := cluster.Call(ctx, http.MethodPost, "/v1/tokens", api.NewToken{Name: quietOwner, Roles: []string{"submit"}}, &made); err != nil {
+			if err := cluster.Call(ctx, http.MethodPost, "/v1/tokens", api.NewToken{Name: quietOwner, Roles: []string{"submit"}, Rotate: true}, &made); err != nil {
 				t.Fatal(err)
 			}
 			tokens[cluster.Members[0]] = made.Token

@@ -3,12 +3,14 @@ package people
 
 import (
 	"printq/http/internal/call"
+	"printq/node"
 	"printq/queue"
 )
 
 // A Node is what this package uses of the guarded node. Package http describes the methods.
 type Node interface {
 	Access() *queue.Access
+	Jobs(node.JobFilter) ([]*node.JobStatus, error)
 	Members() []*queue.Member
 }
 

@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	nethttp "net/http"
+	"slices"
 	"time"
 
 	"printq/http/access"
@@ -76,6 +77,11 @@ func (h *Handler) addToken(w *call.Response, r *nethttp.Request) error {
 	if err != nil {
 		return err
 	}
+	if !body.Rotate {
+		if err := h.checkNameFree(r.Context(), body.Name); err != nil {
+			return err
+		}
+	}
 	for i, role := range body.Roles {
 		body.Roles[i] = h.RoleNamed(role)
 	}
@@ -99,6 +105,26 @@ func (h *Handler) addToken(w *call.Response, r *nethttp.Request) error {
 	shown := h.accessTokenOf(made)
 	shown.Token = token.WithAuthority(authority.Hash())
 	return w.JSON(nethttp.StatusCreated, shown)
+}
+
+// checkNameFree refuses a name that would give a new token another token's jobs. Jobs outlive a token that is revoked or expires.
+func (h *Handler) checkNameFree(ctx context.Context, name string) error {
+	const advice = `choose another name. To replace the token of the same person or program, use printq token new --rotate ("rotate": true in the API)`
+	if name == "" || name == queue.Administrator { // the queue refuses these names, which have jobs without a token
+		return nil
+	}
+	if _, err := h.Barrier(ctx); err != nil {
+		return err
+	}
+	if slices.ContainsFunc(h.node.Access().Tokens(), func(t *queue.AccessToken) bool { return t.Name == name }) {
+		return call.Impossible("an access token named %s exists, and the new token could read its documents: %s", name, advice)
+	}
+	owned := func(j *queue.Job) bool { return j.Owner == name }
+	jobs, err := h.node.Jobs(node.JobFilter{User: name, Visible: owned, Limit: 1, Context: ctx})
+	if len(jobs) > 0 {
+		return call.Impossible("jobs of an earlier access token named %s are still kept, and the new token could read them: %s", name, advice)
+	}
+	return err
 }
 
 // unixNano returns a time as the queue keeps it: in nanoseconds, which reach to the year 2262.

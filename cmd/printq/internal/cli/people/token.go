@@ -46,7 +46,8 @@ again.
 To use the token on the command line, run printq login. In a print dialog, enter the token as the
 password, with any user name.
 
-Jobs belong to NAME, so a new token with the same name can access the earlier jobs.`,
+Jobs belong to NAME, so a name is refused if a token or a kept job has it. To give the same person
+or program a new token, use --rotate. Then revoke the old token by its ID.`,
 		Example: `  printq token new ann
   printq token new epic --role submit:labels --role submit:wristbands --expires 365d`,
 		Args: cobra.ExactArgs(1),
@@ -77,6 +78,7 @@ Jobs belong to NAME, so a new token with the same name can access the earlier jo
 	}
 	c.Flags().StringSliceVar(&body.Roles, "role", []string{"submit"}, "grant `ROLE`, ROLE:PRINTER or ROLE:PREFIX* to the token; repeatable")
 	c.Flags().StringVar(&lasts, "expires", "", "expire the token after `TIME`, such as 12h or 365d (default never)")
+	c.Flags().BoolVar(&body.Rotate, "rotate", false, "reuse the name of an earlier token, and give the new token access to its jobs")
 	a.CauseFlags(c, &body.Cause)
 	return c
 }
