@@ -108,7 +108,7 @@ func expiryAlarm(i expiry.Item, now time.Time) string {
 	}
 	switch i.Kind {
 	case expiry.Token:
-		return fmt.Sprintf("the access token %s %s: replace it (printq token new), then revoke it by its id (printq token revoke)", i.Name, when)
+		return fmt.Sprintf("the access token %s %s: replace it (printq token new --rotate), then revoke it by its id (printq token revoke)", i.Name, when)
 	case expiry.Member:
 		return fmt.Sprintf("this member's certificate (%s) %s: renew it; new files are read without a restart", i.Name, when)
 	}

@@ -59,7 +59,7 @@ func renewAuthority(ctx context.Context, a *cli.App, cl *client.Client, cause ap
 		return fmt.Errorf("make a new certificate authority: %w: repeat the command", err)
 	}
 	_, err := fmt.Fprintln(a.Stdout, `the cluster has a new certificate authority. Only those who have a new access token still recognise the members:
-make one for yourself and everybody else on a member's machine (printq --server DIR token new NAME), and revoke the old ones`)
+make one for yourself and everybody else on a member's machine (printq --server DIR token new NAME --rotate), and revoke the old ones`)
 	return err
 }
 

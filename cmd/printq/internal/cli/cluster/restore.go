@@ -204,7 +204,7 @@ May be lost, if it came after that time:
 	if r.NewAuthority {
 		fmt.Fprintf(w, `
 The cluster has a new certificate authority, so clients that use TLS will refuse it:
-  - on this machine, make everybody a new access token for printq login: printq --server %s token new NAME
+  - on this machine, make everybody a new access token for printq login: printq --server %s token new NAME --rotate
   - give programs and browsers the output of printq ca
   - on computers with CUPS, delete the certificates that it has stored for these members (/etc/cups/ssl, ~/.cups/ssl)
 `, dir)
