@@ -36,7 +36,7 @@ type probe struct {
 	Member  uint64            `json:"member"`
 	Key     []byte            `json:"key"` // public
 	Members map[uint64]string `json:"members"`
-	// The newest cluster version that its program knows.
+	// The newest cluster version that the member's program supports.
 	Version uint32 `json:"version,omitempty"`
 	// The log that it has from da0f913, until that is converted.
 	Legacy legacyLog `json:"legacy,omitzero"`

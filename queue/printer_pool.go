@@ -14,8 +14,8 @@ var deviceFailures = []string{
 	"booklet-unsupported", "sheets-need-rendering",
 }
 
-// neededFormat returns the format that a device must list to get the job, or "" if any device may get it. A job from before
-// paperVersion needs no format. It finds a suitable device only through the refusals of the others.
+// neededFormat returns the format that a device must list to get the job, or "" if any device may get it. Any device may get a job
+// from before PiecesEdition. Such a job reaches a suitable device only after the unsuitable devices have refused it.
 func (j *job) neededFormat() string {
 	if j.Edition < PiecesEdition {
 		return ""

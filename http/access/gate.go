@@ -26,7 +26,7 @@ import (
 type Node interface {
 	// Access returns who may do what, as of what is applied on this member.
 	Access() *queue.Access
-	// FormerToken returns the access token with this hash although it has expired, or nil.
+	// FormerToken returns the access token that has this hash, even if the token has expired. It returns nil if there is none.
 	FormerToken(hash [32]byte) *queue.AccessToken
 	// Propose records the people who sign in, and the sessions that end.
 	Propose(ctx context.Context, cmd *queuepb.Command, payload []byte) (node.Answer, error)

@@ -21,7 +21,8 @@ type Stream interface {
 	// unless Window.Stop, Window.Pass or ErrLate has ended the window early. ErrUnreachable means that nothing of the window was sent.
 	// After an error, the driver sends no more of the attempt under this claim.
 	Send(context.Context, Window) (Sent, error)
-	// Traits returns those from Opening.Traits, updated by what printing has shown since. It must not run concurrently with another call.
+	// Traits returns the printer's traits: Opening.Traits, updated by what printing has shown since Open.
+	// It must not be called while another method runs.
 	Traits() queue.Traits
 }
 

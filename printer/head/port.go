@@ -32,7 +32,7 @@ type Printer interface {
 	QLStatus(context.Context) []byte
 }
 
-// printerOf completes an IPP or LPD printer, which keeps no connection between two calls, and returns any other unchanged.
+// printerOf returns p as a Printer. An IPP or LPD printer keeps no connection between calls, so it is wrapped to add the missing methods.
 func printerOf(p device.Stream) Printer {
 	if port, ok := p.(Printer); ok {
 		return port
