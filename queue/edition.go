@@ -16,12 +16,16 @@ const (
 	DrawerEdition = 6
 	// BackgroundEdition records how a document treats a Zebra's background. Its receipts can be confirmed by a counter.
 	BackgroundEdition = 7
+	// TextEdition lets the beginning of a document decide whether its commands count. Only its first copy opens a cash drawer.
+	TextEdition = 8
 )
 
 // Edition returns the edition of the rules by which a cluster of that version detects, counts and paginates new documents.
 // A job keeps its edition, so all members find the same pages in it, before and after an upgrade.
 func Edition(version uint32) uint32 {
 	switch {
+	case version >= defaultsVersion:
+		return TextEdition
 	case version >= adoptionVersion:
 		return BackgroundEdition
 	case version >= dailyVersion:

@@ -77,9 +77,16 @@ func MultipliedCopies(copies uint32, format string, head []byte) []Warning {
 	return []Warning{{Option: "copies", Code: Overridden, Message: message}}
 }
 
+// PulseInText is the code of the warning that also tells the driver to remove all pulses from the job's document.
+const PulseInText = Flaw + "pulse-in-text"
+
 // Flaws warns of what was found wrong with a document when it was received.
 func Flaws(found document.Found) []Warning {
 	warnings := flaws(found)
+	if found.PulseInText {
+		warnings = append(warnings, Warning{Code: PulseInText, Message: "the document is declared as text, so its command for the cash drawer " +
+			"is ignored: to open the drawer, declare the printer's language instead"})
+	}
 	if found.PreambleSkipped {
 		warnings = append(warnings, Warning{Code: Flaw + "preamble", Message: "the job ticket or commands that a driver has put before the " +
 			"document are left out, since they would print as text: set job options instead, or send it with raw=true to a device with pjl=off"})

@@ -7,6 +7,7 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+	"unicode/utf8"
 
 	"printq/internal/device/language"
 	"printq/internal/device/ql"
@@ -229,6 +230,8 @@ func (d detector) sniff(head []byte) string {
 		return PostScript
 	case hasPrefix(rest, "%PDF-") && !pdfMention.Match(rest):
 		return PDF
+	case pdfStart(head) >= 0 && d.declared == Text && d.distrusts(head) && isLinePrinterText(head) && utf8.Valid(head): // a text quotes it
+		return Text
 	case pdfStart(head) >= 0 && (len(head) >= window || bytes.Contains(head, []byte("%%EOF")) || !isText(head)):
 		return PDF
 	case signed == "text/html" && (d.edition < 2 || markupOf(head) == webPage):
@@ -242,11 +245,11 @@ func (d detector) sniff(head []byte) string {
 	if d.wide {
 		return Text
 	}
-	if format := d.escapeLanguage(head); format != "" {
-		return format
-	}
-	if isLinePrinterText(head) {
+	switch format := d.escapeLanguage(head); {
+	case d.quotesCommand(format, head), format == "" && isLinePrinterText(head):
 		return d.text(head)
+	case format != "":
+		return format
 	}
 	return OctetStream
 }

@@ -58,7 +58,7 @@ func (d detector) labelLanguage(head []byte) string {
 			return format
 		}
 	}
-	if !mayBeZPL || !d.speaks(ZPL) {
+	if !mayBeZPL || !d.speaks(ZPL) || d.distrusts(head) {
 		return ""
 	}
 	// A printer skips a title before its labels. A text that quotes a label is mostly something else, or goes on after it.

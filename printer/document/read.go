@@ -79,6 +79,8 @@ type Found struct {
 	LongestCommand uint32
 	// TextOnly says that the document was read with [Hints.TextOnly].
 	TextOnly bool
+	// PulseInText, from edition 8 on, is set for a receipt that is declared as text and begins with text, but has a pulse for a cash drawer.
+	PulseInText bool
 }
 
 // Read passes a document to store as it arrives, and returns what store returned together with a description. store gets the
@@ -119,13 +121,15 @@ func Read[S any](body io.Reader, h Hints, store func(io.Reader) (S, error)) (S, 
 		counted, skip = PCLXL, pjl.size
 	}
 	payload := &trimmer{to: &Counter{scan: newScanner(h.Edition, counted)}, skip: skip}
-	if unwraps(format) && pjl.size > 0 || format == Text && len(head) >= window || lineSyntaxes[format] != nil || isFigure(head) {
+	mayEndWithPulse := format == Text || isReceipt(format) && d.distrusts(head)
+	if unwraps(format) && pjl.size > 0 || mayEndWithPulse && len(head) >= window || lineSyntaxes[format] != nil || isFigure(head) {
 		payload.hold = maxTrailer
 	}
 	stored, err := store(io.TeeReader(io.MultiReader(bytes.NewReader(head), source), payload))
 	if err = cmp.Or(source.failure(), err); err == nil {
 		found.Info, found.Separable, err = d.finish(format, pjl, payload.to, payload.tail)
 		found.noteFlaws(payload.to.scan, head, payload.tail)
+		found.PulseInText = d.declaresPulseAsText(found.Format, head, payload.tail)
 		if h.Edition >= 2 {
 			found.Label = labelSize(found.Format, payload.to.scan, head)
 			found.PDFSource = found.Format == Text && d.declared != Text && headerlessPDF.Match(head[:min(len(head), SniffLen)])

@@ -3,6 +3,8 @@ package star
 import (
 	"bytes"
 	"strings"
+
+	"printq/internal/device/escpos"
 )
 
 // maxCommand limits the search for the byte that ends a command.
@@ -58,6 +60,25 @@ func (s *Scanner) Write(p []byte) (int, error) {
 		}
 	}
 	return len(p), nil
+}
+
+// Next is like escpos.Next. It must get all parts of the document in their order.
+func (s *Scanner) Next(p []byte) (size int, effect escpos.Effect) {
+	s.unknown, s.inked = false, false
+	for size == 0 || size < len(p) && (s.pending != "" || s.skip > 0) {
+		n := int(min(max(s.skip, 1), int64(len(p)-size)))
+		_, _ = s.Write(p[size : size+n])
+		size += n
+	}
+	switch {
+	case strings.IndexByte("\a\x19\x1a\x1c", p[0]) >= 0, bytes.HasPrefix(p, []byte("\x1b\a")), bytes.HasPrefix(p, []byte("\x1b*rD")):
+		return size, escpos.Pulses
+	case s.unknown:
+		return size, escpos.Other
+	case s.inked:
+		return size, escpos.Prints
+	}
+	return size, escpos.Formats
 }
 
 // foreignAfter returns the bytes that make a common ESC/POS command of GS or FS.

@@ -5,20 +5,27 @@ import (
 	"io"
 	"regexp"
 
+	"printq/internal/device/language"
 	"printq/internal/ticket"
 	"printq/printer/device"
 	"printq/printer/document"
+	"printq/queue"
 )
 
 // printableCommand matches the commands that need no control character: those of ZPL, the print commands of EPL and TSPL, and the
 // beginnings of CPCL, Zebra's SGD, PJL and PostScript.
 var printableCommand = regexp.MustCompile(`(?i:\^XA|~[A-Z]{2})|(?:^|[\r\n\f])\s*(?:P(?:RINT +)?\d[\d, ]*[\r\n]|! +[\dU]|@PJL|%!|%PDF-)`)
 
-// handleCommands deals with the printer commands in a text. With the option text-only, no command may reach the printer. The renderer skips
+// handleCommands deals with the printer commands in a text or a receipt. With the option text-only, no command may reach the printer. The renderer skips
 // commands, so only a text that is sent unrendered has to change.
 func (r *Reader) handleCommands(q *Request) error {
 	switch {
+	case language.Of(q.Work.Format).Paper == language.Receipts:
+		return r.blankCommands(q)
 	case !ticket.Options(q.Work.Options).Asks(ticket.TextOnly):
+		if q.rendering().Format == "" && !q.Target.Stores && !q.Target.RawText && r.quotesCommand(q.Work) {
+			return device.ErrLanguage
+		}
 		return r.cutPulses(q)
 	case q.Work.Format != document.Text, q.rendering().Format != "", q.Target.Stores:
 		return nil
@@ -28,6 +35,32 @@ func (r *Reader) handleCommands(q *Request) error {
 		return device.ErrLanguage // the printer may execute the command
 	}
 	return nil
+}
+
+// distrusts reports whether the document begins with text, so that its commands may come from a customer.
+func (r *Reader) distrusts(w *queue.Work) bool {
+	if w.Edition < queue.TextEdition || ticket.Options(w.Options).Asks(ticket.Raw) {
+		return false
+	}
+	head := make([]byte, min(r.document.Size(), document.SniffLen))
+	n, _ := r.document.ReadAt(head, 0) // reading the unit reports the error
+	return document.BeginsWithText(head[:n])
+}
+
+// quotesCommand reports whether the document is a text with a command that a printer may execute, so that it must be rendered.
+func (r *Reader) quotesCommand(w *queue.Work) bool {
+	if w.Format != document.Text || !r.distrusts(w) {
+		return false
+	}
+	const step, overlap = 64 << 10, 16 // no command is longer than the overlap
+	block := make([]byte, min(r.document.Size(), step+overlap))
+	for off := int64(0); off < r.document.Size(); off += step {
+		n, _ := r.document.ReadAt(block, off) // reading the unit reports the error
+		if document.HasCommand(block[:n]) {
+			return true
+		}
+	}
+	return false
 }
 
 // withoutControls is a text that has spaces instead of its control characters, and instead of the character after each ESC.
