@@ -60,8 +60,9 @@ func (s *State) pulseObstacle(d *device) string {
 	return ""
 }
 
-// allowPulse sets w.PulseBy if the device's job asks for a pulse and may still send it.
+// allowPulse sets w.PulseBy if the device's job asks for a pulse and may still send it. It also sets w.Reprint.
 func (s *State) allowPulse(d *device, w *Work) {
+	w.Reprint = d.job.Of != 0
 	if j := d.job; j.wantsPulse() && s.pulseObstacle(d) == "" {
 		w.PulseBy = time.Unix(0, j.Submitted.GetTime()).Add(pulseTime)
 	}

@@ -37,7 +37,8 @@ func (p *printer) checkOperatorReprint(j *job) error {
 func (p *printer) mayOpenDrawer(j *job) bool {
 	isPicture := j.Format == "application/pdf" || strings.HasPrefix(j.Format, "image/")
 	isRendered := isPicture && OptionValue(j.Options, optionRaw) != "true"
-	if isRendered || OptionValue(j.Options, "text-only") == "true" {
+	losesPulses := j.Edition >= TextEdition && (j.Format == "text/plain" || isReceiptFormat(j.Format, defaultsVersion))
+	if isRendered || losesPulses || OptionValue(j.Options, "text-only") == "true" {
 		return false
 	}
 	return isReceiptFormat(j.Format, adoptionVersion) || slices.ContainsFunc(p.host().devices, (*device).printsReceipts)

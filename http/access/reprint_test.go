@@ -111,8 +111,9 @@ func TestOperatorsReprintOpensNoDrawer(t *testing.T) {
 		query, document string
 		status          int
 	}{
-		{"", "\x1b@tea\n\x1bp\x00\x19\xfa", 409},
-		{"", "tea", 409},
+		{"", "\x1b@tea\n\x1bp\x00\x19\xfa", 201},
+		{"", "tea", 201},
+		{"?raw=true", "tea", 409}, // printq does not know its language, so it cannot remove a pulse
 		{"?text-only=true", "tea", 201},
 	} {
 		w := newWorld(t)
