@@ -61,7 +61,8 @@ func testLostMember(t *testing.T, old build) {
 		c.Start(ahead, lost)
 		c.Recovered(ctx, load, ahead)
 	}
-	if out := len(c.Papers()["slow"]); out == len(half.Pages) {
+	// Only the ledgers count here, because a killed member may not have placed the file of its last page yet.
+	if out := len(c.Ledger(filepath.Join(c.Dir, "tray-slow")).Pages); out == len(half.Pages) {
 		t.Fatalf("all %d pages were out before the members were killed", out)
 	}
 
