@@ -57,6 +57,20 @@ func TestReprintNeedsNoPersonForABatch(t *testing.T) {
 	}
 }
 
+func TestWorkAfterDoubtIsAReprint(t *testing.T) {
+	w := newWorldAt(t, Version)
+	w.blindPrinter(&queuepb.PrinterSettings{InDoubt: "reprint"}, 1)
+	w.send(document("application/vnd.escpos", 1, 1, 0))
+	if w.Drive(1).Oldest().Reprint {
+		t.Error("the first attempt is a reprint")
+	}
+	w.reaches(0, 0)
+	w.losesPower()
+	if !w.Drive(1).Oldest().Reprint {
+		t.Error("the attempt after a doubt is no reprint, so it would open the cash drawer again")
+	}
+}
+
 // A long TSPL file may have been cut off between two labels, so the printer's last label need not be the file's last.
 func TestReprintDoesNotCompleteHalfAFile(t *testing.T) {
 	for labels, want := range map[uint32]JobState{1: Completed, 40: Processing} {

@@ -166,7 +166,7 @@ type Work struct {
 	Expires time.Time
 	// PulseBy is the deadline for opening the cash drawer that the option cash-drawer names (R38). It is zero if no drawer may open.
 	PulseBy time.Time
-	// Reprint reports that the job repeats an earlier job, so the pulses in its document must not open a drawer.
+	// Reprint reports that the job is a reprint, or prints again after a doubt, so the pulses in its document must not open a drawer.
 	Reprint bool
 
 	// These fields apply to a device without fencing. Intended counts the units that the log has announced, and Sent the units

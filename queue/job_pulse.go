@@ -62,8 +62,9 @@ func (s *State) pulseObstacle(d *device) string {
 
 // allowPulse sets w.PulseBy if the device's job asks for a pulse and may still send it. It also sets w.Reprint.
 func (s *State) allowPulse(d *device, w *Work) {
-	w.Reprint = d.job.Of != 0
-	if j := d.job; j.wantsPulse() && s.pulseObstacle(d) == "" {
+	j := d.job
+	w.Reprint = j.Of != 0 || slices.ContainsFunc(j.Attempts, func(a *queuepb.Attempt) bool { return a.Outcome == reasonInDoubt })
+	if j.wantsPulse() && s.pulseObstacle(d) == "" {
 		w.PulseBy = time.Unix(0, j.Submitted.GetTime()).Add(pulseTime)
 	}
 }

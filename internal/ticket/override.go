@@ -85,7 +85,11 @@ func Flaws(found document.Found) []Warning {
 	warnings := flaws(found)
 	if found.PulseInText {
 		warnings = append(warnings, Warning{Code: PulseInText, Message: "the document is declared as text, so its command for the cash drawer " +
-			"is ignored: to open the drawer, declare the printer's language instead"})
+			"is left out: to open the drawer, begin the document with a command, such as ESC @, or declare the printer's language"})
+	}
+	if found.CommandInText {
+		warnings = append(warnings, Warning{Code: Flaw + "command-in-text", Message: "the document begins with text, so a command in it that " +
+			"could open the cash drawer or change the printer is left out: to send all commands, begin the document with one, such as ESC @"})
 	}
 	if found.PreambleSkipped {
 		warnings = append(warnings, Warning{Code: Flaw + "preamble", Message: "the job ticket or commands that a driver has put before the " +

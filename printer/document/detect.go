@@ -246,7 +246,7 @@ func (d detector) sniff(head []byte) string {
 		return Text
 	}
 	switch format := d.escapeLanguage(head); {
-	case d.quotesCommand(format, head), format == "" && isLinePrinterText(head):
+	case format == "" && isLinePrinterText(head), d.quotesCommand(format, head):
 		return d.text(head)
 	case format != "":
 		return format

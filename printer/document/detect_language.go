@@ -24,7 +24,9 @@ var (
 		`(?:[~^][A-Z]{2}[A-Z\d,-]*\s*)+~DG[\w:.]+,\d+,\d+,|` + // a driver's settings before its bitmap
 		`(?:(?i:\^FX)[^^]*|[~^][A-Za-z]{2}[^\s^~]*\s*)*(?:(?i:\^XA)(?:[^\s^~]*\s*|\s*[\n;/][^^]*)[~^][A-Za-z]|\^XA\s*$)|` +
 		`(?:~(?:[HJPRW][A-Z]|SD|TA|EG|KB)[A-Z\d,.-]{0,4}\s*)+$)`)
-	zplLabelLine = regexp.MustCompile(`\n\^XA\s*[~^][A-Z]`)
+	// textAroundZPL matches a comment, then ZPL, and then words that are no comment.
+	textAroundZPL = regexp.MustCompile(`^[#;/-](?s:.*)(?i:\^XZ)\s*\pL[^^~]*$`)
+	zplLabelLine  = regexp.MustCompile(`\n\^XA\s*[~^][A-Z]`)
 
 	cpclBeginning = regexp.MustCompile(`^! +\d+ +\d+ +\d+ +\d+ +\d+\s`)
 	// otherLabels begins a label in Printronix's IGP, Datamax's DPL, SATO's SBPL or Intermec's IPL.
@@ -41,7 +43,7 @@ func (d detector) labelLanguage(head []byte) string {
 	}
 	// Every submit comes here, and regular expressions are slow: the cheap tests keep most texts from them.
 	mayBeZPL := indexAny(head, "^~!{") >= 0
-	if mayBeZPL && beginsAsZPL(head) {
+	if mayBeZPL && beginsAsZPL(head) && !d.quotesLabel(head) {
 		return ZPL
 	}
 	if d.hasOtherPrefixes(head) { // it stays one unit: where its labels end depends on the settings of the printer
@@ -67,6 +69,11 @@ func (d detector) labelLanguage(head []byte) string {
 		return ZPL
 	}
 	return ""
+}
+
+// quotesLabel reports whether the ZPL after what looks like a comment is part of a text, such as the note in an order that begins with "#12".
+func (d detector) quotesLabel(head []byte) bool {
+	return len(head) < window && d.distrusts(head) && textAroundZPL.Match(head)
 }
 
 func beginsAsZPL(head []byte) bool { return zplCommands.Match(head[len(zplLead.Find(head)):]) }

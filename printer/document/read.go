@@ -79,8 +79,9 @@ type Found struct {
 	LongestCommand uint32
 	// TextOnly says that the document was read with [Hints.TextOnly].
 	TextOnly bool
-	// PulseInText, from edition 8 on, is set for a receipt that is declared as text and begins with text, but has a pulse for a cash drawer.
-	PulseInText bool
+	// PulseInText and CommandInText, from edition 8 on, are set for a receipt that begins with text. The first means that the receipt is
+	// declared as text but has a pulse for a cash drawer, and the second that it has another command that the printer must not get.
+	PulseInText, CommandInText bool
 }
 
 // Read passes a document to store as it arrives, and returns what store returned together with a description. store gets the
@@ -129,7 +130,7 @@ func Read[S any](body io.Reader, h Hints, store func(io.Reader) (S, error)) (S, 
 	if err = cmp.Or(source.failure(), err); err == nil {
 		found.Info, found.Separable, err = d.finish(format, pjl, payload.to, payload.tail)
 		found.noteFlaws(payload.to.scan, head, payload.tail)
-		found.PulseInText = d.declaresPulseAsText(found.Format, head, payload.tail)
+		d.noteBlanks(&found, head, payload.tail)
 		if h.Edition >= 2 {
 			found.Label = labelSize(found.Format, payload.to.scan, head)
 			found.PDFSource = found.Format == Text && d.declared != Text && headerlessPDF.Match(head[:min(len(head), SniffLen)])

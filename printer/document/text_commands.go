@@ -2,6 +2,7 @@ package document
 
 import (
 	"bytes"
+	"regexp"
 	"slices"
 	"unicode/utf8"
 
@@ -14,24 +15,28 @@ import (
 // textEdition is the first edition in which the beginning of a document decides whether its commands count.
 const textEdition = 8
 
+const (
+	// printableCommands begin a label in ZPL, or change a setting in ZPL, in Zebra's SGD or in PJL.
+	printableCommands = `(?i:\^XA|~(?:C[CDT]|J[ABR]|SD\d|TA[-\d]))|! U1 setvar|@PJL`
+	// lastingPCL asks for copies, or makes a macro or a font permanent.
+	lastingPCL = `\x1b(?:&l|&f|\*c)(?:[-+\d.]*[a-z])*(?:0*(?:[2-9]|[1-9]\d+)[Xx]|5[Ff])`
+	// escposPulse opens a cash drawer.
+	escposPulse = `\x1bp[\x00\x0101]|\x10\x14\x01`
+)
+
+var (
+	// HarmfulCommand matches the commands with which a text would print labels, change a printer's settings or open a cash drawer.
+	HarmfulCommand = regexp.MustCompile(printableCommands + `|` + lastingPCL + `|` + escposPulse)
+
+	leadingCommand = regexp.MustCompile(`^(?:` + printableCommands + `)`)
+	// hiddenCommand also matches the commands of ESC/POS that switch the printer off or change its setup.
+	hiddenCommand = regexp.MustCompile(`^(?:` + escposPulse + `|\x10\x14\x02|\x1d\(E)`)
+)
+
 // BeginsWithText reports whether a document begins with a visible character that does not begin ZPL or PJL.
 func BeginsWithText(head []byte) bool {
 	head = bytes.TrimLeft(bytes.TrimPrefix(head, []byte(utf8Mark)), "\x00\t\n\v\f\r ")
-	return len(head) > 0 && head[0] > ' ' && !slices.ContainsFunc(textCommands, func(c string) bool { return hasPrefix(head, c) })
-}
-
-var (
-	// escposPulses open a cash drawer.
-	escposPulses = []string{"\x1bp\x00", "\x1bp\x01", "\x1bp0", "\x1bp1", "\x10\x14\x01"}
-	// textCommands begin a label in ZPL, change a setting in Zebra's SGD or in PJL, or open a cash drawer.
-	textCommands = append([]string{"^XA", "^xa", "^Xa", "^xA", "! U1 setvar", "@PJL"}, escposPulses...)
-	// hiddenCommands also switch the printer off, or change its setup.
-	hiddenCommands = append([]string{"\x10\x14\x02", "\x1d(E"}, escposPulses...)
-)
-
-// HasCommand reports whether a printer that gets a text unchanged may print a label, change a setting or open a cash drawer.
-func HasCommand(text []byte) bool {
-	return slices.ContainsFunc(textCommands, func(c string) bool { return bytes.Contains(text, []byte(c)) })
+	return len(head) > 0 && head[0] > ' ' && !leadingCommand.Match(head)
 }
 
 // distrusts reports whether the commands in a document must not decide its format.
@@ -42,23 +47,24 @@ func (d detector) distrusts(head []byte) bool {
 // quotesCommand reports whether head is a text with a command that must not reach the printer. format is the result of escapeLanguage.
 // Receipts are left to [BlankCommands].
 func (d detector) quotesCommand(format string, head []byte) bool {
-	if isReceipt(format) || !d.distrusts(head) || !HasCommand(head) {
+	if isReceipt(format) || !d.distrusts(head) {
 		return false
 	}
 	line, _, _ := bytes.Cut(head, []byte("\n"))
 	isLine := utf8.Valid(line) && !slices.ContainsFunc(line, func(b byte) bool { return b < ' ' && b != '\t' && b != '\r' })
-	return format != "" || d.declared == Text || isLine // otherwise it may be binary data
+	mayBeBinary := format == "" && d.declared != Text && !isLine
+	return !mayBeBinary && HarmfulCommand.Match(head)
 }
 
-// declaresPulseAsText reports whether a document that begins with head and ends with tail is declared as text, but has a pulse.
-func (d detector) declaresPulseAsText(format string, head, tail []byte) bool {
-	if d.declared != Text || d.allText || !d.distrusts(head) || !isReceipt(format) && (format != Text || !d.speaksStar()) {
-		return false
+// noteBlanks notes the commands that a receipt will lose because it begins with text. Only its head and its tail are searched.
+func (d detector) noteBlanks(f *Found, head, tail []byte) {
+	forReceipts := isReceipt(f.Format) || f.Format == Text && d.speaksStar() && !d.wide && !isUTF16(head[:min(len(head), SniffLen)])
+	if !forReceipts || d.allText || !d.distrusts(head) {
+		return
 	}
-	hasPulse := func(part []byte) bool {
-		return !bytes.Equal(part, BlankCommands(format, bytes.Clone(part), Blanks{Pulses: true}))
-	}
-	return hasPulse(head) || hasPulse(tail)
+	loses := func(part []byte, b Blanks) bool { return !bytes.Equal(part, BlankCommands(f.Format, part, b)) }
+	f.PulseInText = d.declared == Text && (loses(head, Blanks{Pulses: true}) || loses(tail, Blanks{Pulses: true}))
+	f.CommandInText = !f.PulseInText && isReceipt(f.Format) && loses(head, Blanks{Untrusted: true})
 }
 
 // Blanks says which commands [BlankCommands] removes.
@@ -69,25 +75,27 @@ type Blanks struct {
 	Untrusted bool
 }
 
-// BlankCommands overwrites commands in a receipt with NUL, which printers ignore, and returns the receipt. Any format other than ESC/POS
-// is read as Star's.
+// BlankCommands returns a copy of a receipt in which commands are overwritten with NUL, which printers ignore. The receipt's size and
+// units therefore stay the same. Any format other than ESC/POS is read as Star's.
 func BlankCommands(format string, receipt []byte, b Blanks) []byte {
+	receipt = bytes.Clone(receipt)
 	next := new(star.Scanner).Next
 	if format == ESCPOS {
 		next = escpos.Next
 	}
-	var printed, lost bool // lost: the data of an unknown Star command may look like pulses, which have only one byte
-	var pulses [][]byte    // since the last printed content
+	var printed bool
+	var unsure bool     // a byte that looks like a Star's pulse may be the data of an unknown command
+	var pulses [][]byte // those since the last printed content
 	for rest := receipt; len(rest) > 0; {
 		size, effect := next(rest)
 		for format == ESCPOS && b.Untrusted && breakHidden(rest, size) {
 			size, effect = next(rest)
 		}
 		switch {
-		case effect == escpos.Other && b.Untrusted, effect == escpos.Pulses && b.Pulses && !(lost && printed):
+		case effect == escpos.Other && b.Untrusted, effect == escpos.Pulses && b.Pulses && !(unsure && printed):
 			clear(rest[:size])
 		case effect == escpos.Other:
-			lost = format != ESCPOS
+			unsure = format != ESCPOS
 		case effect == escpos.Pulses && printed:
 			pulses = append(pulses, rest[:size])
 		case effect == escpos.Prints:
@@ -106,11 +114,11 @@ func clearIf(wanted bool, commands [][]byte) {
 	}
 }
 
-// breakHidden spoils the hiddenCommands that begin inside the command at the start of p, and reports whether there were any.
+// breakHidden spoils each hiddenCommand that begins inside the command at the start of p, and reports whether there were any.
 // A printer executes real-time commands even there, and reads the data of a command that it rejects as further commands.
 func breakHidden(p []byte, size int) (found bool) {
 	for i := 1; i < size; i++ {
-		if p[i] < ' ' && slices.ContainsFunc(hiddenCommands, func(c string) bool { return p[i] == c[0] && hasPrefix(p[i:], c) }) {
+		if (p[i] == dle || p[i] == esc || p[i] == gs) && hiddenCommand.Match(p[i:]) {
 			p[i], found = 0, true
 		}
 	}

@@ -1,7 +1,7 @@
 package document
 
 import (
-	"strings"
+	"regexp"
 	"testing"
 
 	"printq/internal/device/language"
@@ -20,6 +20,12 @@ func TestBeginningDecidesFormat(t *testing.T) {
 		{"Note: " + pdf, on(ZPL).as(Text), Text},
 		{"Warning: undefined index\n" + pdf, on(ZPL), PDF},
 		{"Total \x1b(s3B12.50\r\n", on(PCL), PCL},
+		{"Report\x1b&l1o1X\r\n", on(PCL), PCL},
+		{"Note: \x1b&l999X thanks\r\n", on(PCL), Text},
+		{"Note: \x1b&f1y10X thanks\r\n", on(PCL), Text},
+		{"#1042\n" + aLabel + "\nTotal 12.50\n", on(ZPL), Text},
+		{"# made by hand\n" + aLabel + "\n# end\n", on(ZPL), ZPL},
+		{"Order\n\x01\x01\x01\x01~SD30", on(ZPL, OctetStream), Text},
 	} {
 		c.hints.Edition = textEdition
 		if got := mustRead(t, c.doc, c.hints).Format; got != c.want {
@@ -40,17 +46,37 @@ func TestBlankPulsesKeepsData(t *testing.T) {
 	}
 }
 
+func TestLeftOutCommandsAreNoted(t *testing.T) {
+	const pdf417 = "\x1b\x1dxS0\x00\x01\x02\x1b\x1dxS1\x07\x1b\x1dxD\x07\x001234567\x1b\x1dxP"
+	for _, c := range []struct {
+		doc            string
+		hints          Hints
+		pulse, command bool
+	}{
+		{"tea\n\x1dV\x00\x1bp0AA", on(ESCPOS), false, false},
+		{"tea\n\x1dV\x00\x1bp0AA", on(ESCPOS).as(Text), true, false},
+		{"tea \x1bp0AA thanks\n", on(ESCPOS), false, true},
+		{"\x1b@tea \x1bp0AA thanks\n", on(ESCPOS).as(Text), false, false},
+		{"tea\n" + pdf417 + "\x1bd3", on(language.StarPRNT), false, false},
+		{"tea\n\x1b\x1d#+00000\n\x00\x1bd3", on(language.StarPRNT), false, true}, // a memory switch
+	} {
+		c.hints.Edition = textEdition
+		if got := mustRead(t, c.doc, c.hints); got.PulseInText != c.pulse || got.CommandInText != c.command {
+			t.Errorf("%q: pulse %t and command %t, want %t and %t", c.doc, got.PulseInText, got.CommandInText, c.pulse, c.command)
+		}
+	}
+}
+
 func FuzzBlankCommands(f *testing.F) {
 	f.Add("a\x1b!\x10\x14\x01\x00\x01\x1dk\x04\x1bp0AA\x00\x1d(L")
 	f.Add("a\x1b*rAb\xff\xff")
+	pulse := regexp.MustCompile(escposPulse)
 	f.Fuzz(func(t *testing.T, receipt string) {
 		all := Blanks{Pulses: true, Untrusted: true}
 		BlankCommands(language.Star, []byte(receipt), all)
 		got := string(BlankCommands(ESCPOS, []byte(receipt), all))
-		for _, pulse := range escposPulses {
-			if strings.Contains(got, pulse) {
-				t.Errorf("%q still has a pulse: %q", receipt, got)
-			}
+		if pulse.MatchString(got) {
+			t.Errorf("%q still has a pulse: %q", receipt, got)
 		}
 	})
 }

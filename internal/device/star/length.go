@@ -36,6 +36,10 @@ var forms = []form{
 	{prefix: escGS + "y", letters: "S", size: 6}, // QR codes
 	{prefix: escGS + "yD", letters: "1", size: 8, unit: 1},
 	{prefix: escGS + "y", letters: "P", size: 4, image: true},
+	{prefix: escGS + "xS", letters: "0", size: 8}, // PDF417
+	{prefix: escGS + "x", letters: "S", size: 6},
+	{prefix: escGS + "x", letters: "D", size: 6, unit: 1},
+	{prefix: escGS + "x", letters: "P", size: 4, image: true},
 }
 
 // formOf returns the form of the command that begins with c. Its size exceeds the length of c if that is too short to tell,

@@ -16,8 +16,8 @@ import (
 // beginnings of CPCL, Zebra's SGD, PJL and PostScript.
 var printableCommand = regexp.MustCompile(`(?i:\^XA|~[A-Z]{2})|(?:^|[\r\n\f])\s*(?:P(?:RINT +)?\d[\d, ]*[\r\n]|! +[\dU]|@PJL|%!|%PDF-)`)
 
-// handleCommands deals with the printer commands in a text or a receipt. With the option text-only, no command may reach the printer. The renderer skips
-// commands, so only a text that is sent unrendered has to change.
+// handleCommands deals with the printer commands in a text or a receipt. With the option text-only, no command may reach the printer.
+// The renderer skips commands, so only a text that is sent unrendered has to change.
 func (r *Reader) handleCommands(q *Request) error {
 	switch {
 	case language.Of(q.Work.Format).Paper == language.Receipts:
@@ -31,7 +31,7 @@ func (r *Reader) handleCommands(q *Request) error {
 		return nil
 	}
 	r.document = withoutControls{r.document}
-	if !q.Target.RawText && printableCommand.MatchReader(bufio.NewReader(io.NewSectionReader(r.document, 0, r.document.Size()))) {
+	if !q.Target.RawText && r.contains(printableCommand) {
 		return device.ErrLanguage // the printer may execute the command
 	}
 	return nil
@@ -49,18 +49,12 @@ func (r *Reader) distrusts(w *queue.Work) bool {
 
 // quotesCommand reports whether the document is a text with a command that a printer may execute, so that it must be rendered.
 func (r *Reader) quotesCommand(w *queue.Work) bool {
-	if w.Format != document.Text || !r.distrusts(w) {
-		return false
-	}
-	const step, overlap = 64 << 10, 16 // no command is longer than the overlap
-	block := make([]byte, min(r.document.Size(), step+overlap))
-	for off := int64(0); off < r.document.Size(); off += step {
-		n, _ := r.document.ReadAt(block, off) // reading the unit reports the error
-		if document.HasCommand(block[:n]) {
-			return true
-		}
-	}
-	return false
+	return w.Format == document.Text && r.distrusts(w) && r.contains(document.HarmfulCommand)
+}
+
+// contains reports whether the document has a match.
+func (r *Reader) contains(pattern *regexp.Regexp) bool {
+	return pattern.MatchReader(bufio.NewReader(io.NewSectionReader(r.document, 0, r.document.Size())))
 }
 
 // withoutControls is a text that has spaces instead of its control characters, and instead of the character after each ESC.
