@@ -104,6 +104,11 @@ func renderFile(ctx context.Context, a *cli.App, name string, f *renderFlags) er
 		}
 		f.file = fmt.Sprintf("%s-%d%s.png", strings.TrimSuffix(base, filepath.Ext(base)), f.page, side)
 	}
+	if info, err := os.Stat(f.file); err == nil && info.Mode().IsRegular() { // WriteFile would keep its mode
+		if err := os.Chmod(f.file, 0o600); err != nil {
+			return err
+		}
+	}
 	if err := os.WriteFile(f.file, p.PNG, 0o600); err != nil { // as private as the document
 		return err
 	}

@@ -30,14 +30,19 @@ func TestPreviewIsPrivate(t *testing.T) {
 	}
 	a := &cli.App{Stdout: io.Discard, Stderr: io.Discard, Getenv: func(string) string { return "" }}
 	a.Flags.Register(new(cobra.Command), func(string) string { return server.URL })
-	if err := renderFile(t.Context(), a, letter, &renderFlags{page: 1, printer: "office", file: picture}); err != nil {
-		t.Fatal(err)
-	}
-	info, err := os.Stat(picture)
-	if err != nil {
-		t.Fatal(err)
-	}
-	if mode := info.Mode().Perm(); mode != 0o600 {
-		t.Errorf("the preview has mode %#o, want 0600", mode)
+	for _, file := range []string{"new", "overwritten"} {
+		if err := renderFile(t.Context(), a, letter, &renderFlags{page: 1, printer: "office", file: picture}); err != nil {
+			t.Fatal(err)
+		}
+		info, err := os.Stat(picture)
+		if err != nil {
+			t.Fatal(err)
+		}
+		if mode := info.Mode().Perm(); mode != 0o600 {
+			t.Errorf("the %s preview has mode %#o, want 0600", file, mode)
+		}
+		if err := os.Chmod(picture, 0o644); err != nil {
+			t.Fatal(err)
+		}
 	}
 }
