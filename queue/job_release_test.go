@@ -243,6 +243,9 @@ func TestJobsWithoutAnOwner(t *testing.T) {
 	id := w.submit("p", 1, 1)
 	w.waitsForOwner(id)
 	w.waitsSays(id, "waiting for an operator until 2026-01-02T04:04:05Z: run printq job release 1 --at p")
+	if got := w.Wait(id).Summary; got != "waiting for an operator" {
+		t.Errorf("the summary is %q", got)
+	}
 	w.refusesWith("held-for-release", releaseJob(id))
 	w.refusesWith("release-not-owner", releaseAt("olaf", id, "q"))
 	w.refusesWith("needs-owner", createJob("all"))

@@ -90,6 +90,8 @@ func (s *State) Wait(id uint64) Wait {
 	case w.cause == waitRestored:
 		x.Summary = "restored, " + FindingOf(j.Restored).String()
 		x.Sentence, x.NextStep, x.Remedies = s.restoredAdvice(j)
+	case w.cause == waitOwner && j.Owner == "":
+		x.Summary = "waiting for an operator"
 	case w.cause == waitPaused:
 		const resume = "run " + runResume
 		x.Summary = PauseWords(w.printer.Pause)
