@@ -39,7 +39,7 @@ func TestAuditorFindsADocumentThatLeftTheWard(t *testing.T) {
 	id := holdAs(t, n, "ann", "ward4-office")
 	cancelJob(n, id)
 	n.Commit(&queuepb.Command{By: "root", Via: uint32(queue.ViaHTTP), Body: &queuepb.Command_Reprint{Reprint: &queuepb.Reprint{Job: id, Printer: "ward9-office"}}})
-	gate, err := access.New(access.Options{Node: n})
+	gate, err := access.New(access.Options{Node: n, Trial: true})
 	if err != nil {
 		t.Fatal(err)
 	}

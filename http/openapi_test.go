@@ -342,6 +342,7 @@ func TestResponsesAreAsDocumented(t *testing.T) {
 		{"POST", "/v1/leader/pin", "/v1/leader/pin", `{"lasts":"0s"}`, ""},
 		{"POST", "/v1/log/settings", "/v1/log/settings", `{"keep":"365d","lines":200000000,"job_names":false}`, ""},
 		{"POST", "/v1/version/hold", "/v1/version/hold", `{"why":"a test"}`, ""},
+		{"POST", "/v1/access/confirm", "/v1/access/confirm", `{"why":"a test"}`, ""},
 		{"POST", "/v1/clock/confirm", "/v1/clock/confirm", `{"why":"a test"}`, ""},
 		{"POST", "/v1/version/release", "/v1/version/release", "", ""},
 		{"GET", beginPath, beginPath, "", ""},

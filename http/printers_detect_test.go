@@ -20,7 +20,7 @@ func bearerWith(n *nodetest.Node, name string, roles ...string) string {
 
 func TestDetectRights(t *testing.T) {
 	n, asked := nodetest.New("ward-1", "pharmacy"), 0
-	gate, err := access.New(access.Options{Node: n})
+	gate, err := access.New(access.Options{Node: n, Trial: true})
 	if err != nil {
 		t.Fatal(err)
 	}

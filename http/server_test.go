@@ -315,7 +315,7 @@ func (n *watched) Cluster() node.ClusterStatus {
 // Strangers learn no alarms, and cause no work for them.
 func TestStrangersAndAlarms(t *testing.T) {
 	n := &watched{Node: nodetest.New("p")}
-	gate, err := access.New(access.Options{Node: n, Logger: slog.New(slog.DiscardHandler)})
+	gate, err := access.New(access.Options{Node: n, Trial: true, Logger: slog.New(slog.DiscardHandler)})
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -34,7 +34,7 @@ func wantUser(t *testing.T, s *Server, want string, headers ...string) {
 }
 
 func limited(t *testing.T, n access.Node, limits access.SessionLimits) func(*Options) {
-	gate, err := access.New(access.Options{Node: n, Sessions: limits})
+	gate, err := access.New(access.Options{Node: n, Trial: true, Sessions: limits})
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -42,7 +42,7 @@ func TestPrinterNameInAnotherCase(t *testing.T) {
 func TestRightsGoByTheRealName(t *testing.T) {
 	n := nodetest.New("Office", "lab", "LAB", "stores")
 	token := decodeAs[api.AccessToken](t, ask(newServer(t, n), "POST", "/v1/tokens", `{"name":"ann","roles":["submit:OFFICE","submit:lab"]}`))
-	gate, err := access.New(access.Options{Node: n})
+	gate, err := access.New(access.Options{Node: n, Trial: true})
 	if err != nil {
 		t.Fatal(err)
 	}

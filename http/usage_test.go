@@ -62,7 +62,7 @@ func sidesByRow(u api.Usage) (text string) {
 
 func TestUsageRights(t *testing.T) {
 	n := newCountingNode()
-	gate, err := access.New(access.Options{Node: n, Logger: slog.New(slog.DiscardHandler)})
+	gate, err := access.New(access.Options{Node: n, Trial: true, Logger: slog.New(slog.DiscardHandler)})
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -83,7 +83,7 @@ func TestWatchHidesNames(t *testing.T) {
 
 // strict makes a server ask who its clients are.
 func strict(t *testing.T, n *nodetest.Node) func(*Options) {
-	gate, err := access.New(access.Options{Node: n, Logger: slog.New(slog.DiscardHandler)})
+	gate, err := access.New(access.Options{Node: n, Trial: true, Logger: slog.New(slog.DiscardHandler)})
 	if err != nil {
 		t.Fatal(err)
 	}

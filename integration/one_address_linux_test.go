@@ -68,13 +68,14 @@ func TestLoadBalancer(t *testing.T) {
 	}
 }
 
-// TestProxyOnMembersHost has HAProxy forward to a member's loopback address, where anybody may print.
+// TestProxyOnMembersHost has HAProxy forward to a member's loopback address.
 func TestProxyOnMembersHost(t *testing.T) {
 	t.Parallel()
 	s := newRack(harness.Within(t, 30*time.Second), t, "--proxy 127.0.0.2", []string{"haproxy"})
 	s.take(s.member(0), `printf '%s\n' defaults 'mode tcp' 'timeout connect 5s' 'timeout client 1m' 'timeout server 1m' `+
 		`'listen right' 'bind :443' 'server member 127.0.0.1:8631 source 127.0.0.2 send-proxy' `+
-		`'listen wrong' 'bind :444' 'server member 127.0.0.1:8631 source 127.0.0.2' >haproxy.cfg`)
+		`'listen wrong' 'bind :444' 'server member 127.0.0.1:8631 source 127.0.0.2' `+
+		`'listen unlisted' 'bind :445' 'server member 127.0.0.1:8631' >haproxy.cfg`)
 	s.daemon(s.member(0), "haproxy -db -f haproxy.cfg")
 	submit := func(from *host, at string) string {
 		out, _ := s.command(s.ctx, from, "curl -sk -o /dev/null -w '%{http_code}' -d text "+at+"/v1/printers/office/jobs").Output()
@@ -91,7 +92,8 @@ func TestProxyOnMembersHost(t *testing.T) {
 		{"a client without TLS", desk, "http://10.0.0.1:443", "426"},
 		{"a local client of the proxy", s.member(0), "https://127.0.0.1:443", "401"},
 		{"a client of a proxy that sends no header", s.member(1), "https://10.0.0.1:444", "000"},
-		{"a local client of the member", s.member(0), "http://127.0.0.1:8631", "201"},
+		{"a client of a proxy that the member does not know", s.member(1), "https://10.0.0.1:445", "401"},
+		{"a local client of the member", s.member(0), "http://127.0.0.1:8631", "401"},
 	} {
 		if got := submit(c.from, c.at); got != c.want {
 			t.Errorf("%s gets %s, want %s", c.who, got, c.want)

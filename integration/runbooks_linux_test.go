@@ -46,6 +46,8 @@ func (s *site) follow(page, title string, least int) {
 		switch {
 		case strings.HasPrefix(step.command, "printq serve"):
 			s.serve(at, step.command)
+		case strings.HasSuffix(step.command, "token confirm"):
+			s.take(at, step.command+" --yes")
 		case step.command == "printq member add":
 			s.serve(s.byAddr[others[0]], strings.TrimSpace(s.take(at, step.command)))
 			others = others[1:]

@@ -35,6 +35,7 @@ type Access struct {
 	signOuts          map[string]*queuepb.SignOuts // by user
 	signOutsForgotten int64
 	requests          [][]byte
+	unconfirmed       uint64
 }
 
 // Access returns who may do what after the last applied entry.
@@ -55,6 +56,7 @@ func (s *State) Access() *Access {
 	a.sites, a.requests = s.Sites(), s.requests.Hashes
 	a.signOuts, a.signOutsForgotten = s.shareSignOuts(), s.signOutsForgotten
 	a.aliases, a.plain = map[string][]string{}, map[string][]netip.Prefix{}
+	a.unconfirmed = s.unconfirmed
 	a.reprintBy = map[string]string{}
 	for name, p := range s.printers {
 		if len(p.aliases) > 0 {

@@ -76,6 +76,11 @@ func (t *transition) checkToken(m *queuepb.AddToken) error {
 			return refuse("token-exists", a.Id)
 		}
 	}
+	for _, a := range t.accessTokens { // a second loop, so that the map's order cannot choose the refusal
+		if m.UniqueName && a.Name == m.Name {
+			return refuse("token-name-in-use", m.Name)
+		}
+	}
 	for _, role := range m.Roles {
 		if err := t.checkRole(role); err != nil {
 			return err

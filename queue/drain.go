@@ -138,7 +138,7 @@ func (s *State) meta() []byte {
 		Cluster: s.cluster, Version: s.version, VersionHeld: s.versionHeld, Authority: s.authority,
 		Index: s.index, Term: s.term, Time: s.time, Seq: s.seq, Chain: chain[:], Digest: s.digest, Void: s.void,
 		NextJob: s.nextJob, NextDevice: s.nextDevice, NextSubscription: s.nextSubscription, NextAccessToken: s.nextAccessToken,
-		NextMember: s.nextMember, Pinned: s.pinned, SpareUsed: s.spareUsed, DroppedAttempt: s.droppedAttempt,
+		NextMember: s.nextMember, Pinned: s.pinned, SpareUsed: s.spareUsed, DroppedAttempt: s.droppedAttempt, UnconfirmedFrom: s.unconfirmed,
 		Backup: s.backup, Gaps: s.gaps, SignOutsForgotten: s.signOutsForgotten,
 		ClockDoubt: s.clockDoubt.by, ClockDoubtBefore: s.clockDoubt.before, ClockJump: s.clockJump,
 		LogKeep: s.log.keep, LogLines: s.log.lines, LogHidesNames: s.log.hideNames,

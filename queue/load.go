@@ -112,6 +112,7 @@ func (l *loader) meta(_, value []byte) error {
 	l.authority = m.Authority
 	l.backup = m.Backup
 	l.gaps = m.Gaps
+	l.unconfirmed = m.UnconfirmedFrom
 	l.pinned = m.Pinned
 	l.spareUsed = m.SpareUsed
 	l.signOutsForgotten = m.SignOutsForgotten

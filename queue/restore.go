@@ -45,6 +45,7 @@ func (s *State) Restore(r Restoration, v View) (Result, error) {
 	t.restoreSites()
 	t.dropRequests()
 	t.dropSignInCodes()
+	t.restoreAccess()
 	for _, id := range slices.Sorted(maps.Keys(t.devices)) {
 		t.restoreDevice(t.devices[id], recall)
 		t.suspectBackground(t.devices[id]) // jobs may have printed since the backup
@@ -141,6 +142,27 @@ func (t *transition) dropRequests() {
 	for _, id := range slices.Sorted(maps.Keys(t.sessions)) {
 		t.dropSession(t.sessions[id])
 	}
+}
+
+// restoreAccess distrusts the tokens and the roles of groups, because the old cluster may have revoked them since the state was copied.
+func (t *transition) restoreAccess() {
+	if t.version >= defaultsVersion && len(t.accessTokens)+len(t.groups) > 0 {
+		t.unconfirmed = t.nextJob
+	}
+}
+
+// Unconfirmed returns the first job id after a restore, until an administrator has confirmed the access tokens and the roles. Otherwise
+// it returns 0.
+func (a *Access) Unconfirmed() uint64 { return a.unconfirmed }
+
+func (t *transition) confirmAccess(m *queuepb.ConfirmAccess) {
+	if t.unconfirmed == 0 {
+		return
+	}
+	t.unconfirmed, t.access = 0, nil
+	t.begin("access-confirmed", "", 0)
+	t.cause(m.Cause)
+	t.end()
 }
 
 // restoreDevice ends the device's claim and attempts. It sets a Recall, which makes the driver ask the device what it has printed

@@ -144,6 +144,7 @@ var sentences = map[string]sentence{
 	"member-replaced": {ErrState, "member %s is already being replaced, by member %s"},
 
 	"token-exists":         {ErrState, "it is already access token %s"},
+	"token-name-in-use":    {ErrState, "an access token named %s exists: choose another name, or use printq token new --rotate"},
 	"target-exists":        {ErrState, "there is already a target named %[1]s: choose another name, or first run printq notify rm %[1]s"},
 	"person-id-taken":      {ErrState, "another account has the id %s"},
 	"group-role-not-given": {ErrState, "the group %q does not have the role %s: see printq group list"},

@@ -87,6 +87,7 @@ const (
 	// defaultsVersion is the version of release 0.17.
 	// Secure release also holds jobs without an owner.
 	// An access token or a group may have the role metrics.
+	// After a restore, tokens and roles wait for ConfirmAccess. AddToken can refuse a name that is in use.
 	defaultsVersion = 17
 )
 
@@ -268,6 +269,9 @@ var since = map[protoreflect.FullName]uint32{
 
 	"printq.queue.v1.PrinterSettings.reprint_by": adoptionVersion,
 	"printq.queue.v1.Reprint.as_operator":        adoptionVersion,
+
+	"printq.queue.v1.Command.confirm_access": defaultsVersion,
+	"printq.queue.v1.AddToken.unique_name":   defaultsVersion,
 }
 
 // keywords holds the values that each printer setting takes, with the version in which they were added.

@@ -34,6 +34,7 @@ type Caller struct {
 	people bool     // it could sign in with a directory's password
 	all    bool     // it has every role
 	local  bool     // it is on the member's own host
+	trial  bool     // being local lets it print
 	rules  *queue.Access
 
 	forwarded bool // Addr is that of a proxy
@@ -64,14 +65,31 @@ func (c *Caller) Roles() []string {
 		return queue.Roles
 	case c.Name != "":
 		return c.roles
-	case c.local:
+	case c.local && c.trial:
 		return []string{queue.RoleSubmit}
 	}
 	var roles []string
-	for _, printer := range c.rules.Printers(c.Addr) {
-		roles = append(roles, queue.RoleSubmit+":"+printer)
+	for _, addr := range c.addresses() {
+		for _, printer := range c.rules.Printers(addr) {
+			roles = append(roles, queue.RoleSubmit+":"+printer)
+		}
 	}
-	return roles
+	slices.Sort(roles)
+	return slices.Compact(roles)
+}
+
+var localhost = netip.AddrFrom4([4]byte{127, 0, 0, 1})
+
+// addresses returns the addresses by which a printer can allow the caller. 127.0.0.1 stands for all local programs, because the name
+// localhost has two addresses. It does not stand for the clients of a local proxy.
+func (c *Caller) addresses() []netip.Addr {
+	switch {
+	case c.local:
+		return []netip.Addr{c.Addr, localhost}
+	case c.Addr.IsLoopback():
+		return nil
+	}
+	return []netip.Addr{c.Addr}
 }
 
 // title returns what to call the caller in a message.
@@ -96,7 +114,7 @@ func (c *Caller) has(role, printer string) bool {
 	case c.Name == "" && role != queue.RoleSubmit:
 		return false
 	case c.Name == "" && printer != somewhere:
-		return c.local || c.rules.Allows(c.Addr, printer)
+		return c.local && c.trial || slices.ContainsFunc(c.addresses(), func(a netip.Addr) bool { return c.rules.Allows(a, printer) })
 	}
 	return slices.ContainsFunc(c.Roles(), func(given string) bool {
 		name, only, some := strings.Cut(given, ":")

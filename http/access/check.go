@@ -93,7 +93,7 @@ func (c *Caller) mayHave(right Right, printer string) bool {
 	case Answer:
 		return c.mayHave(Own, printer) || c.has(queue.RoleAdmin, at)
 	case Read:
-		return c.Name != "" && !c.onlyScrapes() || c.all
+		return c.Name != "" && !c.onlyScrapes() && !c.unconfirmed() || c.all
 	case Operate:
 		return c.has(queue.RoleOperate, at)
 	case Watch:
@@ -109,12 +109,16 @@ func (c *Caller) mayHave(right Right, printer string) bool {
 // denied says which role is missing, and who can give it.
 func (c *Caller) denied(role, printer string) error {
 	switch {
+	case c.unconfirmed() && (role != queue.RoleSubmit || len(c.roles) == 0):
+		return errUnconfirmed
 	case c.Name == "" && (c.Via == queue.ViaLPD || c.Via == queue.ViaRaw) && role != queue.RoleSubmit:
 		return refuse(ErrForbidden, "nobody can prove over %s who they are: use the command printq instead", c.Via)
 	case c.Name == "" && (c.Via == queue.ViaLPD || c.Via == queue.ViaRaw):
 		return refuse(ErrForbidden, "clients at %s may not print there: %s", c.Addr, c.howToAllow(printer, ""))
 	case c.plain:
 		return refuse(ErrSignIn, "this needs the role %s, and nobody can sign in without TLS: use ipps://", role)
+	case c.Name == "" && c.local && role == queue.RoleSubmit:
+		return refuse(ErrSignIn, "local programs need permission to print: sign in (printq login) with an access token, or %s", c.howToAllow(printer, ""))
 	case c.Name == "" && c.people:
 		return refuse(ErrSignIn, "this needs the role %s: sign in (printq login) with your user name and password, or with an access token", role)
 	case c.Name == "":
@@ -138,6 +142,9 @@ func (c *Caller) denied(role, printer string) error {
 func (c *Caller) howToAllow(printer, flags string) string {
 	if c.Addr.IsUnspecified() {
 		return "connect to the load balancer from an address other than loopback, which an administrator can allow"
+	}
+	if printer == everywhere || printer == somewhere {
+		printer = "PRINTER"
 	}
 	return fmt.Sprintf("an administrator allows it with printq printer allow %s %s%s", printer, c.Addr, flags)
 }
@@ -229,6 +236,9 @@ func (g *Gate) allowJob(ctx context.Context, c *Caller, right Right, j *queue.Jo
 	if err := c.checkPlain(j.Printer); err != nil {
 		return err
 	}
+	if right != Look && c.unconfirmed() && j.Id < c.rules.Unconfirmed() {
+		return errUnconfirmed
+	}
 	switch right {
 	case Look:
 		return nil
@@ -267,6 +277,8 @@ func (g *Gate) allowJob(ctx context.Context, c *Caller, right Right, j *queue.Jo
 // mayRead checks who may have a job's document: its owner, and an administrator with a reason; for a page, see OfPage.
 func (g *Gate) mayRead(ctx context.Context, c *Caller, j *queue.Job, why string) error {
 	switch {
+	case c.unconfirmed():
+		return errUnconfirmed
 	case g.insecure, c.owns(j.Owner), c.resolves(ctx, j):
 		return nil
 	case c.Name == "":

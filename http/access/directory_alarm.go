@@ -20,14 +20,18 @@ func (g *Gate) WatchDirectory(ctx context.Context) {
 	}
 }
 
-// Alarms returns a sentence if this member cannot use its directory. It does not wait for the directory.
-func (g *Gate) Alarms() []string {
+// Alarms returns a sentence if access waits for a confirmation after a restore, and another if this member cannot use its directory.
+// It does not wait for the directory.
+func (g *Gate) Alarms() (alarms []string) {
+	if g.node.Access().Unconfirmed() != 0 {
+		alarms = append(alarms, unconfirmedText)
+	}
 	if g.directory == nil {
-		return nil
+		return alarms
 	}
 	code := g.outage.Load()
 	if code == nil {
-		return nil
+		return alarms
 	}
-	return []string{"nobody can sign in with a directory account here, because " + outageAlarms[*code] + "; printq sign-in check has the details"}
+	return append(alarms, "nobody can sign in with a directory account here, because "+outageAlarms[*code]+"; printq sign-in check has the details")
 }

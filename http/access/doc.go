@@ -10,8 +10,9 @@
 //     roles of their groups. A person who has signed in by a form or an OpenID provider shows a session instead.
 //   - The administrator's socket, a file that only the daemon's user can open, and the administrator's token, which is
 //     derived from the cluster's secret and counts only on the member's own host, stand for [queue.Administrator].
-//   - Anybody else is a caller without a name. One on the member's own host may print, and one in a network that was
-//     allowed for a printer may print there. It owns nothing, but can see and cancel what it has sent: see [Caller.Sent].
+//   - Anybody else is a caller without a name. One in a network that was allowed for a printer may print there, and
+//     in a trial, one on the member's own host may print anywhere. It owns nothing, but can see and cancel what it has sent:
+//     see [Caller.Sent].
 //     If its request is [Plain], it reaches only the printers that allow its network to do without TLS.
 //
 // # What

@@ -90,7 +90,7 @@ func TestStrangersLearnNoReasonForAPause(t *testing.T) {
 // the user whom they name.
 func TestNamelessProtocols(t *testing.T) {
 	n := tcpservertest.New("p")
-	gate, err := access.New(access.Options{Node: n, Logger: slog.New(slog.DiscardHandler)})
+	gate, err := access.New(access.Options{Node: n, Trial: true, Logger: slog.New(slog.DiscardHandler)})
 	if err != nil {
 		t.Fatal(err)
 	}

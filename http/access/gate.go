@@ -43,6 +43,9 @@ type Options struct {
 	Secret string
 	// Insecure lets anybody do anything. Tokens then only say who owns what.
 	Insecure bool
+	// Trial lets clients on loopback print at every printer without signing in. It is only for a member that no proxy stands in front
+	// of, because the clients of a proxy on the member's host come from loopback too.
+	Trial bool
 	// Directory checks the passwords of people. nil: a password can only be an access token.
 	Directory directory.Directory
 	// Sessions limits how long sessions last.
@@ -57,6 +60,7 @@ type Gate struct {
 	node          Node
 	administrator *[][32]byte // the hashes of its token, one for each encoding of the secret
 	insecure      bool
+	trial         bool
 	failures      *failures
 	wrongCodes    *throttle
 	logger        *slog.Logger
@@ -94,7 +98,7 @@ func New(o Options) (*Gate, error) {
 	}
 	g := &Gate{
 		node: o.Node, administrator: &hashes, insecure: o.Insecure, failures: newFailures(logger), logger: logger,
-		directory: o.Directory, limits: o.Sessions, wrongCodes: newThrottle(),
+		directory: o.Directory, limits: o.Sessions, wrongCodes: newThrottle(), trial: o.Trial,
 	}
 	if g.directory != nil {
 		g.heard = &heard{throttle: newThrottle(), salt: NewToken()}
@@ -105,9 +109,16 @@ func New(o Options) (*Gate, error) {
 // Insecure reports whether anybody may do anything.
 func (g *Gate) Insecure() bool { return g.insecure }
 
+// ForLocalPort returns the Gate for a port that its owner has opened on loopback for one printer. Local clients may print there.
+func (g *Gate) ForLocalPort() *Gate {
+	local := *g
+	local.trial = true
+	return &local
+}
+
 // At returns the caller for a client of a protocol in which nobody can say who they are.
 func (g *Gate) At(addr net.Addr, via queue.Via) *Caller {
-	c := &Caller{Via: via, all: g.insecure, people: g.directory != nil, rules: g.node.Access()}
+	c := &Caller{Via: via, all: g.insecure, trial: g.trial, people: g.directory != nil, rules: g.node.Access()}
 	if at, err := netip.ParseAddrPort(addr.String()); err == nil {
 		c.Addr = at.Addr().Unmap().WithZone("")
 		c.local = c.Addr.IsLoopback()
@@ -219,7 +230,7 @@ func (g *Gate) signIn(r *nethttp.Request, c *Caller, text string) error {
 		return g.failures.add(c, "unknown", refuse(ErrSignIn, "the access token is not known here: it was revoked, has expired or belongs to another cluster"))
 	}
 	c.Name = known.Name
-	c.roles = known.Roles
+	c.setRoles(known.Roles)
 	c.session = shown
 	return nil
 }

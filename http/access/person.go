@@ -134,8 +134,8 @@ func (g *Gate) becomePerson(c *Caller, s session) error {
 	}
 	c.Name = p.Id
 	c.FullName = queue.NameOf(p)
-	c.roles = roles
 	c.rules = rules
+	c.setRoles(roles)
 	c.session = s
 	return nil
 }

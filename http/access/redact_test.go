@@ -88,7 +88,7 @@ func TestTokenAsKey(t *testing.T) {
 
 func TestTokenInTextsOverTCP(t *testing.T) {
 	n, logger := tcpservertest.New("p"), slog.New(slog.DiscardHandler)
-	gate, err := access.New(access.Options{Node: n, Logger: logger})
+	gate, err := access.New(access.Options{Node: n, Trial: true, Logger: logger})
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -77,7 +77,7 @@ func (g *Gate) SignInWithCode(ctx context.Context, c *Caller, code, nonce string
 	}
 	c.rules = g.node.Access()
 	c.Name = token.Name
-	c.roles = token.Roles
+	c.setRoles(token.Roles)
 	c.session = codeSession(token, record)
 	return nil
 }

@@ -109,6 +109,8 @@ func subjectOf(cmd *queuepb.Command) subject {
 		return subject{message: b.SetLog}
 	case *queuepb.Command_PinLeader:
 		return subject{message: b.PinLeader}
+	case *queuepb.Command_ConfirmAccess:
+		return subject{message: b.ConfirmAccess}
 	case *queuepb.Command_ConfirmClock:
 		return subject{message: b.ConfirmClock}
 	case *queuepb.Command_HoldVersion:

@@ -157,7 +157,7 @@ var table = []struct {
 			"GET /v1/backup/failure",
 			"POST /v1/leader/transfer", "POST /v1/leader/pin", "POST /v1/version/hold", "POST /v1/version/release", "POST /v1/clock/confirm",
 			"POST /v1/sites", "POST /v1/sites/{site}/renew", "DELETE /v1/sites/{site}",
-			"POST /v1/log/settings",
+			"POST /v1/log/settings", "POST /v1/access/confirm",
 		},
 		operations: []goipp.Op{goipp.OpSetPrinterAttributes, goipp.OpCupsSetDefault},
 		commands: []any{
@@ -168,6 +168,7 @@ var table = []struct {
 			(*queuepb.RecordBackup)(nil), (*queuepb.AddTarget)(nil), (*queuepb.RemoveTarget)(nil), (*queuepb.ResumeTarget)(nil),
 			(*queuepb.BlockPerson)(nil), (*queuepb.SignOutPerson)(nil), (*queuepb.ChangeGroupRole)(nil),
 			(*queuepb.InviteSite)(nil), (*queuepb.RemoveSite)(nil), (*queuepb.ConfirmClock)(nil), (*queuepb.AddSignInCode)(nil),
+			(*queuepb.ConfirmAccess)(nil),
 		},
 	},
 	{

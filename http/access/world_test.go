@@ -61,7 +61,7 @@ func newWorld(t testing.TB) *world {
 	w.grant("it", "admin")
 	logger := slog.New(slog.NewTextHandler(&w.logged, nil))
 	var err error
-	if w.gate, err = access.New(access.Options{Node: n, Directory: w.directory, Secret: clusterSecret, Logger: logger}); err != nil {
+	if w.gate, err = access.New(access.Options{Node: n, Trial: true, Directory: w.directory, Secret: clusterSecret, Logger: logger}); err != nil {
 		t.Fatal(err)
 	}
 	printing, err := ipp.New(ipp.Options{Node: n, Access: w.gate, Logger: logger})

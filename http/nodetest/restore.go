@@ -21,6 +21,19 @@ func (n *Node) Restore(gap uint64) {
 	n.wake()
 }
 
+// Recover makes a new cluster of the state, as a real restore does.
+func (n *Node) Recover() {
+	n.mu.Lock()
+	defer n.mu.Unlock()
+	result, err := n.state.Restore(queue.Restoration{Cluster: "decaf", Member: 1, Now: time.Now()}, noRecords{})
+	if err != nil {
+		panic(err)
+	}
+	n.applied.Index, n.applied.Term = n.state.Index(), n.state.Term()
+	n.addLines(result.Lines)
+	n.wake()
+}
+
 // addLines adds the queue's lines. After Restore, which the queue does not know of, they need other seqs and hashes.
 func (n *Node) addLines(lines []queue.Line) {
 	for _, l := range lines {

@@ -158,7 +158,7 @@ func TestPlainBackup(t *testing.T) {
 	}
 	administer(ctx, c, "token", "revoke", "ann")
 	report := restore(ctx, c, file)
-	for _, want := range []string{"even if they were revoked since", "1 ann operate", "new certificate authority", "printq login", "printq site list", "printq site renew"} {
+	for _, want := range []string{"may have been revoked since", "token confirm", "1 ann operate", "new certificate authority", "printq login", "printq site list", "printq site renew"} {
 		if !strings.Contains(report, want) {
 			t.Errorf("the report lacks %q:\n%s", want, report)
 		}

@@ -6,6 +6,7 @@ import (
 	"maps"
 	"math/rand/v2"
 	"net"
+	"net/http"
 	"os"
 	"path/filepath"
 	"slices"
@@ -133,6 +134,9 @@ func (g *cupsCampaign) setUp(ctx context.Context, queues int) {
 	g.printers = []string{"office", "ward", "store"}
 	for _, p := range g.printers {
 		g.Printer(ctx, p, "?delay=2ms")
+		if err := g.Call(ctx, http.MethodPost, "/v1/printers/"+p+"/networks", api.AllowNetwork{Network: "127.0.0.1"}, nil); err != nil {
+			g.T.Fatal(err)
+		}
 	}
 	for i := range queues {
 		name := fmt.Sprintf("q%d", i)

@@ -82,7 +82,11 @@ func TestFrozenBackups(t *testing.T) {
 				s.enroll("/v1/sites/shop/renew", api.SiteCodeRequest{Addresses: []string{s.member.Addr}})
 				s.startAgent()
 			}
+			if out := harness.Command(s.ctx, t, "job", "document", "1", "--server", s.member.Addr); !strings.Contains(out.Stderr, "printq token confirm") {
+				t.Errorf("the restored token must wait for the confirmation: %+v", out)
+			}
 			t.Setenv("PRINTQ_TOKEN", "")
+			mustRun(t, "", harness.Program(), "token", "confirm", "--yes", "--server", s.member.Addr)
 			mustRun(t, "", harness.Program(), "job", "release", "--restored", "--unconfirmed", "--server", s.member.Addr)
 			mustRun(t, "", harness.Program(), "printer", "adopt", "--all", "--server", s.member.Addr)
 			s.finishRoutedJobs(r.Jobs)

@@ -1,6 +1,7 @@
 package console
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"net/http"
@@ -91,7 +92,7 @@ func (b *browser) networks(ctx context.Context, h *hospital) {
 		b.choose("Change: Printing without sign-in")
 		b.tabTo("Go back")
 		b.fill("Addresses or networks", typed)
-		b.reads(strings.Join(append([]string{"Programs on a server’s own machine"}, want...), ", ") + "\n")
+		b.reads("Printing without sign-in\n" + cmp.Or(strings.Join(want, ", "), "No networks") + "\n")
 		p := new(api.Printer)
 		h.must(ctx, http.MethodGet, "/v1/printers/kitchen", nil, p)
 		if !slices.Equal(p.Networks, want) {

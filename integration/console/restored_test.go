@@ -28,6 +28,7 @@ func TestConsoleAfterRestore(t *testing.T) {
 	h.Members, h.Client = []*harness.Member{m}, m.Client
 	h.Start(m)
 	h.Ready(ctx, m)
+	h.must(ctx, http.MethodPost, "/v1/access/confirm", nil, nil)
 	h.must(ctx, http.MethodPost, "/v1/printers/payslips/resume", nil, nil)
 
 	b.run(chromedp.Navigate("http://" + m.Addr))

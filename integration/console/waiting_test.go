@@ -112,7 +112,7 @@ func TestConsolePauseSaysWhy(t *testing.T) {
 	b.choose("Keep accepting jobs")
 	b.sees(`[aria-label="Accepting jobs"]:checked`)
 	b.press("More settings")
-	b.reads("Printing without sign-in\nPrograms on a server’s own machine\n")
+	b.reads("Printing without sign-in\nNo networks\n")
 	b.reads("LASERJET 4")
 	b.press("Pause")
 	b.reads("Paused by ")

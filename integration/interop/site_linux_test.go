@@ -104,6 +104,9 @@ func (s *site) add(ctx context.Context, p *sitePrinter, settings api.PrinterSett
 	if err := s.Call(ctx, http.MethodPut, "/v1/printers/"+p.name, settings, nil); err != nil {
 		s.T.Fatal(err)
 	}
+	if err := s.Call(ctx, http.MethodPost, "/v1/printers/"+p.name+"/networks", api.AllowNetwork{Network: "127.0.0.1"}, nil); err != nil {
+		s.T.Fatal(err)
+	}
 	s.printers = append(s.printers, p)
 	s.expect(ctx, s.T, p, order{}, func() { s.submit(ctx, s.T, p) })
 }

@@ -179,6 +179,7 @@ type Command struct {
 	//	*Command_CancelUnstored
 	//	*Command_AddSignInCode
 	//	*Command_UseSignInCode
+	//	*Command_ConfirmAccess
 	//	*Command_Claim
 	//	*Command_Resume
 	//	*Command_Printed
@@ -883,6 +884,15 @@ func (x *Command) GetUseSignInCode() *UseSignInCode {
 	return nil
 }
 
+func (x *Command) GetConfirmAccess() *ConfirmAccess {
+	if x != nil {
+		if x, ok := x.Body.(*Command_ConfirmAccess); ok {
+			return x.ConfirmAccess
+		}
+	}
+	return nil
+}
+
 func (x *Command) GetClaim() *Claim {
 	if x != nil {
 		if x, ok := x.Body.(*Command_Claim); ok {
@@ -1344,6 +1354,10 @@ type Command_UseSignInCode struct {
 	UseSignInCode *UseSignInCode `protobuf:"bytes,311,opt,name=use_sign_in_code,json=useSignInCode,proto3,oneof"`
 }
 
+type Command_ConfirmAccess struct {
+	ConfirmAccess *ConfirmAccess `protobuf:"bytes,312,opt,name=confirm_access,json=confirmAccess,proto3,oneof"`
+}
+
 type Command_Claim struct {
 	// Decisions.
 	Claim *Claim `protobuf:"bytes,48,opt,name=claim,proto3,oneof"`
@@ -1561,6 +1575,8 @@ func (*Command_AddSignInCode) isCommand_Body() {}
 
 func (*Command_UseSignInCode) isCommand_Body() {}
 
+func (*Command_ConfirmAccess) isCommand_Body() {}
+
 func (*Command_Claim) isCommand_Body() {}
 
 func (*Command_Resume) isCommand_Body() {}
@@ -1617,7 +1633,7 @@ const file_command_proto_rawDesc = "" +
 	"site.proto\x1a\ftarget.proto\"Q\n" +
 	"\x05Batch\x12\x12\n" +
 	"\x04time\x18\x01 \x01(\x03R\x04time\x124\n" +
-	"\bcommands\x18\x02 \x03(\v2\x18.printq.queue.v1.CommandR\bcommands\"\x92+\n" +
+	"\bcommands\x18\x02 \x03(\v2\x18.printq.queue.v1.CommandR\bcommands\"\xdc+\n" +
 	"\aCommand\x12\x18\n" +
 	"\asession\x18\x01 \x01(\x06R\asession\x12\x10\n" +
 	"\x03seq\x18\x02 \x01(\x04R\x03seq\x12\x14\n" +
@@ -1705,7 +1721,8 @@ const file_command_proto_rawDesc = "" +
 	"\rconfirm_clock\x18x \x01(\v2\x1d.printq.queue.v1.ConfirmClockH\x00R\fconfirmClock\x12J\n" +
 	"\x0fcancel_unstored\x18| \x01(\v2\x1f.printq.queue.v1.CancelUnstoredH\x00R\x0ecancelUnstored\x12J\n" +
 	"\x10add_sign_in_code\x18\xb6\x02 \x01(\v2\x1e.printq.queue.v1.AddSignInCodeH\x00R\raddSignInCode\x12J\n" +
-	"\x10use_sign_in_code\x18\xb7\x02 \x01(\v2\x1e.printq.queue.v1.UseSignInCodeH\x00R\ruseSignInCode\x12.\n" +
+	"\x10use_sign_in_code\x18\xb7\x02 \x01(\v2\x1e.printq.queue.v1.UseSignInCodeH\x00R\ruseSignInCode\x12H\n" +
+	"\x0econfirm_access\x18\xb8\x02 \x01(\v2\x1e.printq.queue.v1.ConfirmAccessH\x00R\rconfirmAccess\x12.\n" +
 	"\x05claim\x180 \x01(\v2\x16.printq.queue.v1.ClaimH\x00R\x05claim\x121\n" +
 	"\x06resume\x181 \x01(\v2\x17.printq.queue.v1.ResumeH\x00R\x06resume\x124\n" +
 	"\aprinted\x182 \x01(\v2\x18.printq.queue.v1.PrintedH\x00R\aprinted\x12+\n" +
@@ -1812,30 +1829,31 @@ var file_command_proto_goTypes = []any{
 	(*CancelUnstored)(nil),  // 59: printq.queue.v1.CancelUnstored
 	(*AddSignInCode)(nil),   // 60: printq.queue.v1.AddSignInCode
 	(*UseSignInCode)(nil),   // 61: printq.queue.v1.UseSignInCode
-	(*Claim)(nil),           // 62: printq.queue.v1.Claim
-	(*Resume)(nil),          // 63: printq.queue.v1.Resume
-	(*Printed)(nil),         // 64: printq.queue.v1.Printed
-	(*Done)(nil),            // 65: printq.queue.v1.Done
-	(*Closed)(nil),          // 66: printq.queue.v1.Closed
-	(*Report)(nil),          // 67: printq.queue.v1.Report
-	(*Expire)(nil),          // 68: printq.queue.v1.Expire
-	(*Checkpoint)(nil),      // 69: printq.queue.v1.Checkpoint
-	(*RaiseVersion)(nil),    // 70: printq.queue.v1.RaiseVersion
-	(*Intent)(nil),          // 71: printq.queue.v1.Intent
-	(*Remote)(nil),          // 72: printq.queue.v1.Remote
-	(*Doubtful)(nil),        // 73: printq.queue.v1.Doubtful
-	(*Yield)(nil),           // 74: printq.queue.v1.Yield
-	(*PromoteMembers)(nil),  // 75: printq.queue.v1.PromoteMembers
-	(*DismissMember)(nil),   // 76: printq.queue.v1.DismissMember
-	(*UseSpare)(nil),        // 77: printq.queue.v1.UseSpare
-	(*Plan)(nil),            // 78: printq.queue.v1.Plan
-	(*Warn)(nil),            // 79: printq.queue.v1.Warn
-	(*Observe)(nil),         // 80: printq.queue.v1.Observe
-	(*Notified)(nil),        // 81: printq.queue.v1.Notified
-	(*ObserveSites)(nil),    // 82: printq.queue.v1.ObserveSites
-	(*DoubtClock)(nil),      // 83: printq.queue.v1.DoubtClock
-	(*SetClockBack)(nil),    // 84: printq.queue.v1.SetClockBack
-	(*ClockJump)(nil),       // 85: printq.queue.v1.ClockJump
+	(*ConfirmAccess)(nil),   // 62: printq.queue.v1.ConfirmAccess
+	(*Claim)(nil),           // 63: printq.queue.v1.Claim
+	(*Resume)(nil),          // 64: printq.queue.v1.Resume
+	(*Printed)(nil),         // 65: printq.queue.v1.Printed
+	(*Done)(nil),            // 66: printq.queue.v1.Done
+	(*Closed)(nil),          // 67: printq.queue.v1.Closed
+	(*Report)(nil),          // 68: printq.queue.v1.Report
+	(*Expire)(nil),          // 69: printq.queue.v1.Expire
+	(*Checkpoint)(nil),      // 70: printq.queue.v1.Checkpoint
+	(*RaiseVersion)(nil),    // 71: printq.queue.v1.RaiseVersion
+	(*Intent)(nil),          // 72: printq.queue.v1.Intent
+	(*Remote)(nil),          // 73: printq.queue.v1.Remote
+	(*Doubtful)(nil),        // 74: printq.queue.v1.Doubtful
+	(*Yield)(nil),           // 75: printq.queue.v1.Yield
+	(*PromoteMembers)(nil),  // 76: printq.queue.v1.PromoteMembers
+	(*DismissMember)(nil),   // 77: printq.queue.v1.DismissMember
+	(*UseSpare)(nil),        // 78: printq.queue.v1.UseSpare
+	(*Plan)(nil),            // 79: printq.queue.v1.Plan
+	(*Warn)(nil),            // 80: printq.queue.v1.Warn
+	(*Observe)(nil),         // 81: printq.queue.v1.Observe
+	(*Notified)(nil),        // 82: printq.queue.v1.Notified
+	(*ObserveSites)(nil),    // 83: printq.queue.v1.ObserveSites
+	(*DoubtClock)(nil),      // 84: printq.queue.v1.DoubtClock
+	(*SetClockBack)(nil),    // 85: printq.queue.v1.SetClockBack
+	(*ClockJump)(nil),       // 86: printq.queue.v1.ClockJump
 }
 var file_command_proto_depIdxs = []int32{
 	1,  // 0: printq.queue.v1.Batch.commands:type_name -> printq.queue.v1.Command
@@ -1899,35 +1917,36 @@ var file_command_proto_depIdxs = []int32{
 	59, // 58: printq.queue.v1.Command.cancel_unstored:type_name -> printq.queue.v1.CancelUnstored
 	60, // 59: printq.queue.v1.Command.add_sign_in_code:type_name -> printq.queue.v1.AddSignInCode
 	61, // 60: printq.queue.v1.Command.use_sign_in_code:type_name -> printq.queue.v1.UseSignInCode
-	62, // 61: printq.queue.v1.Command.claim:type_name -> printq.queue.v1.Claim
-	63, // 62: printq.queue.v1.Command.resume:type_name -> printq.queue.v1.Resume
-	64, // 63: printq.queue.v1.Command.printed:type_name -> printq.queue.v1.Printed
-	65, // 64: printq.queue.v1.Command.done:type_name -> printq.queue.v1.Done
-	66, // 65: printq.queue.v1.Command.closed:type_name -> printq.queue.v1.Closed
-	67, // 66: printq.queue.v1.Command.report:type_name -> printq.queue.v1.Report
-	68, // 67: printq.queue.v1.Command.expire:type_name -> printq.queue.v1.Expire
-	69, // 68: printq.queue.v1.Command.checkpoint:type_name -> printq.queue.v1.Checkpoint
-	70, // 69: printq.queue.v1.Command.raise_version:type_name -> printq.queue.v1.RaiseVersion
-	71, // 70: printq.queue.v1.Command.intent:type_name -> printq.queue.v1.Intent
-	72, // 71: printq.queue.v1.Command.remote:type_name -> printq.queue.v1.Remote
-	73, // 72: printq.queue.v1.Command.doubtful:type_name -> printq.queue.v1.Doubtful
-	74, // 73: printq.queue.v1.Command.yield:type_name -> printq.queue.v1.Yield
-	75, // 74: printq.queue.v1.Command.promote_members:type_name -> printq.queue.v1.PromoteMembers
-	76, // 75: printq.queue.v1.Command.dismiss_member:type_name -> printq.queue.v1.DismissMember
-	77, // 76: printq.queue.v1.Command.use_spare:type_name -> printq.queue.v1.UseSpare
-	78, // 77: printq.queue.v1.Command.plan:type_name -> printq.queue.v1.Plan
-	79, // 78: printq.queue.v1.Command.warn:type_name -> printq.queue.v1.Warn
-	80, // 79: printq.queue.v1.Command.observe:type_name -> printq.queue.v1.Observe
-	81, // 80: printq.queue.v1.Command.notified:type_name -> printq.queue.v1.Notified
-	82, // 81: printq.queue.v1.Command.observe_sites:type_name -> printq.queue.v1.ObserveSites
-	83, // 82: printq.queue.v1.Command.doubt_clock:type_name -> printq.queue.v1.DoubtClock
-	84, // 83: printq.queue.v1.Command.set_clock_back:type_name -> printq.queue.v1.SetClockBack
-	85, // 84: printq.queue.v1.Command.clock_jump:type_name -> printq.queue.v1.ClockJump
-	85, // [85:85] is the sub-list for method output_type
-	85, // [85:85] is the sub-list for method input_type
-	85, // [85:85] is the sub-list for extension type_name
-	85, // [85:85] is the sub-list for extension extendee
-	0,  // [0:85] is the sub-list for field type_name
+	62, // 61: printq.queue.v1.Command.confirm_access:type_name -> printq.queue.v1.ConfirmAccess
+	63, // 62: printq.queue.v1.Command.claim:type_name -> printq.queue.v1.Claim
+	64, // 63: printq.queue.v1.Command.resume:type_name -> printq.queue.v1.Resume
+	65, // 64: printq.queue.v1.Command.printed:type_name -> printq.queue.v1.Printed
+	66, // 65: printq.queue.v1.Command.done:type_name -> printq.queue.v1.Done
+	67, // 66: printq.queue.v1.Command.closed:type_name -> printq.queue.v1.Closed
+	68, // 67: printq.queue.v1.Command.report:type_name -> printq.queue.v1.Report
+	69, // 68: printq.queue.v1.Command.expire:type_name -> printq.queue.v1.Expire
+	70, // 69: printq.queue.v1.Command.checkpoint:type_name -> printq.queue.v1.Checkpoint
+	71, // 70: printq.queue.v1.Command.raise_version:type_name -> printq.queue.v1.RaiseVersion
+	72, // 71: printq.queue.v1.Command.intent:type_name -> printq.queue.v1.Intent
+	73, // 72: printq.queue.v1.Command.remote:type_name -> printq.queue.v1.Remote
+	74, // 73: printq.queue.v1.Command.doubtful:type_name -> printq.queue.v1.Doubtful
+	75, // 74: printq.queue.v1.Command.yield:type_name -> printq.queue.v1.Yield
+	76, // 75: printq.queue.v1.Command.promote_members:type_name -> printq.queue.v1.PromoteMembers
+	77, // 76: printq.queue.v1.Command.dismiss_member:type_name -> printq.queue.v1.DismissMember
+	78, // 77: printq.queue.v1.Command.use_spare:type_name -> printq.queue.v1.UseSpare
+	79, // 78: printq.queue.v1.Command.plan:type_name -> printq.queue.v1.Plan
+	80, // 79: printq.queue.v1.Command.warn:type_name -> printq.queue.v1.Warn
+	81, // 80: printq.queue.v1.Command.observe:type_name -> printq.queue.v1.Observe
+	82, // 81: printq.queue.v1.Command.notified:type_name -> printq.queue.v1.Notified
+	83, // 82: printq.queue.v1.Command.observe_sites:type_name -> printq.queue.v1.ObserveSites
+	84, // 83: printq.queue.v1.Command.doubt_clock:type_name -> printq.queue.v1.DoubtClock
+	85, // 84: printq.queue.v1.Command.set_clock_back:type_name -> printq.queue.v1.SetClockBack
+	86, // 85: printq.queue.v1.Command.clock_jump:type_name -> printq.queue.v1.ClockJump
+	86, // [86:86] is the sub-list for method output_type
+	86, // [86:86] is the sub-list for method input_type
+	86, // [86:86] is the sub-list for extension type_name
+	86, // [86:86] is the sub-list for extension extendee
+	0,  // [0:86] is the sub-list for field type_name
 }
 
 func init() { file_command_proto_init() }
@@ -2008,6 +2027,7 @@ func file_command_proto_init() {
 		(*Command_CancelUnstored)(nil),
 		(*Command_AddSignInCode)(nil),
 		(*Command_UseSignInCode)(nil),
+		(*Command_ConfirmAccess)(nil),
 		(*Command_Claim)(nil),
 		(*Command_Resume)(nil),
 		(*Command_Printed)(nil),

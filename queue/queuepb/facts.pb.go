@@ -1805,8 +1805,10 @@ type AddToken struct {
 	// Each is a role for all printers, such as submit, or for one, such as submit:labels.
 	Roles []string `protobuf:"bytes,3,rep,name=roles,proto3" json:"roles,omitempty"`
 	// Unix nanoseconds; 0: never.
-	Expires       int64  `protobuf:"varint,4,opt,name=expires,proto3" json:"expires,omitempty"`
-	Cause         *Cause `protobuf:"bytes,5,opt,name=cause,proto3" json:"cause,omitempty"`
+	Expires int64  `protobuf:"varint,4,opt,name=expires,proto3" json:"expires,omitempty"`
+	Cause   *Cause `protobuf:"bytes,5,opt,name=cause,proto3" json:"cause,omitempty"`
+	// Refuse the token if another token has its name.
+	UniqueName    bool `protobuf:"varint,6,opt,name=unique_name,json=uniqueName,proto3" json:"unique_name,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -1876,6 +1878,58 @@ func (x *AddToken) GetCause() *Cause {
 	return nil
 }
 
+func (x *AddToken) GetUniqueName() bool {
+	if x != nil {
+		return x.UniqueName
+	}
+	return false
+}
+
+// ConfirmAccess says that an administrator has checked the access tokens and the roles that a restore has brought back.
+type ConfirmAccess struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Cause         *Cause                 `protobuf:"bytes,1,opt,name=cause,proto3" json:"cause,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *ConfirmAccess) Reset() {
+	*x = ConfirmAccess{}
+	mi := &file_facts_proto_msgTypes[21]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *ConfirmAccess) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*ConfirmAccess) ProtoMessage() {}
+
+func (x *ConfirmAccess) ProtoReflect() protoreflect.Message {
+	mi := &file_facts_proto_msgTypes[21]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use ConfirmAccess.ProtoReflect.Descriptor instead.
+func (*ConfirmAccess) Descriptor() ([]byte, []int) {
+	return file_facts_proto_rawDescGZIP(), []int{21}
+}
+
+func (x *ConfirmAccess) GetCause() *Cause {
+	if x != nil {
+		return x.Cause
+	}
+	return nil
+}
+
 type RevokeToken struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	Token         uint64                 `protobuf:"varint,1,opt,name=token,proto3" json:"token,omitempty"`
@@ -1886,7 +1940,7 @@ type RevokeToken struct {
 
 func (x *RevokeToken) Reset() {
 	*x = RevokeToken{}
-	mi := &file_facts_proto_msgTypes[21]
+	mi := &file_facts_proto_msgTypes[22]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1898,7 +1952,7 @@ func (x *RevokeToken) String() string {
 func (*RevokeToken) ProtoMessage() {}
 
 func (x *RevokeToken) ProtoReflect() protoreflect.Message {
-	mi := &file_facts_proto_msgTypes[21]
+	mi := &file_facts_proto_msgTypes[22]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1911,7 +1965,7 @@ func (x *RevokeToken) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RevokeToken.ProtoReflect.Descriptor instead.
 func (*RevokeToken) Descriptor() ([]byte, []int) {
-	return file_facts_proto_rawDescGZIP(), []int{21}
+	return file_facts_proto_rawDescGZIP(), []int{22}
 }
 
 func (x *RevokeToken) GetToken() uint64 {
@@ -1941,7 +1995,7 @@ type ChangeRole struct {
 
 func (x *ChangeRole) Reset() {
 	*x = ChangeRole{}
-	mi := &file_facts_proto_msgTypes[22]
+	mi := &file_facts_proto_msgTypes[23]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1953,7 +2007,7 @@ func (x *ChangeRole) String() string {
 func (*ChangeRole) ProtoMessage() {}
 
 func (x *ChangeRole) ProtoReflect() protoreflect.Message {
-	mi := &file_facts_proto_msgTypes[22]
+	mi := &file_facts_proto_msgTypes[23]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1966,7 +2020,7 @@ func (x *ChangeRole) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ChangeRole.ProtoReflect.Descriptor instead.
 func (*ChangeRole) Descriptor() ([]byte, []int) {
-	return file_facts_proto_rawDescGZIP(), []int{22}
+	return file_facts_proto_rawDescGZIP(), []int{23}
 }
 
 func (x *ChangeRole) GetToken() uint64 {
@@ -2013,7 +2067,7 @@ type AllowNetwork struct {
 
 func (x *AllowNetwork) Reset() {
 	*x = AllowNetwork{}
-	mi := &file_facts_proto_msgTypes[23]
+	mi := &file_facts_proto_msgTypes[24]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2025,7 +2079,7 @@ func (x *AllowNetwork) String() string {
 func (*AllowNetwork) ProtoMessage() {}
 
 func (x *AllowNetwork) ProtoReflect() protoreflect.Message {
-	mi := &file_facts_proto_msgTypes[23]
+	mi := &file_facts_proto_msgTypes[24]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2038,7 +2092,7 @@ func (x *AllowNetwork) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AllowNetwork.ProtoReflect.Descriptor instead.
 func (*AllowNetwork) Descriptor() ([]byte, []int) {
-	return file_facts_proto_rawDescGZIP(), []int{23}
+	return file_facts_proto_rawDescGZIP(), []int{24}
 }
 
 func (x *AllowNetwork) GetPrinter() string {
@@ -2087,7 +2141,7 @@ type ReadDocument struct {
 
 func (x *ReadDocument) Reset() {
 	*x = ReadDocument{}
-	mi := &file_facts_proto_msgTypes[24]
+	mi := &file_facts_proto_msgTypes[25]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2099,7 +2153,7 @@ func (x *ReadDocument) String() string {
 func (*ReadDocument) ProtoMessage() {}
 
 func (x *ReadDocument) ProtoReflect() protoreflect.Message {
-	mi := &file_facts_proto_msgTypes[24]
+	mi := &file_facts_proto_msgTypes[25]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2112,7 +2166,7 @@ func (x *ReadDocument) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ReadDocument.ProtoReflect.Descriptor instead.
 func (*ReadDocument) Descriptor() ([]byte, []int) {
-	return file_facts_proto_rawDescGZIP(), []int{24}
+	return file_facts_proto_rawDescGZIP(), []int{25}
 }
 
 func (x *ReadDocument) GetJob() uint64 {
@@ -2144,7 +2198,7 @@ type RecordBackup struct {
 
 func (x *RecordBackup) Reset() {
 	*x = RecordBackup{}
-	mi := &file_facts_proto_msgTypes[25]
+	mi := &file_facts_proto_msgTypes[26]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2156,7 +2210,7 @@ func (x *RecordBackup) String() string {
 func (*RecordBackup) ProtoMessage() {}
 
 func (x *RecordBackup) ProtoReflect() protoreflect.Message {
-	mi := &file_facts_proto_msgTypes[25]
+	mi := &file_facts_proto_msgTypes[26]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2169,7 +2223,7 @@ func (x *RecordBackup) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RecordBackup.ProtoReflect.Descriptor instead.
 func (*RecordBackup) Descriptor() ([]byte, []int) {
-	return file_facts_proto_rawDescGZIP(), []int{25}
+	return file_facts_proto_rawDescGZIP(), []int{26}
 }
 
 func (x *RecordBackup) GetSaved() int64 {
@@ -2214,7 +2268,7 @@ type Cancel struct {
 
 func (x *Cancel) Reset() {
 	*x = Cancel{}
-	mi := &file_facts_proto_msgTypes[26]
+	mi := &file_facts_proto_msgTypes[27]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2226,7 +2280,7 @@ func (x *Cancel) String() string {
 func (*Cancel) ProtoMessage() {}
 
 func (x *Cancel) ProtoReflect() protoreflect.Message {
-	mi := &file_facts_proto_msgTypes[26]
+	mi := &file_facts_proto_msgTypes[27]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2239,7 +2293,7 @@ func (x *Cancel) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Cancel.ProtoReflect.Descriptor instead.
 func (*Cancel) Descriptor() ([]byte, []int) {
-	return file_facts_proto_rawDescGZIP(), []int{26}
+	return file_facts_proto_rawDescGZIP(), []int{27}
 }
 
 func (x *Cancel) GetJob() uint64 {
@@ -2282,7 +2336,7 @@ type CancelUnstored struct {
 
 func (x *CancelUnstored) Reset() {
 	*x = CancelUnstored{}
-	mi := &file_facts_proto_msgTypes[27]
+	mi := &file_facts_proto_msgTypes[28]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2294,7 +2348,7 @@ func (x *CancelUnstored) String() string {
 func (*CancelUnstored) ProtoMessage() {}
 
 func (x *CancelUnstored) ProtoReflect() protoreflect.Message {
-	mi := &file_facts_proto_msgTypes[27]
+	mi := &file_facts_proto_msgTypes[28]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2307,7 +2361,7 @@ func (x *CancelUnstored) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CancelUnstored.ProtoReflect.Descriptor instead.
 func (*CancelUnstored) Descriptor() ([]byte, []int) {
-	return file_facts_proto_rawDescGZIP(), []int{27}
+	return file_facts_proto_rawDescGZIP(), []int{28}
 }
 
 func (x *CancelUnstored) GetPrinter() string {
@@ -2336,7 +2390,7 @@ type Hold struct {
 
 func (x *Hold) Reset() {
 	*x = Hold{}
-	mi := &file_facts_proto_msgTypes[28]
+	mi := &file_facts_proto_msgTypes[29]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2348,7 +2402,7 @@ func (x *Hold) String() string {
 func (*Hold) ProtoMessage() {}
 
 func (x *Hold) ProtoReflect() protoreflect.Message {
-	mi := &file_facts_proto_msgTypes[28]
+	mi := &file_facts_proto_msgTypes[29]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2361,7 +2415,7 @@ func (x *Hold) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Hold.ProtoReflect.Descriptor instead.
 func (*Hold) Descriptor() ([]byte, []int) {
-	return file_facts_proto_rawDescGZIP(), []int{28}
+	return file_facts_proto_rawDescGZIP(), []int{29}
 }
 
 func (x *Hold) GetJob() uint64 {
@@ -2399,7 +2453,7 @@ type Release struct {
 
 func (x *Release) Reset() {
 	*x = Release{}
-	mi := &file_facts_proto_msgTypes[29]
+	mi := &file_facts_proto_msgTypes[30]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2411,7 +2465,7 @@ func (x *Release) String() string {
 func (*Release) ProtoMessage() {}
 
 func (x *Release) ProtoReflect() protoreflect.Message {
-	mi := &file_facts_proto_msgTypes[29]
+	mi := &file_facts_proto_msgTypes[30]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2424,7 +2478,7 @@ func (x *Release) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Release.ProtoReflect.Descriptor instead.
 func (*Release) Descriptor() ([]byte, []int) {
-	return file_facts_proto_rawDescGZIP(), []int{29}
+	return file_facts_proto_rawDescGZIP(), []int{30}
 }
 
 func (x *Release) GetJob() uint64 {
@@ -2474,7 +2528,7 @@ type Move struct {
 
 func (x *Move) Reset() {
 	*x = Move{}
-	mi := &file_facts_proto_msgTypes[30]
+	mi := &file_facts_proto_msgTypes[31]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2486,7 +2540,7 @@ func (x *Move) String() string {
 func (*Move) ProtoMessage() {}
 
 func (x *Move) ProtoReflect() protoreflect.Message {
-	mi := &file_facts_proto_msgTypes[30]
+	mi := &file_facts_proto_msgTypes[31]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2499,7 +2553,7 @@ func (x *Move) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Move.ProtoReflect.Descriptor instead.
 func (*Move) Descriptor() ([]byte, []int) {
-	return file_facts_proto_rawDescGZIP(), []int{30}
+	return file_facts_proto_rawDescGZIP(), []int{31}
 }
 
 func (x *Move) GetJob() uint64 {
@@ -2571,7 +2625,7 @@ type Reprint struct {
 
 func (x *Reprint) Reset() {
 	*x = Reprint{}
-	mi := &file_facts_proto_msgTypes[31]
+	mi := &file_facts_proto_msgTypes[32]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2583,7 +2637,7 @@ func (x *Reprint) String() string {
 func (*Reprint) ProtoMessage() {}
 
 func (x *Reprint) ProtoReflect() protoreflect.Message {
-	mi := &file_facts_proto_msgTypes[31]
+	mi := &file_facts_proto_msgTypes[32]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2596,7 +2650,7 @@ func (x *Reprint) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Reprint.ProtoReflect.Descriptor instead.
 func (*Reprint) Descriptor() ([]byte, []int) {
-	return file_facts_proto_rawDescGZIP(), []int{31}
+	return file_facts_proto_rawDescGZIP(), []int{32}
 }
 
 func (x *Reprint) GetJob() uint64 {
@@ -2670,7 +2724,7 @@ type Resolve struct {
 
 func (x *Resolve) Reset() {
 	*x = Resolve{}
-	mi := &file_facts_proto_msgTypes[32]
+	mi := &file_facts_proto_msgTypes[33]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2682,7 +2736,7 @@ func (x *Resolve) String() string {
 func (*Resolve) ProtoMessage() {}
 
 func (x *Resolve) ProtoReflect() protoreflect.Message {
-	mi := &file_facts_proto_msgTypes[32]
+	mi := &file_facts_proto_msgTypes[33]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2695,7 +2749,7 @@ func (x *Resolve) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Resolve.ProtoReflect.Descriptor instead.
 func (*Resolve) Descriptor() ([]byte, []int) {
-	return file_facts_proto_rawDescGZIP(), []int{32}
+	return file_facts_proto_rawDescGZIP(), []int{33}
 }
 
 func (x *Resolve) GetJob() uint64 {
@@ -2814,7 +2868,7 @@ type StepAside struct {
 
 func (x *StepAside) Reset() {
 	*x = StepAside{}
-	mi := &file_facts_proto_msgTypes[33]
+	mi := &file_facts_proto_msgTypes[34]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2826,7 +2880,7 @@ func (x *StepAside) String() string {
 func (*StepAside) ProtoMessage() {}
 
 func (x *StepAside) ProtoReflect() protoreflect.Message {
-	mi := &file_facts_proto_msgTypes[33]
+	mi := &file_facts_proto_msgTypes[34]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2839,7 +2893,7 @@ func (x *StepAside) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use StepAside.ProtoReflect.Descriptor instead.
 func (*StepAside) Descriptor() ([]byte, []int) {
-	return file_facts_proto_rawDescGZIP(), []int{33}
+	return file_facts_proto_rawDescGZIP(), []int{34}
 }
 
 func (x *StepAside) GetJob() uint64 {
@@ -2881,7 +2935,7 @@ type SetPrinter struct {
 
 func (x *SetPrinter) Reset() {
 	*x = SetPrinter{}
-	mi := &file_facts_proto_msgTypes[34]
+	mi := &file_facts_proto_msgTypes[35]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2893,7 +2947,7 @@ func (x *SetPrinter) String() string {
 func (*SetPrinter) ProtoMessage() {}
 
 func (x *SetPrinter) ProtoReflect() protoreflect.Message {
-	mi := &file_facts_proto_msgTypes[34]
+	mi := &file_facts_proto_msgTypes[35]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2906,7 +2960,7 @@ func (x *SetPrinter) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SetPrinter.ProtoReflect.Descriptor instead.
 func (*SetPrinter) Descriptor() ([]byte, []int) {
-	return file_facts_proto_rawDescGZIP(), []int{34}
+	return file_facts_proto_rawDescGZIP(), []int{35}
 }
 
 func (x *SetPrinter) GetName() string {
@@ -2978,7 +3032,7 @@ type Precondition struct {
 
 func (x *Precondition) Reset() {
 	*x = Precondition{}
-	mi := &file_facts_proto_msgTypes[35]
+	mi := &file_facts_proto_msgTypes[36]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2990,7 +3044,7 @@ func (x *Precondition) String() string {
 func (*Precondition) ProtoMessage() {}
 
 func (x *Precondition) ProtoReflect() protoreflect.Message {
-	mi := &file_facts_proto_msgTypes[35]
+	mi := &file_facts_proto_msgTypes[36]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3003,7 +3057,7 @@ func (x *Precondition) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Precondition.ProtoReflect.Descriptor instead.
 func (*Precondition) Descriptor() ([]byte, []int) {
-	return file_facts_proto_rawDescGZIP(), []int{35}
+	return file_facts_proto_rawDescGZIP(), []int{36}
 }
 
 func (x *Precondition) GetTags() []string {
@@ -3037,7 +3091,7 @@ type Networks struct {
 
 func (x *Networks) Reset() {
 	*x = Networks{}
-	mi := &file_facts_proto_msgTypes[36]
+	mi := &file_facts_proto_msgTypes[37]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3049,7 +3103,7 @@ func (x *Networks) String() string {
 func (*Networks) ProtoMessage() {}
 
 func (x *Networks) ProtoReflect() protoreflect.Message {
-	mi := &file_facts_proto_msgTypes[36]
+	mi := &file_facts_proto_msgTypes[37]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3062,7 +3116,7 @@ func (x *Networks) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Networks.ProtoReflect.Descriptor instead.
 func (*Networks) Descriptor() ([]byte, []int) {
-	return file_facts_proto_rawDescGZIP(), []int{36}
+	return file_facts_proto_rawDescGZIP(), []int{37}
 }
 
 func (x *Networks) GetPrefixes() []string {
@@ -3094,7 +3148,8 @@ type PrinterSettings struct {
 	Defaults []*Option `protobuf:"bytes,9,rep,name=defaults,proto3" json:"defaults,omitempty"`
 	// The printer whose devices print the jobs of this one, which then has none.
 	AliasOf string `protobuf:"bytes,10,opt,name=alias_of,json=aliasOf,proto3" json:"alias_of,omitempty"`
-	// Nanoseconds for which jobs with an owner wait to be released at a printer; 0: they print at once.
+	// Nanoseconds for which jobs wait to be released at a printer; 0: they print at once. Before cluster version 17, only jobs with an
+	// owner wait.
 	HoldForRelease int64 `protobuf:"varint,11,opt,name=hold_for_release,json=holdForRelease,proto3" json:"hold_for_release,omitempty"`
 	// With offers, jobs may have no other values of the offered options, which are then spelled as in jobs. Empty: they may.
 	Enforce string `protobuf:"bytes,12,opt,name=enforce,proto3" json:"enforce,omitempty"`
@@ -3108,7 +3163,7 @@ type PrinterSettings struct {
 
 func (x *PrinterSettings) Reset() {
 	*x = PrinterSettings{}
-	mi := &file_facts_proto_msgTypes[37]
+	mi := &file_facts_proto_msgTypes[38]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3120,7 +3175,7 @@ func (x *PrinterSettings) String() string {
 func (*PrinterSettings) ProtoMessage() {}
 
 func (x *PrinterSettings) ProtoReflect() protoreflect.Message {
-	mi := &file_facts_proto_msgTypes[37]
+	mi := &file_facts_proto_msgTypes[38]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3133,7 +3188,7 @@ func (x *PrinterSettings) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PrinterSettings.ProtoReflect.Descriptor instead.
 func (*PrinterSettings) Descriptor() ([]byte, []int) {
-	return file_facts_proto_rawDescGZIP(), []int{37}
+	return file_facts_proto_rawDescGZIP(), []int{38}
 }
 
 func (x *PrinterSettings) GetDevices() []string {
@@ -3245,7 +3300,7 @@ type RemovePrinter struct {
 
 func (x *RemovePrinter) Reset() {
 	*x = RemovePrinter{}
-	mi := &file_facts_proto_msgTypes[38]
+	mi := &file_facts_proto_msgTypes[39]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3257,7 +3312,7 @@ func (x *RemovePrinter) String() string {
 func (*RemovePrinter) ProtoMessage() {}
 
 func (x *RemovePrinter) ProtoReflect() protoreflect.Message {
-	mi := &file_facts_proto_msgTypes[38]
+	mi := &file_facts_proto_msgTypes[39]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3270,7 +3325,7 @@ func (x *RemovePrinter) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RemovePrinter.ProtoReflect.Descriptor instead.
 func (*RemovePrinter) Descriptor() ([]byte, []int) {
-	return file_facts_proto_rawDescGZIP(), []int{38}
+	return file_facts_proto_rawDescGZIP(), []int{39}
 }
 
 func (x *RemovePrinter) GetName() string {
@@ -3304,7 +3359,7 @@ type PausePrinter struct {
 
 func (x *PausePrinter) Reset() {
 	*x = PausePrinter{}
-	mi := &file_facts_proto_msgTypes[39]
+	mi := &file_facts_proto_msgTypes[40]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3316,7 +3371,7 @@ func (x *PausePrinter) String() string {
 func (*PausePrinter) ProtoMessage() {}
 
 func (x *PausePrinter) ProtoReflect() protoreflect.Message {
-	mi := &file_facts_proto_msgTypes[39]
+	mi := &file_facts_proto_msgTypes[40]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3329,7 +3384,7 @@ func (x *PausePrinter) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PausePrinter.ProtoReflect.Descriptor instead.
 func (*PausePrinter) Descriptor() ([]byte, []int) {
-	return file_facts_proto_rawDescGZIP(), []int{39}
+	return file_facts_proto_rawDescGZIP(), []int{40}
 }
 
 func (x *PausePrinter) GetName() string {
@@ -3358,7 +3413,7 @@ type ResumePrinter struct {
 
 func (x *ResumePrinter) Reset() {
 	*x = ResumePrinter{}
-	mi := &file_facts_proto_msgTypes[40]
+	mi := &file_facts_proto_msgTypes[41]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3370,7 +3425,7 @@ func (x *ResumePrinter) String() string {
 func (*ResumePrinter) ProtoMessage() {}
 
 func (x *ResumePrinter) ProtoReflect() protoreflect.Message {
-	mi := &file_facts_proto_msgTypes[40]
+	mi := &file_facts_proto_msgTypes[41]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3383,7 +3438,7 @@ func (x *ResumePrinter) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ResumePrinter.ProtoReflect.Descriptor instead.
 func (*ResumePrinter) Descriptor() ([]byte, []int) {
-	return file_facts_proto_rawDescGZIP(), []int{40}
+	return file_facts_proto_rawDescGZIP(), []int{41}
 }
 
 func (x *ResumePrinter) GetName() string {
@@ -3418,7 +3473,7 @@ type AdoptPrinter struct {
 
 func (x *AdoptPrinter) Reset() {
 	*x = AdoptPrinter{}
-	mi := &file_facts_proto_msgTypes[41]
+	mi := &file_facts_proto_msgTypes[42]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3430,7 +3485,7 @@ func (x *AdoptPrinter) String() string {
 func (*AdoptPrinter) ProtoMessage() {}
 
 func (x *AdoptPrinter) ProtoReflect() protoreflect.Message {
-	mi := &file_facts_proto_msgTypes[41]
+	mi := &file_facts_proto_msgTypes[42]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3443,7 +3498,7 @@ func (x *AdoptPrinter) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AdoptPrinter.ProtoReflect.Descriptor instead.
 func (*AdoptPrinter) Descriptor() ([]byte, []int) {
-	return file_facts_proto_rawDescGZIP(), []int{41}
+	return file_facts_proto_rawDescGZIP(), []int{42}
 }
 
 func (x *AdoptPrinter) GetName() string {
@@ -3473,7 +3528,7 @@ type SetMember struct {
 
 func (x *SetMember) Reset() {
 	*x = SetMember{}
-	mi := &file_facts_proto_msgTypes[42]
+	mi := &file_facts_proto_msgTypes[43]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3485,7 +3540,7 @@ func (x *SetMember) String() string {
 func (*SetMember) ProtoMessage() {}
 
 func (x *SetMember) ProtoReflect() protoreflect.Message {
-	mi := &file_facts_proto_msgTypes[42]
+	mi := &file_facts_proto_msgTypes[43]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3498,7 +3553,7 @@ func (x *SetMember) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SetMember.ProtoReflect.Descriptor instead.
 func (*SetMember) Descriptor() ([]byte, []int) {
-	return file_facts_proto_rawDescGZIP(), []int{42}
+	return file_facts_proto_rawDescGZIP(), []int{43}
 }
 
 func (x *SetMember) GetId() uint64 {
@@ -3545,7 +3600,7 @@ type InviteMember struct {
 
 func (x *InviteMember) Reset() {
 	*x = InviteMember{}
-	mi := &file_facts_proto_msgTypes[43]
+	mi := &file_facts_proto_msgTypes[44]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3557,7 +3612,7 @@ func (x *InviteMember) String() string {
 func (*InviteMember) ProtoMessage() {}
 
 func (x *InviteMember) ProtoReflect() protoreflect.Message {
-	mi := &file_facts_proto_msgTypes[43]
+	mi := &file_facts_proto_msgTypes[44]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3570,7 +3625,7 @@ func (x *InviteMember) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use InviteMember.ProtoReflect.Descriptor instead.
 func (*InviteMember) Descriptor() ([]byte, []int) {
-	return file_facts_proto_rawDescGZIP(), []int{43}
+	return file_facts_proto_rawDescGZIP(), []int{44}
 }
 
 func (x *InviteMember) GetSha256() []byte {
@@ -3618,7 +3673,7 @@ type JoinMember struct {
 
 func (x *JoinMember) Reset() {
 	*x = JoinMember{}
-	mi := &file_facts_proto_msgTypes[44]
+	mi := &file_facts_proto_msgTypes[45]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3630,7 +3685,7 @@ func (x *JoinMember) String() string {
 func (*JoinMember) ProtoMessage() {}
 
 func (x *JoinMember) ProtoReflect() protoreflect.Message {
-	mi := &file_facts_proto_msgTypes[44]
+	mi := &file_facts_proto_msgTypes[45]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3643,7 +3698,7 @@ func (x *JoinMember) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use JoinMember.ProtoReflect.Descriptor instead.
 func (*JoinMember) Descriptor() ([]byte, []int) {
-	return file_facts_proto_rawDescGZIP(), []int{44}
+	return file_facts_proto_rawDescGZIP(), []int{45}
 }
 
 func (x *JoinMember) GetSha256() []byte {
@@ -3693,7 +3748,7 @@ type RemoveMember struct {
 
 func (x *RemoveMember) Reset() {
 	*x = RemoveMember{}
-	mi := &file_facts_proto_msgTypes[45]
+	mi := &file_facts_proto_msgTypes[46]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3705,7 +3760,7 @@ func (x *RemoveMember) String() string {
 func (*RemoveMember) ProtoMessage() {}
 
 func (x *RemoveMember) ProtoReflect() protoreflect.Message {
-	mi := &file_facts_proto_msgTypes[45]
+	mi := &file_facts_proto_msgTypes[46]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3718,7 +3773,7 @@ func (x *RemoveMember) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RemoveMember.ProtoReflect.Descriptor instead.
 func (*RemoveMember) Descriptor() ([]byte, []int) {
-	return file_facts_proto_rawDescGZIP(), []int{45}
+	return file_facts_proto_rawDescGZIP(), []int{46}
 }
 
 func (x *RemoveMember) GetMember() uint64 {
@@ -3747,7 +3802,7 @@ type RenewAuthority struct {
 
 func (x *RenewAuthority) Reset() {
 	*x = RenewAuthority{}
-	mi := &file_facts_proto_msgTypes[46]
+	mi := &file_facts_proto_msgTypes[47]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3759,7 +3814,7 @@ func (x *RenewAuthority) String() string {
 func (*RenewAuthority) ProtoMessage() {}
 
 func (x *RenewAuthority) ProtoReflect() protoreflect.Message {
-	mi := &file_facts_proto_msgTypes[46]
+	mi := &file_facts_proto_msgTypes[47]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3772,7 +3827,7 @@ func (x *RenewAuthority) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RenewAuthority.ProtoReflect.Descriptor instead.
 func (*RenewAuthority) Descriptor() ([]byte, []int) {
-	return file_facts_proto_rawDescGZIP(), []int{46}
+	return file_facts_proto_rawDescGZIP(), []int{47}
 }
 
 func (x *RenewAuthority) GetSha256() []byte {
@@ -3802,7 +3857,7 @@ type PinLeader struct {
 
 func (x *PinLeader) Reset() {
 	*x = PinLeader{}
-	mi := &file_facts_proto_msgTypes[47]
+	mi := &file_facts_proto_msgTypes[48]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3814,7 +3869,7 @@ func (x *PinLeader) String() string {
 func (*PinLeader) ProtoMessage() {}
 
 func (x *PinLeader) ProtoReflect() protoreflect.Message {
-	mi := &file_facts_proto_msgTypes[47]
+	mi := &file_facts_proto_msgTypes[48]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3827,7 +3882,7 @@ func (x *PinLeader) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PinLeader.ProtoReflect.Descriptor instead.
 func (*PinLeader) Descriptor() ([]byte, []int) {
-	return file_facts_proto_rawDescGZIP(), []int{47}
+	return file_facts_proto_rawDescGZIP(), []int{48}
 }
 
 func (x *PinLeader) GetUntil() int64 {
@@ -3862,7 +3917,7 @@ type HoldVersion struct {
 
 func (x *HoldVersion) Reset() {
 	*x = HoldVersion{}
-	mi := &file_facts_proto_msgTypes[48]
+	mi := &file_facts_proto_msgTypes[49]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3874,7 +3929,7 @@ func (x *HoldVersion) String() string {
 func (*HoldVersion) ProtoMessage() {}
 
 func (x *HoldVersion) ProtoReflect() protoreflect.Message {
-	mi := &file_facts_proto_msgTypes[48]
+	mi := &file_facts_proto_msgTypes[49]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3887,7 +3942,7 @@ func (x *HoldVersion) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use HoldVersion.ProtoReflect.Descriptor instead.
 func (*HoldVersion) Descriptor() ([]byte, []int) {
-	return file_facts_proto_rawDescGZIP(), []int{48}
+	return file_facts_proto_rawDescGZIP(), []int{49}
 }
 
 func (x *HoldVersion) GetHold() bool {
@@ -3919,7 +3974,7 @@ type BackgroundUse struct {
 
 func (x *BackgroundUse) Reset() {
 	*x = BackgroundUse{}
-	mi := &file_facts_proto_msgTypes[49]
+	mi := &file_facts_proto_msgTypes[50]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3931,7 +3986,7 @@ func (x *BackgroundUse) String() string {
 func (*BackgroundUse) ProtoMessage() {}
 
 func (x *BackgroundUse) ProtoReflect() protoreflect.Message {
-	mi := &file_facts_proto_msgTypes[49]
+	mi := &file_facts_proto_msgTypes[50]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3944,7 +3999,7 @@ func (x *BackgroundUse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use BackgroundUse.ProtoReflect.Descriptor instead.
 func (*BackgroundUse) Descriptor() ([]byte, []int) {
-	return file_facts_proto_rawDescGZIP(), []int{49}
+	return file_facts_proto_rawDescGZIP(), []int{50}
 }
 
 func (x *BackgroundUse) GetKeeps() bool {
@@ -4142,13 +4197,17 @@ const file_facts_proto_rawDesc = "" +
 	"\fsubscription\x18\x01 \x01(\x04R\fsubscription\x12\x14\n" +
 	"\x05lease\x18\x02 \x01(\x03R\x05lease\"1\n" +
 	"\vUnsubscribe\x12\"\n" +
-	"\fsubscription\x18\x01 \x01(\x04R\fsubscription\"\x94\x01\n" +
+	"\fsubscription\x18\x01 \x01(\x04R\fsubscription\"\xb5\x01\n" +
 	"\bAddToken\x12\x16\n" +
 	"\x06sha256\x18\x01 \x01(\fR\x06sha256\x12\x12\n" +
 	"\x04name\x18\x02 \x01(\tR\x04name\x12\x14\n" +
 	"\x05roles\x18\x03 \x03(\tR\x05roles\x12\x18\n" +
 	"\aexpires\x18\x04 \x01(\x03R\aexpires\x12,\n" +
-	"\x05cause\x18\x05 \x01(\v2\x16.printq.queue.v1.CauseR\x05cause\"Q\n" +
+	"\x05cause\x18\x05 \x01(\v2\x16.printq.queue.v1.CauseR\x05cause\x12\x1f\n" +
+	"\vunique_name\x18\x06 \x01(\bR\n" +
+	"uniqueName\"=\n" +
+	"\rConfirmAccess\x12,\n" +
+	"\x05cause\x18\x01 \x01(\v2\x16.printq.queue.v1.CauseR\x05cause\"Q\n" +
 	"\vRevokeToken\x12\x14\n" +
 	"\x05token\x18\x01 \x01(\x04R\x05token\x12,\n" +
 	"\x05cause\x18\x02 \x01(\v2\x16.printq.queue.v1.CauseR\x05cause\"x\n" +
@@ -4322,7 +4381,7 @@ func file_facts_proto_rawDescGZIP() []byte {
 	return file_facts_proto_rawDescData
 }
 
-var file_facts_proto_msgTypes = make([]protoimpl.MessageInfo, 50)
+var file_facts_proto_msgTypes = make([]protoimpl.MessageInfo, 51)
 var file_facts_proto_goTypes = []any{
 	(*Cause)(nil),           // 0: printq.queue.v1.Cause
 	(*Submit)(nil),          // 1: printq.queue.v1.Submit
@@ -4345,35 +4404,36 @@ var file_facts_proto_goTypes = []any{
 	(*Renew)(nil),           // 18: printq.queue.v1.Renew
 	(*Unsubscribe)(nil),     // 19: printq.queue.v1.Unsubscribe
 	(*AddToken)(nil),        // 20: printq.queue.v1.AddToken
-	(*RevokeToken)(nil),     // 21: printq.queue.v1.RevokeToken
-	(*ChangeRole)(nil),      // 22: printq.queue.v1.ChangeRole
-	(*AllowNetwork)(nil),    // 23: printq.queue.v1.AllowNetwork
-	(*ReadDocument)(nil),    // 24: printq.queue.v1.ReadDocument
-	(*RecordBackup)(nil),    // 25: printq.queue.v1.RecordBackup
-	(*Cancel)(nil),          // 26: printq.queue.v1.Cancel
-	(*CancelUnstored)(nil),  // 27: printq.queue.v1.CancelUnstored
-	(*Hold)(nil),            // 28: printq.queue.v1.Hold
-	(*Release)(nil),         // 29: printq.queue.v1.Release
-	(*Move)(nil),            // 30: printq.queue.v1.Move
-	(*Reprint)(nil),         // 31: printq.queue.v1.Reprint
-	(*Resolve)(nil),         // 32: printq.queue.v1.Resolve
-	(*StepAside)(nil),       // 33: printq.queue.v1.StepAside
-	(*SetPrinter)(nil),      // 34: printq.queue.v1.SetPrinter
-	(*Precondition)(nil),    // 35: printq.queue.v1.Precondition
-	(*Networks)(nil),        // 36: printq.queue.v1.Networks
-	(*PrinterSettings)(nil), // 37: printq.queue.v1.PrinterSettings
-	(*RemovePrinter)(nil),   // 38: printq.queue.v1.RemovePrinter
-	(*PausePrinter)(nil),    // 39: printq.queue.v1.PausePrinter
-	(*ResumePrinter)(nil),   // 40: printq.queue.v1.ResumePrinter
-	(*AdoptPrinter)(nil),    // 41: printq.queue.v1.AdoptPrinter
-	(*SetMember)(nil),       // 42: printq.queue.v1.SetMember
-	(*InviteMember)(nil),    // 43: printq.queue.v1.InviteMember
-	(*JoinMember)(nil),      // 44: printq.queue.v1.JoinMember
-	(*RemoveMember)(nil),    // 45: printq.queue.v1.RemoveMember
-	(*RenewAuthority)(nil),  // 46: printq.queue.v1.RenewAuthority
-	(*PinLeader)(nil),       // 47: printq.queue.v1.PinLeader
-	(*HoldVersion)(nil),     // 48: printq.queue.v1.HoldVersion
-	(*BackgroundUse)(nil),   // 49: printq.queue.v1.BackgroundUse
+	(*ConfirmAccess)(nil),   // 21: printq.queue.v1.ConfirmAccess
+	(*RevokeToken)(nil),     // 22: printq.queue.v1.RevokeToken
+	(*ChangeRole)(nil),      // 23: printq.queue.v1.ChangeRole
+	(*AllowNetwork)(nil),    // 24: printq.queue.v1.AllowNetwork
+	(*ReadDocument)(nil),    // 25: printq.queue.v1.ReadDocument
+	(*RecordBackup)(nil),    // 26: printq.queue.v1.RecordBackup
+	(*Cancel)(nil),          // 27: printq.queue.v1.Cancel
+	(*CancelUnstored)(nil),  // 28: printq.queue.v1.CancelUnstored
+	(*Hold)(nil),            // 29: printq.queue.v1.Hold
+	(*Release)(nil),         // 30: printq.queue.v1.Release
+	(*Move)(nil),            // 31: printq.queue.v1.Move
+	(*Reprint)(nil),         // 32: printq.queue.v1.Reprint
+	(*Resolve)(nil),         // 33: printq.queue.v1.Resolve
+	(*StepAside)(nil),       // 34: printq.queue.v1.StepAside
+	(*SetPrinter)(nil),      // 35: printq.queue.v1.SetPrinter
+	(*Precondition)(nil),    // 36: printq.queue.v1.Precondition
+	(*Networks)(nil),        // 37: printq.queue.v1.Networks
+	(*PrinterSettings)(nil), // 38: printq.queue.v1.PrinterSettings
+	(*RemovePrinter)(nil),   // 39: printq.queue.v1.RemovePrinter
+	(*PausePrinter)(nil),    // 40: printq.queue.v1.PausePrinter
+	(*ResumePrinter)(nil),   // 41: printq.queue.v1.ResumePrinter
+	(*AdoptPrinter)(nil),    // 42: printq.queue.v1.AdoptPrinter
+	(*SetMember)(nil),       // 43: printq.queue.v1.SetMember
+	(*InviteMember)(nil),    // 44: printq.queue.v1.InviteMember
+	(*JoinMember)(nil),      // 45: printq.queue.v1.JoinMember
+	(*RemoveMember)(nil),    // 46: printq.queue.v1.RemoveMember
+	(*RenewAuthority)(nil),  // 47: printq.queue.v1.RenewAuthority
+	(*PinLeader)(nil),       // 48: printq.queue.v1.PinLeader
+	(*HoldVersion)(nil),     // 49: printq.queue.v1.HoldVersion
+	(*BackgroundUse)(nil),   // 50: printq.queue.v1.BackgroundUse
 }
 var file_facts_proto_depIdxs = []int32{
 	5,  // 0: printq.queue.v1.Submit.options:type_name -> printq.queue.v1.Option
@@ -4382,7 +4442,7 @@ var file_facts_proto_depIdxs = []int32{
 	4,  // 3: printq.queue.v1.Intake.warnings:type_name -> printq.queue.v1.Warning
 	5,  // 4: printq.queue.v1.Intake.moot:type_name -> printq.queue.v1.Option
 	3,  // 5: printq.queue.v1.Intake.quantities:type_name -> printq.queue.v1.Quantity
-	49, // 6: printq.queue.v1.Intake.background_use:type_name -> printq.queue.v1.BackgroundUse
+	50, // 6: printq.queue.v1.Intake.background_use:type_name -> printq.queue.v1.BackgroundUse
 	5,  // 7: printq.queue.v1.CreateJob.options:type_name -> printq.queue.v1.Option
 	4,  // 8: printq.queue.v1.CreateJob.warnings:type_name -> printq.queue.v1.Warning
 	5,  // 9: printq.queue.v1.AttachDocument.options:type_name -> printq.queue.v1.Option
@@ -4396,40 +4456,41 @@ var file_facts_proto_depIdxs = []int32{
 	0,  // 17: printq.queue.v1.HoldNew.cause:type_name -> printq.queue.v1.Cause
 	0,  // 18: printq.queue.v1.Reorder.cause:type_name -> printq.queue.v1.Cause
 	0,  // 19: printq.queue.v1.AddToken.cause:type_name -> printq.queue.v1.Cause
-	0,  // 20: printq.queue.v1.RevokeToken.cause:type_name -> printq.queue.v1.Cause
-	0,  // 21: printq.queue.v1.ChangeRole.cause:type_name -> printq.queue.v1.Cause
-	0,  // 22: printq.queue.v1.AllowNetwork.cause:type_name -> printq.queue.v1.Cause
-	0,  // 23: printq.queue.v1.ReadDocument.cause:type_name -> printq.queue.v1.Cause
-	0,  // 24: printq.queue.v1.RecordBackup.cause:type_name -> printq.queue.v1.Cause
-	0,  // 25: printq.queue.v1.Cancel.cause:type_name -> printq.queue.v1.Cause
-	0,  // 26: printq.queue.v1.Hold.cause:type_name -> printq.queue.v1.Cause
-	0,  // 27: printq.queue.v1.Release.cause:type_name -> printq.queue.v1.Cause
-	0,  // 28: printq.queue.v1.Move.cause:type_name -> printq.queue.v1.Cause
-	0,  // 29: printq.queue.v1.Reprint.cause:type_name -> printq.queue.v1.Cause
-	0,  // 30: printq.queue.v1.Resolve.cause:type_name -> printq.queue.v1.Cause
-	0,  // 31: printq.queue.v1.StepAside.cause:type_name -> printq.queue.v1.Cause
-	37, // 32: printq.queue.v1.SetPrinter.settings:type_name -> printq.queue.v1.PrinterSettings
-	0,  // 33: printq.queue.v1.SetPrinter.cause:type_name -> printq.queue.v1.Cause
-	35, // 34: printq.queue.v1.SetPrinter.condition:type_name -> printq.queue.v1.Precondition
-	36, // 35: printq.queue.v1.SetPrinter.networks:type_name -> printq.queue.v1.Networks
-	36, // 36: printq.queue.v1.SetPrinter.plain_networks:type_name -> printq.queue.v1.Networks
-	5,  // 37: printq.queue.v1.PrinterSettings.offers:type_name -> printq.queue.v1.Option
-	5,  // 38: printq.queue.v1.PrinterSettings.defaults:type_name -> printq.queue.v1.Option
-	0,  // 39: printq.queue.v1.RemovePrinter.cause:type_name -> printq.queue.v1.Cause
-	35, // 40: printq.queue.v1.RemovePrinter.condition:type_name -> printq.queue.v1.Precondition
-	0,  // 41: printq.queue.v1.PausePrinter.cause:type_name -> printq.queue.v1.Cause
-	0,  // 42: printq.queue.v1.ResumePrinter.cause:type_name -> printq.queue.v1.Cause
-	0,  // 43: printq.queue.v1.AdoptPrinter.cause:type_name -> printq.queue.v1.Cause
-	0,  // 44: printq.queue.v1.InviteMember.cause:type_name -> printq.queue.v1.Cause
-	0,  // 45: printq.queue.v1.RemoveMember.cause:type_name -> printq.queue.v1.Cause
-	0,  // 46: printq.queue.v1.RenewAuthority.cause:type_name -> printq.queue.v1.Cause
-	0,  // 47: printq.queue.v1.PinLeader.cause:type_name -> printq.queue.v1.Cause
-	0,  // 48: printq.queue.v1.HoldVersion.cause:type_name -> printq.queue.v1.Cause
-	49, // [49:49] is the sub-list for method output_type
-	49, // [49:49] is the sub-list for method input_type
-	49, // [49:49] is the sub-list for extension type_name
-	49, // [49:49] is the sub-list for extension extendee
-	0,  // [0:49] is the sub-list for field type_name
+	0,  // 20: printq.queue.v1.ConfirmAccess.cause:type_name -> printq.queue.v1.Cause
+	0,  // 21: printq.queue.v1.RevokeToken.cause:type_name -> printq.queue.v1.Cause
+	0,  // 22: printq.queue.v1.ChangeRole.cause:type_name -> printq.queue.v1.Cause
+	0,  // 23: printq.queue.v1.AllowNetwork.cause:type_name -> printq.queue.v1.Cause
+	0,  // 24: printq.queue.v1.ReadDocument.cause:type_name -> printq.queue.v1.Cause
+	0,  // 25: printq.queue.v1.RecordBackup.cause:type_name -> printq.queue.v1.Cause
+	0,  // 26: printq.queue.v1.Cancel.cause:type_name -> printq.queue.v1.Cause
+	0,  // 27: printq.queue.v1.Hold.cause:type_name -> printq.queue.v1.Cause
+	0,  // 28: printq.queue.v1.Release.cause:type_name -> printq.queue.v1.Cause
+	0,  // 29: printq.queue.v1.Move.cause:type_name -> printq.queue.v1.Cause
+	0,  // 30: printq.queue.v1.Reprint.cause:type_name -> printq.queue.v1.Cause
+	0,  // 31: printq.queue.v1.Resolve.cause:type_name -> printq.queue.v1.Cause
+	0,  // 32: printq.queue.v1.StepAside.cause:type_name -> printq.queue.v1.Cause
+	38, // 33: printq.queue.v1.SetPrinter.settings:type_name -> printq.queue.v1.PrinterSettings
+	0,  // 34: printq.queue.v1.SetPrinter.cause:type_name -> printq.queue.v1.Cause
+	36, // 35: printq.queue.v1.SetPrinter.condition:type_name -> printq.queue.v1.Precondition
+	37, // 36: printq.queue.v1.SetPrinter.networks:type_name -> printq.queue.v1.Networks
+	37, // 37: printq.queue.v1.SetPrinter.plain_networks:type_name -> printq.queue.v1.Networks
+	5,  // 38: printq.queue.v1.PrinterSettings.offers:type_name -> printq.queue.v1.Option
+	5,  // 39: printq.queue.v1.PrinterSettings.defaults:type_name -> printq.queue.v1.Option
+	0,  // 40: printq.queue.v1.RemovePrinter.cause:type_name -> printq.queue.v1.Cause
+	36, // 41: printq.queue.v1.RemovePrinter.condition:type_name -> printq.queue.v1.Precondition
+	0,  // 42: printq.queue.v1.PausePrinter.cause:type_name -> printq.queue.v1.Cause
+	0,  // 43: printq.queue.v1.ResumePrinter.cause:type_name -> printq.queue.v1.Cause
+	0,  // 44: printq.queue.v1.AdoptPrinter.cause:type_name -> printq.queue.v1.Cause
+	0,  // 45: printq.queue.v1.InviteMember.cause:type_name -> printq.queue.v1.Cause
+	0,  // 46: printq.queue.v1.RemoveMember.cause:type_name -> printq.queue.v1.Cause
+	0,  // 47: printq.queue.v1.RenewAuthority.cause:type_name -> printq.queue.v1.Cause
+	0,  // 48: printq.queue.v1.PinLeader.cause:type_name -> printq.queue.v1.Cause
+	0,  // 49: printq.queue.v1.HoldVersion.cause:type_name -> printq.queue.v1.Cause
+	50, // [50:50] is the sub-list for method output_type
+	50, // [50:50] is the sub-list for method input_type
+	50, // [50:50] is the sub-list for extension type_name
+	50, // [50:50] is the sub-list for extension extendee
+	0,  // [0:50] is the sub-list for field type_name
 }
 
 func init() { file_facts_proto_init() }
@@ -4439,20 +4500,20 @@ func file_facts_proto_init() {
 	}
 	file_facts_proto_msgTypes[10].OneofWrappers = []any{}
 	file_facts_proto_msgTypes[13].OneofWrappers = []any{}
-	file_facts_proto_msgTypes[32].OneofWrappers = []any{
+	file_facts_proto_msgTypes[33].OneofWrappers = []any{
 		(*Resolve_Printed)(nil),
 		(*Resolve_ReprintFrom)(nil),
 		(*Resolve_Done)(nil),
 		(*Resolve_CameOut)(nil),
 	}
-	file_facts_proto_msgTypes[34].OneofWrappers = []any{}
+	file_facts_proto_msgTypes[35].OneofWrappers = []any{}
 	type x struct{}
 	out := protoimpl.TypeBuilder{
 		File: protoimpl.DescBuilder{
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_facts_proto_rawDesc), len(file_facts_proto_rawDesc)),
 			NumEnums:      0,
-			NumMessages:   50,
+			NumMessages:   51,
 			NumExtensions: 0,
 			NumServices:   0,
 		},

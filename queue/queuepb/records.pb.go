@@ -4193,9 +4193,11 @@ type Meta struct {
 	ClockDoubt       int64  `protobuf:"varint,31,opt,name=clock_doubt,json=clockDoubt,proto3" json:"clock_doubt,omitempty"`
 	ClockDoubtBefore uint64 `protobuf:"varint,32,opt,name=clock_doubt_before,json=clockDoubtBefore,proto3" json:"clock_doubt_before,omitempty"`
 	// The last jump, unless it was confirmed.
-	ClockJump     *ClockJump `protobuf:"bytes,33,opt,name=clock_jump,json=clockJump,proto3" json:"clock_jump,omitempty"`
-	unknownFields protoimpl.UnknownFields
-	sizeCache     protoimpl.SizeCache
+	ClockJump *ClockJump `protobuf:"bytes,33,opt,name=clock_jump,json=clockJump,proto3" json:"clock_jump,omitempty"`
+	// The first job id after a restore, until ConfirmAccess; otherwise 0.
+	UnconfirmedFrom uint64 `protobuf:"varint,34,opt,name=unconfirmed_from,json=unconfirmedFrom,proto3" json:"unconfirmed_from,omitempty"`
+	unknownFields   protoimpl.UnknownFields
+	sizeCache       protoimpl.SizeCache
 }
 
 func (x *Meta) Reset() {
@@ -4422,6 +4424,13 @@ func (x *Meta) GetClockJump() *ClockJump {
 		return x.ClockJump
 	}
 	return nil
+}
+
+func (x *Meta) GetUnconfirmedFrom() uint64 {
+	if x != nil {
+		return x.UnconfirmedFrom
+	}
+	return 0
 }
 
 // Requests is the record of the last values of Command.request that were carried out, oldest first.
@@ -4904,7 +4913,7 @@ const file_records_proto_rawDesc = "" +
 	"\x04left\x18\t \x01(\x03R\x04left\x12\x12\n" +
 	"\x04zone\x18\n" +
 	" \x01(\tR\x04zone\x12\x14\n" +
-	"\x05spare\x18\v \x01(\bR\x05spare\"\xff\x06\n" +
+	"\x05spare\x18\v \x01(\bR\x05spare\"\xaa\a\n" +
 	"\x04Meta\x12\x12\n" +
 	"\x04term\x18\x01 \x01(\x04R\x04term\x12\x12\n" +
 	"\x04time\x18\x02 \x01(\x03R\x04time\x12\x14\n" +
@@ -4939,7 +4948,8 @@ const file_records_proto_rawDesc = "" +
 	"clockDoubt\x12,\n" +
 	"\x12clock_doubt_before\x18  \x01(\x04R\x10clockDoubtBefore\x129\n" +
 	"\n" +
-	"clock_jump\x18! \x01(\v2\x1a.printq.queue.v1.ClockJumpR\tclockJump\"\"\n" +
+	"clock_jump\x18! \x01(\v2\x1a.printq.queue.v1.ClockJumpR\tclockJump\x12)\n" +
+	"\x10unconfirmed_from\x18\" \x01(\x04R\x0funconfirmedFrom\"\"\n" +
 	"\bRequests\x12\x16\n" +
 	"\x06hashes\x18\x01 \x03(\fR\x06hashesB\x16Z\x14printq/queue/queuepbb\x06proto3"
 

@@ -101,6 +101,7 @@ const sentences = {
   unsubscribed: (line, { who }) => `${who} ended subscription ${line.subscription}`,
 
   "token-added": (line, { who }) => `${who} gave ${line.name} an access token, to ${rolesIn(line)}`,
+  "access-confirmed": (_, { who }) => `${who} confirmed the access tokens and roles after a restore`,
   "token-revoked": (line, { who }) => `${who} revoked the access token of ${line.name}`,
   "sign-in-code-added": (line, { who }) => `${who} made a sign-in code for the access token of ${line.name}`,
   "sign-in-code-used": (line) => `A phone signed in as ${line.name} with a sign-in code, until ${clock(line.ends)}`,

@@ -74,7 +74,7 @@ export function Settings({ p, settings }) {
       <${Row} title="Print options" value=${choicesOf(settings.choices)} change=${admin && (() => changeOffers(settings.offers, (offers) => save({ offers })))}/>
       ${settings.devices.length > 1 && pick("pool")}
       ${pick("durability")}
-      <${Row} title="Printing without sign-in" value=${["Programs on a server’s own machine", ...settings.networks ?? []].join(", ")} note=${networksNote(settings)} change=${admin && (() => changeNetworks(settings))}/>
+      <${Row} title="Printing without sign-in" value=${settings.networks?.join(", ") || "No networks"} note=${networksNote(settings)} change=${admin && (() => changeNetworks(settings))}/>
     </ul>`}
     ${admin && html`<p class="asked"><button class="word" type="button" onClick=${() => removePrinter(p, settings)}>Remove this printer</button></p>`}</section>`;
 }

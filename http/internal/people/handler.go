@@ -43,6 +43,7 @@ func (h *Handler) Routes() []call.Route {
 		{Methods: "DELETE", Path: "/v1/tokens/{token}", Handle: h.revokeToken},
 		{Methods: "POST", Path: "/v1/tokens/{token}/roles", Handle: h.changeRole},
 		{Methods: "POST", Path: "/v1/tokens/{token}/codes", Handle: h.addCode},
+		{Methods: "POST", Path: "/v1/access/confirm", Handle: h.confirmAccess},
 		{Methods: "POST", Path: "/v1/sign-in/code", Handle: h.signInWithCode},
 		{Methods: "POST", Path: "/v1/sign-in/code/check", Handle: h.checkCode},
 

@@ -93,7 +93,12 @@ func (h *Handler) addToken(w *call.Response, r *nethttp.Request) error {
 			return err
 		}
 	}
-	answer, err := h.proposeRoles(r.Context(), &queuepb.Command{Body: &queuepb.Command_AddToken{AddToken: m}})
+	cmd := &queuepb.Command{Body: &queuepb.Command_AddToken{AddToken: m}}
+	m.UniqueName = !body.Rotate // a simultaneous request may also have passed checkNameFree
+	if queue.VersionOf(cmd) > h.node.Access().Version() {
+		m.UniqueName = false
+	}
+	answer, err := h.proposeRoles(r.Context(), cmd)
 	if err != nil {
 		return err
 	}
@@ -146,6 +151,22 @@ func (h *Handler) revokeToken(w *call.Response, r *nethttp.Request) error {
 	return err
 }
 
+// confirmAccess gives tokens and people their rights back after a restore.
+func (h *Handler) confirmAccess(w *call.Response, r *nethttp.Request) error {
+	var body api.Cause
+	cause, err := h.ReadCause(w, r, &body, &body)
+	if err != nil {
+		return err
+	}
+	answer, err := h.proposeRoles(r.Context(), &queuepb.Command{Body: &queuepb.Command_ConfirmAccess{ConfirmAccess: &queuepb.ConfirmAccess{Cause: cause}}})
+	if err != nil {
+		return err
+	}
+	w.At = answer.Position
+	w.WriteHeader(nethttp.StatusNoContent)
+	return nil
+}
+
 // changeRole gives a token a role or takes it away, and answers with the token.
 func (h *Handler) changeRole(w *call.Response, r *nethttp.Request) error {
 	var body api.ChangeRole
@@ -183,7 +204,7 @@ func (h *Handler) proposeForToken(w *call.Response, r *nethttp.Request, body any
 	return err
 }
 
-// proposeRoles commits a command that may name a role which the cluster version does not have yet.
+// proposeRoles commits a command about roles, which may need a cluster version that is not in force yet.
 func (h *Handler) proposeRoles(ctx context.Context, cmd *queuepb.Command) (node.Answer, error) {
 	if err := h.CheckVersion(ctx, queue.VersionOf(cmd)); err != nil {
 		return node.Answer{}, err

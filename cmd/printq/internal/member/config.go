@@ -52,6 +52,8 @@ type Config struct {
 	Pprof string
 	// Insecure lets anybody who reaches a port do anything, without TLS as well.
 	Insecure bool
+	// Service says that the member runs as a service, and so is not a trial.
+	Service bool
 
 	// CertFile and KeyFile are the certificate and key that clients see, in PEM. Empty: the cluster's authority signs one.
 	CertFile, KeyFile string

@@ -30,6 +30,7 @@ func (m *Member) newGate() error {
 	}
 	m.access, err = access.New(access.Options{
 		Node: m.node, Secret: m.Secret, Insecure: m.Insecure, Directory: directory, Sessions: m.Sessions, Logger: m.logger,
+		Trial: m.onLoopback() && len(m.Hosts) == 0 && !m.Service,
 	})
 	return err
 }
@@ -111,8 +112,12 @@ func (m *Member) newLegacyServers() (err error) {
 		}
 	}
 	for _, r := range m.Raw {
+		gate := m.access
+		if http.IsLoopback(r.Addr) {
+			gate = gate.ForLocalPort()
+		}
 		s, err := raw.New(raw.Options{
-			Node: m.node, Access: m.access, Limiter: m.limiter, Printer: r.Printer, MaxDocument: m.MaxDocument, CommitTimeout: m.RequestTimeout,
+			Node: m.node, Access: gate, Limiter: m.limiter, Printer: r.Printer, MaxDocument: m.MaxDocument, CommitTimeout: m.RequestTimeout,
 			End: r.End, Tracker: m.rawRecord, Logger: m.logger,
 		})
 		if err != nil {

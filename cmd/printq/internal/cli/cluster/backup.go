@@ -33,8 +33,9 @@ func BackupCmd(a *cli.App) *cobra.Command {
 Use - for standard output. The cluster keeps printing during the backup.
 
 Use --recipient to encrypt the backup with a public key from age-keygen. Only encrypted backups
-include the cluster's certificate authority. After you restore an unencrypted backup, everyone
-needs a new access token.
+include the cluster's certificate authority. After you restore an unencrypted backup, clients must
+trust a new authority, and users of printq login need new tokens. After any restore, the backup's
+tokens can only submit jobs until you run printq token confirm.
 
 An existing FILE is replaced only if it is a printq backup, and only when the new backup is
 complete.`,

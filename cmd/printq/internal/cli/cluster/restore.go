@@ -20,9 +20,9 @@ import (
 )
 
 const afterRestore = `The result is a new cluster with one member. Unfinished jobs are held and printers are stopped,
-because the old cluster may have printed more than this data shows. The command reports what may be
-lost and what to do next. You do not need a running member. After an error or a crash, run the
-command again.
+because the old cluster may have printed more than this data shows. Access tokens and people can only
+submit jobs until you run printq token confirm. The command reports what may be lost and what to do
+next. You do not need a running member. After an error or a crash, run the command again.
 
 Run the command as root or as the user that runs the member. When you run it as root, the files
 belong to the directory's owner. If the deb or rpm package is installed, a new directory belongs to
@@ -113,7 +113,7 @@ type restoreReport struct {
 	InDoubt      int       `json:"in_doubt"`
 	Damaged      []uint64  `json:"damaged,omitempty"`
 	NewAuthority bool      `json:"new_authority"`
-	Tokens       []string  `json:"tokens"` // that work in the new cluster, as ID NAME ROLES
+	Tokens       []string  `json:"tokens"` // that the new cluster knows, as ID NAME ROLES
 	Sites        int       `json:"sites,omitempty"`
 }
 
@@ -139,13 +139,14 @@ func printRestored(a *cli.App, dir string, m *node.Restored) error {
 Next:
   1. Make sure that no member of the old cluster runs.
   2. %s
-  3. See what the printers know about the held jobs:               printq jobs --state held
-  4. Let those go on that are safe to print:                       printq job release --restored
+  3. Revoke tokens again, and confirm the rest:                    %s
+  4. See what the printers know about the held jobs:               printq jobs --state held
+  5. Let those go on that are safe to print:                       printq job release --restored
      Check the paper for the others, and cancel what has printed:  printq job cancel ID
      Release the rest, which can print pages twice:                printq job release --restored --unconfirmed
-  5. Let the printers print:                                       printq printer adopt --all
-  6. Add two members:                                              printq member add
-`, cli.Printable(startStep(a.Installed, dir)))
+  6. Let the printers print:                                       printq printer adopt --all
+  7. Add two members:                                              printq member add
+`, cli.Printable(startStep(a.Installed, dir)), cli.Printable("printq --server "+cli.ShellWord(dir)+" token confirm"))
 	})
 }
 
@@ -193,7 +194,7 @@ May be lost, if it came after that time:
 		fmt.Fprintf(w, "\nThe documents of these jobs are damaged. Cancel them, and have them sent again: %s\n", strings.Trim(fmt.Sprint(r.Damaged), "[]"))
 	}
 	if len(r.Tokens) > 0 {
-		fmt.Fprintln(w, "\nThese access tokens work, even if they were revoked since. Check them, and run printq token revoke:")
+		fmt.Fprintln(w, "\nThese access tokens may have been revoked since. Like people who sign in, they can only submit jobs until step 3:")
 		for _, t := range r.Tokens {
 			fmt.Fprintln(w, "  "+cli.Printable(t))
 		}

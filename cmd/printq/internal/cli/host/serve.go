@@ -62,6 +62,8 @@ member, and exits.` + settingsHelp,
 			file, err := namedConfig(a, c)
 			if err == nil {
 				err = f.configure(c.LocalFlags(), a.Getenv, file)
+				packaged := a.Installed != nil && file != nil && file.Path == a.Installed.Config
+				f.Service = packaged || a.Getenv("NOTIFY_SOCKET") != ""
 			}
 			return f.log.serve(c.ErrOrStderr(), err, func(messages *logbuffer.Buffer) error {
 				f.DroppedMessages = messages.Dropped

@@ -42,8 +42,8 @@ member's certificate is trusted by one of these:
 A token is sent only if the member's certificate comes from the cluster's authority, or if your
 system trusts the certificate for the address that the member had when you signed in.
 
-You do not need to sign in on a member's own machine. Anyone who can read the cluster's secret or
-open the data directory is an administrator. Use sudo printq with the deb or rpm package, or printq
+On a member's own machine, anyone who can read the cluster's secret or open the data directory is an
+administrator, and need not sign in. Use sudo printq with the deb or rpm package, or printq
 --server DIR otherwise.`,
 		Example: `  printq login print-1
   printq login 10.0.0.1:8631 < token

@@ -31,7 +31,7 @@ func TokenCmd(a *cli.App) *cobra.Command {
 A role other than metrics can apply to all printers (submit), to one printer (submit:labels), or to
 printers whose names start with a prefix (submit:ward4-*).`,
 	}
-	c.AddCommand(newTokenNewCmd(a), newTokenListCmd(a), newTokenQRCmd(a), newTokenRevokeCmd(a))
+	c.AddCommand(newTokenNewCmd(a), newTokenListCmd(a), newTokenQRCmd(a), newTokenRevokeCmd(a), newTokenConfirmCmd(a))
 	return c
 }
 
