@@ -72,7 +72,7 @@ var subjects = map[string]map[string][]string{
 		"sites":    {"call", "view"},
 		"printers": {"call", "qrlink", "view", "intake"},
 		"stream":   {"call", "view", "jobs", "history"},
-		"submit":   {"call", "view", "jobs", "intake"},
+		"submit":   {"call", "view", "jobs", "intake", "wire"},
 	},
 	cliFolder: {
 		"cli":          nil,

@@ -1,6 +1,7 @@
 package ipp
 
 import (
+	"context"
 	"slices"
 	"strings"
 	"testing"
@@ -124,9 +125,9 @@ func TestResendIsRecorded(t *testing.T) {
 	}
 	ask(t, h, goipp.OpGetJobAttributes, "office", integers("job-id", 1), keywords("requested-attributes", backendAttributes...))
 	ask(t, h, goipp.OpGetJobAttributes, "office", integers("job-id", 2))
-	if !h.recordSeen(t.Context()) {
-		t.Error("the command is refused")
-	}
+	stopped, stop := context.WithCancel(t.Context())
+	stop()
+	_ = h.Run(stopped) // records what is left
 	told, _ := n.Job(1)
 	other, _ := n.Job(2)
 	if !told.ToldToResend || other.ToldToResend {

@@ -3,10 +3,11 @@ package ipp
 import (
 	"context"
 	"errors"
-	"math/rand/v2"
 	nethttp "net/http"
 
+	"printq/http/internal/intake"
 	httpwire "printq/http/internal/wire"
+	"printq/node"
 )
 
 // followsDelivery reports whether the log can learn if the response has arrived.
@@ -22,8 +23,8 @@ func (h *Handler) deliver(ctx context.Context, w nethttp.ResponseWriter, q *requ
 	if ctx.Err() != nil && !errors.Is(context.Cause(ctx), httpwire.ErrPortClosed) || q.sender.state().Closed {
 		h.missResponse(q)
 		_ = write()
-	} else if seen, _ := httpwire.Deliver(ctx, q.sender.state, write, h.seen.endStreak); seen {
-		h.seen.add(q.receipt)
+	} else if seen, _ := httpwire.Deliver(ctx, q.sender.state, write, h.seen.EndStreak); seen {
+		h.seen.Add(q.receipt)
 	} else {
 		h.missResponse(q)
 	}
@@ -32,9 +33,24 @@ func (h *Handler) deliver(ctx context.Context, w nethttp.ResponseWriter, q *requ
 // missResponse notes that a client has not learned of its job. If it never waited for that, its next equal job here is not a retry.
 func (h *Handler) missResponse(q *request) {
 	if q.sender.departure() != httpwire.NeverWaited {
-		h.seen.endStreak()
+		h.seen.EndStreak()
 	}
 }
 
-// endStreak says that a response may be lost, so that any job from now on may be the retry of an earlier one.
-func (s *seen) endStreak() { s.streak.Store(rand.Uint64() | 1) }
+// reportWhenSeen records the job once its client has seen the response to this request.
+func (h *Handler) reportWhenSeen(q *request, job uint64) {
+	if q.followsDelivery() && h.options.DuplicateWindow > 0 {
+		q.receipt = intake.Receipt{Job: job}
+	}
+}
+
+// reportResend records that a job's client is told to send its document again, so that the job raises no alarm when it times out.
+func (h *Handler) reportResend(j *node.JobStatus) {
+	if !j.ToldToResend {
+		h.seen.Add(intake.Receipt{Job: j.Id, Resend: true})
+	}
+}
+
+// Run records in the log which responses to documents their clients have read, until ctx ends. Without it, equal documents are
+// held as possible duplicates although the client meant to print them again.
+func (h *Handler) Run(ctx context.Context) error { return h.seen.Run(ctx) }

@@ -31,7 +31,8 @@
 //	uri.go                      the target of a request; URIs and UUIDs in a response
 //
 //	print_job.go ticket.go      Print-Job, Validate-Job and Create-Job; the job that they describe
-//	send_document.go seen.go    Send-Document and Close-Job; what keeps repeated documents from printing twice
+//	send_document.go            Send-Document and Close-Job
+//	delivery.go retried.go      what keeps repeated documents from printing twice
 //	print_uri.go                fetching the document of Print-URI and Send-URI
 //	receive.go decompress.go    storing a document
 //

@@ -18,6 +18,7 @@ import (
 
 	"printq/http/access"
 	"printq/http/fetch"
+	"printq/http/internal/intake"
 	"printq/http/internal/unstored"
 	httpwire "printq/http/internal/wire"
 	"printq/internal/disk/ration/memlimit"
@@ -95,7 +96,7 @@ func (o *Options) setDefaults() error {
 	o.ReadTimeout = cmp.Or(o.ReadTimeout, 10*time.Second)
 	o.Version = cmp.Or(o.Version, "unknown")
 	o.Logger = cmp.Or(o.Logger, slog.Default())
-	o.DuplicateWindow = cmp.Or(o.DuplicateWindow, 10*time.Minute)
+	o.DuplicateWindow = cmp.Or(o.DuplicateWindow, intake.DuplicateWindow)
 	if o.DuplicateWindow > queue.MaxUnseenFor {
 		return fmt.Errorf("ipp: DuplicateWindow must be at most %v, got %v", queue.MaxUnseenFor, o.DuplicateWindow)
 	}
@@ -109,7 +110,7 @@ func (o *Options) setDefaults() error {
 type Handler struct {
 	options  Options
 	node     Node
-	seen     seen
+	seen     *intake.Receipts
 	listings memlimit.Pool
 	cluster  atomic.Pointer[string] // the cluster's id once it is known; it never changes
 
@@ -125,9 +126,9 @@ func New(o Options) (*Handler, error) {
 	if err := o.setDefaults(); err != nil {
 		return nil, err
 	}
-	h := &Handler{options: o, node: guardedNode{o.Access.Guard(o.Node), unguarded{o.Node}}, seen: seen{ready: make(chan struct{}, 1)}}
+	h := &Handler{options: o, node: guardedNode{o.Access.Guard(o.Node), unguarded{o.Node}}}
 	h.listings.Guaranteed = memlimit.GuaranteedListings
-	h.seen.endStreak()
+	h.seen = intake.NewReceipts(h.node, o.Logger)
 	h.operations = h.supportedOperations()
 	for _, op := range slices.Sorted(maps.Keys(h.operations)) {
 		if _, ok := access.Operation(op); !ok {
@@ -183,7 +184,7 @@ func (h *Handler) ServeIPP(w nethttp.ResponseWriter, r *nethttp.Request, client 
 		}
 		q.skipDocument()
 	}
-	if q.receipt.job != 0 {
+	if q.receipt.Job != 0 {
 		h.deliver(r.Context(), w, q, a)
 		return
 	}

@@ -38,7 +38,7 @@ func (h *Handler) printJob(ctx context.Context, q *request, t target) (*response
 	m.Hold = job.hold.held
 	m.HoldUntil = job.hold.until
 	if q.followsDelivery() && h.options.DuplicateWindow > 0 {
-		m.UnseenFor, m.Streak = int64(h.options.DuplicateWindow), h.seen.streak.Load()
+		m.UnseenFor, m.Streak = int64(h.options.DuplicateWindow), h.seen.Streak()
 	}
 	a, err := h.commitInTurn(ctx, q, &queuepb.Command{Body: &queuepb.Command_Submit{Submit: m}}, doc.Inline)
 	if err != nil {
@@ -46,11 +46,9 @@ func (h *Handler) printJob(ctx context.Context, q *request, t target) (*response
 		return nil, err
 	}
 	if m.Streak != 0 {
-		q.receipt.job = a.Job
+		q.receipt.Job = a.Job
 	}
-	if a.Status != nil && a.Status.DuplicateOf != 0 && !h.answerWaits(a.Status.DuplicateOf) {
-		h.awaitNoDuplicate(ctx, a.Job)
-	}
+	h.seen.AwaitSubmitted(ctx, &a)
 	return h.newJobResponse(ctx, q, t, a.Job, append(job.unsupported, unmet...)), nil
 }
 

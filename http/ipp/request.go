@@ -11,6 +11,7 @@ import (
 	"github.com/OpenPrinting/goipp"
 
 	"printq/http/access"
+	"printq/http/internal/intake"
 	"printq/internal/disk/ration/memlimit"
 	"printq/internal/text/redact"
 	"printq/queue/queuepb"
@@ -30,7 +31,7 @@ type request struct {
 	// The document, if the operation has one.
 	body *bufio.Reader
 	// receipt is recorded once the client has seen the response; zero: nothing is.
-	receipt receipt
+	receipt intake.Receipt
 	// What is remembered between the requests of one connection, such as lastDocument. nil if nothing is.
 	connection *sync.Map
 	// How the client reached this server.

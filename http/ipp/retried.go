@@ -31,7 +31,7 @@ func (h *Handler) commitUnlessRetried(ctx context.Context, q *request, cmd *queu
 		}
 		attempt := proto.CloneOf(cmd)
 		if m := attempt.GetSubmit(); m.Streak != 0 {
-			m.Streak = h.seen.streak.Load() // a retry may be next in line, and must not share the streak of its original
+			m.Streak = h.seen.Streak() // a retry may be next in line, and must not share the streak of its original
 			switch d {
 			case httpwire.Connected:
 				m.UnlessAfter = index

@@ -83,11 +83,11 @@ func (h *Handler) sendDocument(ctx context.Context, q *request, t target) (_ *re
 		return nil, err
 	}
 	if last {
-		h.awaitNoDuplicate(ctx, j.Id)
+		h.seen.AwaitRelease(ctx, j.Id)
 		h.reportWhenSeen(q, j.Id)
 	}
 	if follows && attached.Status != nil {
-		q.receipt = receipt{job: h.latestEqual(attached.Status, m.Sha256), document: true}
+		q.receipt = intake.Receipt{Job: h.latestEqual(attached.Status, m.Sha256), Document: true}
 	}
 	h.countDocuments(q, j.Id, bool(last))
 	a := h.jobResponse(q, j.Id, c.unmet(decided))
@@ -158,7 +158,7 @@ func (h *Handler) resendDocument(ctx context.Context, q *request, j *node.JobSta
 // wantedAgain reports whether the job has such a document already, and its client got the response: then this is no retry.
 func (h *Handler) wantedAgain(ctx context.Context, j *node.JobStatus, sha256 []byte) bool {
 	id := h.latestEqual(j, sha256)
-	return id != 0 && intake.AwaitJob(ctx, h.node.Job, id, duplicateWait, (*node.JobStatus).GetAcknowledged)
+	return id != 0 && intake.AwaitJob(ctx, h.node.Job, id, intake.DuplicateWait, (*node.JobStatus).GetAcknowledged)
 }
 
 // latestEqual returns the job that prints the last of the documents of j with that hash; 0: none.
@@ -177,17 +177,10 @@ func (h *Handler) latestEqual(j *node.JobStatus, sha256 []byte) uint64 {
 // commitDocument commits a document, after the responses that are known to be seen by now. If the client got its response and prints
 // the same document again at once, the queue must not take the new job for a duplicate.
 func (h *Handler) commitDocument(ctx context.Context, command *queuepb.Command, payload []byte) (node.Answer, error) {
-	jobs := h.seen.take(queue.MaxSeen)
-	if len(jobs) == 0 {
-		return h.propose(ctx, command, payload)
-	}
 	ctx, cancel := context.WithTimeout(ctx, h.options.CommitTimeout)
 	defer cancel()
-	answers, errs := h.node.ProposeAll(ctx, []*queuepb.Command{seenCommand(jobs), command}, [][]byte{nil, payload})
-	if errs[0] != nil {
-		h.seen.add(jobs...)
-	}
-	return answers[1], commitError(errs[1])
+	answers, errs := h.seen.ProposeAfter(ctx, h.seen.Take(0), []*queuepb.Command{command}, [][]byte{payload})
+	return answers[0], commitError(errs[0])
 }
 
 // closeJob says that no further document follows. A job without any is aborted. Closing it again is successful.

@@ -10,6 +10,7 @@ import (
 
 	"github.com/OpenPrinting/goipp"
 
+	"printq/http/internal/intake"
 	httpwire "printq/http/internal/wire"
 	"printq/node"
 	"printq/queue"
@@ -94,7 +95,7 @@ func TestEqualDocumentsOnOneConnection(t *testing.T) {
 	if len(jobs(n)) != 3 {
 		t.Errorf("there are %d documents, want 3", len(jobs(n)))
 	}
-	if seen := h.seen.take(9); !slices.Equal(seen, []receipt{{job: 1}}) {
+	if seen := h.seen.Take(0); !slices.Equal(seen, []intake.Receipt{{Job: 1}}) {
 		t.Errorf("the receipts that wait are %v, want only that of the job", seen)
 	}
 }

@@ -24,6 +24,8 @@ type Response struct {
 	refused error // why the request is refused, if it is
 	// The log position that the response reflects; zero: what is applied when the header is written.
 	At node.Position
+	// Called before the header is written; may be nil.
+	BeforeHeader func()
 	// 0 until the header is written.
 	status  int
 	written int64
@@ -35,6 +37,9 @@ type Response struct {
 func (w *Response) WriteHeader(status int) {
 	if status >= 200 && w.status == 0 {
 		w.status = status
+		if w.BeforeHeader != nil {
+			w.BeforeHeader()
+		}
 		if w.At == (node.Position{}) {
 			w.At = w.member.Node.Applied()
 		}

@@ -2,7 +2,6 @@ package submit
 
 import (
 	"cmp"
-	"context"
 	"errors"
 	"fmt"
 	"io"
@@ -66,12 +65,21 @@ func (h *Handler) submitBatch(w *call.Response, r *nethttp.Request) error {
 	if err != nil {
 		return err
 	}
-	results, at := h.proposeBatch(r.Context(), items)
-	if err := unavailable(items); err != nil {
-		return err
+	var commands []*queuepb.Command
+	var payloads [][]byte
+	for _, item := range items {
+		if item.err == nil {
+			commands, payloads = append(commands, item.command), append(payloads, item.payload)
+		}
 	}
-	w.At = at
-	return w.JSON(nethttp.StatusOK, results)
+	return h.commit(w, r, commands, payloads, func(answers []node.Answer, errs []error) error {
+		results, at := h.batchResults(items, answers, errs)
+		if err := unavailable(items); err != nil {
+			return err
+		}
+		w.At = at
+		return w.JSON(nethttp.StatusOK, results)
+	})
 }
 
 var errBatchWait = errors.New("a batch does not support wait: poll its jobs instead")
@@ -218,19 +226,9 @@ func newBatchItem(t submission, p partHeader, document []byte, n int) batchItem 
 	return batchItem{cmd, document, err}
 }
 
-// proposeBatch submits the documents and returns the result of each, and the position of the last job. It sets the
-// errors of the items that fail.
-func (h *Handler) proposeBatch(ctx context.Context, items []batchItem) (results []api.BatchItem, last node.Position) {
-	ctx, cancel := call.WithTimeout(ctx, h.CommitTimeout)
-	defer cancel()
-	var commands []*queuepb.Command
-	var payloads [][]byte
-	for _, item := range items {
-		if item.err == nil {
-			commands, payloads = append(commands, item.command), append(payloads, item.payload)
-		}
-	}
-	answers, errs := h.node.ProposeAll(ctx, commands, payloads)
+// batchResults returns the result of each document, and the position of the last job. It sets the errors of the items whose
+// commands have failed.
+func (h *Handler) batchResults(items []batchItem, answers []node.Answer, errs []error) (results []api.BatchItem, last node.Position) {
 	for i, item := range items {
 		if item.err != nil {
 			results = append(results, failedItem(item.err))

@@ -8,16 +8,16 @@ import (
 	"sync/atomic"
 
 	"printq/http/internal/call"
+	"printq/http/internal/intake"
 	"printq/http/internal/jobs"
 	"printq/internal/preview"
 	"printq/node"
 	"printq/queue"
-	"printq/queue/queuepb"
 )
 
 // A Node is what this package uses of the guarded node. Package http describes the methods.
 type Node interface {
-	ProposeAll(ctx context.Context, cmds []*queuepb.Command, payloads [][]byte) ([]node.Answer, []error)
+	intake.Recorder
 	Upload(ctx context.Context, r io.Reader, max int64) (*node.Document, error)
 	Access() *queue.Access
 	Cluster() node.ClusterStatus
@@ -36,7 +36,8 @@ type Handler struct {
 	jobs        *jobs.Handler
 	intake      printerCache
 	maxDocument int64
-	Arriving    atomic.Int64 // bytes of batches that have not arrived completely
+	Arriving    atomic.Int64     // bytes of batches that have not arrived completely
+	Receipts    *intake.Receipts // the server runs it
 
 	render     Renderer // nil: there are no previews
 	tempDir    string
@@ -47,7 +48,7 @@ type Handler struct {
 // New returns a Handler. Package http describes the options MaxDocument, Preview and TempDir.
 func New(m *call.Member, n Node, j *jobs.Handler, maxDocument int64, render Renderer, tempDir string) *Handler {
 	return &Handler{
-		Member: m, node: n, jobs: j, maxDocument: maxDocument,
+		Member: m, node: n, jobs: j, maxDocument: maxDocument, Receipts: intake.NewReceipts(n, m.Logger),
 		render: render, tempDir: tempDir, previews: call.NewLimit(MaxPreviews), previewing: make(chan struct{}, 1),
 	}
 }

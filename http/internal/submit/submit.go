@@ -11,6 +11,7 @@ import (
 	"printq/http/internal/intake"
 	"printq/node"
 	"printq/queue"
+	"printq/queue/queuepb"
 )
 
 // submit creates a job from the document in the request. If the request has the parameter wait, submit responds once the job
@@ -34,6 +35,14 @@ func (h *Handler) submitDocument(w *call.Response, r *nethttp.Request, t *submis
 	}
 	if err := t.wait.Check(); err != nil {
 		return err
+	}
+	if hasNoKey(cmd) {
+		return h.commit(w, r, []*queuepb.Command{cmd}, [][]byte{doc.Inline}, func(answers []node.Answer, errs []error) error {
+			if errs[0] != nil {
+				return call.WithOutcome(errs[0])
+			}
+			return h.jobs.Submitted(w, r, answers[0], t.wait)
+		})
 	}
 	answer, err := h.Propose(r.Context(), cmd, doc.Inline)
 	if err != nil {

@@ -25,9 +25,10 @@ type Conn struct {
 	guest *admission.Guest
 	place *turn.Place // until its first request is known not to be a Print-Job, or is committed
 	// Values that the requests of this connection share.
-	values sync.Map
-	held   heldContinue
-	broken atomic.Bool // a read has failed
+	values   sync.Map
+	held     heldContinue
+	broken   atomic.Bool                        // a read has failed
+	followed atomic.Pointer[func(closing bool)] // see Follow
 }
 
 // A Listener accepts connections as conns.
@@ -102,6 +103,9 @@ func connOf(c net.Conn) *Conn {
 
 // setState is called by http.Server.ConnState. A connection becomes idle once its response is written.
 func (c *Conn) setState(state nethttp.ConnState) {
+	if state == nethttp.StateActive {
+		c.endFollow(false)
+	}
 	if state == nethttp.StateIdle {
 		c.guest.Waits(true)
 		c.place.Leave()
@@ -129,6 +133,7 @@ func (c *Conn) CloseWrite() error {
 
 // Close implements net.Conn.
 func (c *Conn) Close() error {
+	c.endFollow(true)
 	c.place.Leave()
 	defer c.guest.Leave()
 	return c.Conn.Close()

@@ -3,6 +3,8 @@ package wire
 import (
 	"context"
 	"net"
+	"sync"
+	"sync/atomic"
 	"time"
 )
 
@@ -11,6 +13,8 @@ const (
 	answerOverdue = 500 * time.Millisecond
 	// After answerTimeout, such an answer counts as lost.
 	answerTimeout = 30 * time.Second
+	// followDelay is how long Follow waits for the next request before it asks the kernel.
+	followDelay = 5 * time.Millisecond
 )
 
 // Deliver writes the answer to a job, and reports whether the client has seen it. This is the rule for all protocols:
@@ -25,11 +29,61 @@ func Deliver(ctx context.Context, state func() Hangup, write func() error, overd
 	if err := write(); err != nil {
 		return false, err
 	}
+	return awaitDelivery(ctx, state, connected, overdue), nil
+}
+
+func awaitDelivery(ctx context.Context, state func() Hangup, connected bool, overdue func()) (seen bool) {
 	if h := awaitAcknowledgement(context.WithoutCancel(ctx), state, answerOverdue); !h.InTransit || h.Reset {
-		return !h.InTransit || connected, nil
+		return !h.InTransit || connected
 	}
 	overdue()
-	return !awaitAcknowledgement(ctx, state, answerTimeout).InTransit, nil
+	return !awaitAcknowledgement(ctx, state, answerTimeout).InTransit
+}
+
+// Follow applies the rule of [Deliver] to an answer that was just written to a connected client, and calls seen if the client sees it.
+// The client's next request also counts as the acknowledgement, and so does a receive buffer that the answer has filled.
+//
+// Follow waits only if the answer is the last one on its connection, and ctx can end that wait. Otherwise, the next request or Close
+// ends the observation, and only a connection that stays idle needs a goroutine.
+func (c *Conn) Follow(ctx context.Context, last bool, overdue, seen func()) {
+	var continued atomic.Bool
+	state := func() Hangup {
+		h := Hangup{}
+		if !continued.Load() {
+			h = c.Hangup()
+		}
+		h.InTransit = h.InTransit && !h.Full
+		return h
+	}
+	settle := func(ctx context.Context) {
+		if awaitDelivery(ctx, state, true, overdue) {
+			seen()
+		}
+	}
+	if last {
+		settle(ctx)
+		return
+	}
+	open, cancel := context.WithCancel(context.Background())
+	await := sync.OnceFunc(func() { settle(open) })
+	idle := time.AfterFunc(followDelay, await)
+	end := func(closing bool) {
+		continued.Store(!closing)
+		if closing {
+			cancel()
+		}
+		if idle.Stop() || closing {
+			await()
+		}
+	}
+	c.followed.Store(&end)
+}
+
+// endFollow ends the observation that Follow has begun, if there is one. Before a close, it waits until the answer is seen or overdue.
+func (c *Conn) endFollow(closing bool) {
+	if end := c.followed.Swap(nil); end != nil {
+		(*end)(closing)
+	}
 }
 
 // Bounced reports whether the client's host answers what was just written with a reset, because nobody is left to read it. It waits up

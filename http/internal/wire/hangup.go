@@ -35,6 +35,7 @@ func (d Departure) MayRetry() bool { return d == GaveUp || d == Unclear }
 type Hangup struct {
 	Closed, Reset bool          // the client has closed its side in good order, or the connection is broken
 	InTransit     bool          // the client's host has not acknowledged everything that was written
+	Full          bool          // the client's host takes no more data until the client reads
 	Age           time.Duration // of the last data
 	Waited        time.Duration // from the last data to the end; 0: unknown
 	Backlog       bool          // the last data came after a long pause, and the close may have waited behind it

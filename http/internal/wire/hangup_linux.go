@@ -19,6 +19,7 @@ func HangupOf(c net.Conn) (h Hangup) {
 		if err != nil {
 			return false
 		}
+		h.Full = h.InTransit && info.Unacked == 0 && info.Snd_wnd == 0
 		h.Age = time.Duration(info.Last_data_recv) * time.Millisecond
 		h.Reset = info.State == unix.BPF_TCP_CLOSE
 		if h.Closed = info.State == unix.BPF_TCP_CLOSE_WAIT; h.Closed { // a FIN counts as an acknowledgement, but not as data

@@ -77,7 +77,10 @@ func (c *mixedConn) handshake(first []byte) error {
 func (c *mixedConn) Write(p []byte) (int, error) { return c.current().Write(p) }
 
 // Close implements net.Conn.
-func (c *mixedConn) Close() error { return c.current().Close() }
+func (c *mixedConn) Close() error {
+	c.endFollow(true) // before TLS writes its last record
+	return c.current().Close()
+}
 
 // CloseWrite closes the sending side, as net/http expects.
 func (c *mixedConn) CloseWrite() error { return c.current().CloseWrite() }
