@@ -17,6 +17,7 @@ import (
 
 // A Recorder is the member whose log records receipts.
 type Recorder interface {
+	Propose(ctx context.Context, cmd *queuepb.Command, payload []byte) (node.Answer, error)
 	ProposeAll(ctx context.Context, cmds []*queuepb.Command, payloads [][]byte) ([]node.Answer, []error)
 	Job(id uint64) (*node.JobStatus, error)
 }
@@ -96,6 +97,10 @@ func (s *Receipts) Take(age time.Duration) (jobs []Receipt) {
 
 // ProposeAfter commits commands after the receipts that Take has returned, so that both share one write to the disk.
 func (s *Receipts) ProposeAfter(ctx context.Context, jobs []Receipt, cmds []*queuepb.Command, payloads [][]byte) ([]node.Answer, []error) {
+	if len(jobs) == 0 && len(cmds) == 1 { // most submits
+		answer, err := s.node.Propose(ctx, cmds[0], payloads[0])
+		return []node.Answer{answer}, []error{err}
+	}
 	if len(jobs) == 0 {
 		return s.node.ProposeAll(ctx, cmds, payloads)
 	}
@@ -173,8 +178,8 @@ func (s *Receipts) record(ctx context.Context, age time.Duration) bool {
 		if len(jobs) == 0 {
 			return true
 		}
-		if _, errs := s.node.ProposeAll(ctx, []*queuepb.Command{seenCommand(jobs)}, [][]byte{nil}); errs[0] != nil {
-			s.logger.Debug("cannot record yet which responses were read", "jobs", len(jobs), "error", errs[0])
+		if _, err := s.node.Propose(ctx, seenCommand(jobs), nil); err != nil {
+			s.logger.Debug("cannot record yet which responses were read", "jobs", len(jobs), "error", err)
 			s.Add(jobs...)
 			return false
 		}

@@ -24,7 +24,7 @@ func (h *Handler) commit(w *call.Response, r *nethttp.Request, cmds []*queuepb.C
 	if conn == nil || !slices.ContainsFunc(cmds, hasNoKey) {
 		ctx, cancel := call.WithTimeout(r.Context(), h.CommitTimeout)
 		defer cancel()
-		return respond(h.node.ProposeAll(ctx, cmds, payloads))
+		return respond(h.Receipts.ProposeAfter(ctx, nil, cmds, payloads))
 	}
 	// The commit outlasts a client that never waits, because its job needs a receipt, too.
 	ctx, cancel := call.WithTimeout(context.WithoutCancel(r.Context()), h.CommitTimeout)
