@@ -29,7 +29,8 @@ func (h *Handler) commit(w *call.Response, r *nethttp.Request, cmds []*queuepb.C
 	// The commit outlasts a client that never waits, because its job needs a receipt, too.
 	ctx, cancel := call.WithTimeout(context.WithoutCancel(r.Context()), h.CommitTimeout)
 	defer cancel()
-	departure := h.watch(r.Context(), conn)
+	began := time.Now()
+	departure := h.watch(r.Context(), conn, began)
 	if departure() == wire.GaveUp { // its retry may be committed already
 		return call.WithOutcome(context.Canceled)
 	}
@@ -42,12 +43,13 @@ func (h *Handler) commit(w *call.Response, r *nethttp.Request, cmds []*queuepb.C
 	answers, errs, jobs := h.proposeFollowed(ctx, cmds, payloads)
 	var left wire.Departure
 	w.BeforeHeader = func() { // a client may close as soon as it has the response
-		stop()
-		left = departure()
+		if !stop() || time.Since(began) > wire.PromptClose { // otherwise it cannot have given up, which saves two system calls
+			left = departure()
+		}
 	}
 	err := respond(answers, errs)
-	if err != nil {
-		w.BeforeHeader()
+	if err != nil { // the caller writes that response
+		left = departure()
 	}
 	switch {
 	case left == wire.GaveUp, len(jobs) == 0:
@@ -62,8 +64,7 @@ func (h *Handler) commit(w *call.Response, r *nethttp.Request, cmds []*queuepb.C
 
 // watch returns a function that tells whether the client of a complete request has left, and ends the streak if the client gave up.
 // A prompt reset counts as NeverWaited, because a TLS client that closes without reading causes one.
-func (h *Handler) watch(request context.Context, conn *wire.Conn) func() wire.Departure {
-	began := time.Now()
+func (h *Handler) watch(request context.Context, conn *wire.Conn, began time.Time) func() wire.Departure {
 	why := sync.OnceValue(func() wire.Departure {
 		// TLS ends with data, so the kernel cannot tell how long such a client has waited.
 		if time.Since(began) <= wire.PromptClose && conn.Hangup().Departure() != wire.GaveUp {
