@@ -1,5 +1,4 @@
-// Package raw takes documents over plain TCP, as printers do on port 9100 (AppSocket, JetDirect): one connection, one
-// job.
+// Package raw takes documents over plain TCP, as printers do on port 9100 (AppSocket, JetDirect).
 //
 // A client can rely on the following:
 //
@@ -7,8 +6,8 @@
 //     close. The server ends its side only after the job is committed, when no minority of members can lose it. So a
 //     client that waits for the server's end knows that the job is safe.
 //  2. In any other case the connection is reset: an address that may not print there, an unknown printer, no majority, a
-//     day without disk space, a document that is too large, a minute without data, too many connections, a stopping member. A reset
-//     before the client's end means that nothing will be printed. After it, the job may have been committed nevertheless,
+//     day without disk space, a document that is too large, a minute without data in a job, too many connections, a stopping member. A reset
+//     before the client's end means that the current job will not be printed. After it, the job may have been committed nevertheless,
 //     and sending it again may print it twice: raw TCP has no name for a job by which a repeat could be recognised.
 //  3. A connection that breaks or stalls before its end makes no job: half a document is not printed. But a client that
 //     is killed looks like one that has finished, because its system ends the connection for it, and the protocol does
@@ -16,8 +15,9 @@
 //  4. A connection that sends nothing, or only asks questions, makes no job. So software may probe the port.
 //  5. A connection that begins as an HTTP request or a TLS handshake makes no job. Otherwise any web page could print.
 //     Neither does one that begins with a PROXY protocol header.
-//  6. A job also ends before the connection does in two cases: at each cut or label if [Options.End] says so, and where a
-//     status question follows a cut or a label. It is committed before the next answer, and a later reset does not undo it.
+//  6. A job also ends before the connection does: where a second of silence or a status question follows a cut or a ZPL label, and at
+//     each cut or label if [Options.End] says so. It is committed before the next answer, and a later reset does not undo it.
+//     After silence, the device stays free for the connection's next labels or receipts for three more seconds.
 //  7. The jobs of one host are committed in the order of their connections. A connection that is idle does not hold up later ones.
 //
 // # Label and receipt printers
@@ -88,13 +88,13 @@ type Options struct {
 	Printer string
 	// Access decides who may do what. Clients cannot say who they are: their addresses count.
 	Access *access.Gate
-	// End is for clients that keep their connection open, which may then be idle for a day between jobs. "": none.
+	// End makes a separate job of each label or receipt, without waiting for silence. "": none.
 	End End
 	// MaxDocument is the size of the largest document in bytes. 0: 4 GiB - 1.
 	MaxDocument int64
 	// Limiter limits the connections. nil: a new one, for this server alone.
 	Limiter *admission.Limiter
-	// IdleTimeout is how long a connection may send nothing before it is reset. 0: 60 s.
+	// IdleTimeout is how long a connection may send nothing within a job before it is reset. 0: 60 s.
 	IdleTimeout time.Duration
 	// CommitTimeout is how long a job may take to be committed, once the host's earlier jobs are done. 0: 30 s. After that its
 	// outcome is unknown, and the connection is reset.

@@ -2,33 +2,38 @@ package raw
 
 import (
 	"bytes"
-	"fmt"
+	"cmp"
 	"io"
 	"regexp"
+	"slices"
 	"strings"
 	"time"
 
+	"printq/http/internal/unstored"
 	"printq/internal/device/escpos"
 	"printq/printer/document"
+	"printq/queue"
 )
 
 // A jobReader reads one job from a session. It follows ZPL and ESC/POS far enough to find where a label or a receipt ends.
 type jobReader struct {
 	*session
 	format string // ZPL, ESCPOS, or any other, which ends with the connection; "": not known yet
-	head   []byte // the first maxLine bytes
+	kept   []byte // the fillers before head
+	head   []byte // the first maxLine bytes, or more of what may be ZPL
 	labels *document.Counter
 	left   int64 // bytes to pass on before looking again
 	// whole is set if a label or a receipt ends after these bytes.
 	whole, ended bool
-	// patienceLeft is what remains of session.patience. abandoned is set if the connection timed out after a label or a receipt.
-	patienceLeft time.Duration
-	abandoned    bool
+	// prints is set once a receipt has more than settings and feeds, and isText if the document begins with text.
+	prints, isText bool
+	sawPrefix      bool          // of a ZPL command
+	waited         time.Duration // after complete labels or receipts
 }
 
 // newJobReader returns a reader of the rest of a job that begins with kept.
 func (s *session) newJobReader(kept []byte) *jobReader {
-	j := &jobReader{session: s, labels: document.NewCounter(document.ZPL), patienceLeft: s.patience}
+	j := &jobReader{session: s, kept: kept, labels: document.NewCounter(document.ZPL)}
 	if bytes.Contains(kept, []byte(uel)) {
 		j.format = document.OctetStream
 	}
@@ -44,12 +49,14 @@ func (j *jobReader) Read(p []byte) (int, error) {
 	}
 	n, err := j.r.Read(p[:min(int64(len(p)), j.left)])
 	j.left -= int64(n)
-	j.head = append(j.head, p[:min(n, maxLine-len(j.head))]...)
+	j.batch.extend()
+	limit := maxLine
+	if j.format == document.ZPL || j.format == "" && j.sawPrefix {
+		limit = queue.MaxInline // for remember
+	}
+	j.head = append(j.head, p[:max(0, min(n, limit-len(j.head)))]...)
 	if err == io.EOF && j.writeErr != nil { // the write may have taken the error of a reset
 		err = j.writeErr
-	}
-	if err != nil && j.abandoned {
-		err = fmt.Errorf("%w: %s", err, j.advice())
 	}
 	return n, err
 }
@@ -63,10 +70,13 @@ func (j *jobReader) next() {
 		}
 		j.whole = false
 	}
+	// A till may send the settings or the heading of its next receipt long before the sale.
+	j.mayRest(len(j.head) < unstored.SmallJob && (j.staysOpen || j.format == document.ESCPOS && !j.prints))
 	first, err := j.r.Peek(1)
 	if err == nil && j.format == "" && strings.IndexByte(escpos.Prefixes, first[0]) >= 0 && !continues(j.r, "\x10C") { // as before ZPL
 		command, _ := j.r.Peek(2)
 		j.detect(command)
+		j.prints = hasText(j.head)
 	}
 	switch {
 	case err == nil && j.format == document.ESCPOS:
@@ -81,11 +91,14 @@ func (j *jobReader) next() {
 // detect sets the format from what has been passed on, and the next bytes.
 func (j *jobReader) detect(next []byte) {
 	hints := document.Hints{Edition: 1, Raw: true, Speaks: []string{document.ZPL}}
+	if j.isText = document.BeginsWithText(slices.Concat(j.kept, j.head, next)); j.isText && j.end == "" {
+		hints.Edition, hints.Raw = queue.TextEdition, false // a label within a text is text
+	}
 	if j.receipts() || j.known.formats == nil {
 		hints.Speaks = append(hints.Speaks, document.ESCPOS)
 	}
-	_, found, _ := document.Read(io.MultiReader(bytes.NewReader(j.head), bytes.NewReader(next)), hints, io.ReadAll) // raw is never refused
-	j.format = found.Format
+	_, found, _ := document.Read(io.MultiReader(bytes.NewReader(j.head), bytes.NewReader(next)), hints, io.ReadAll)
+	j.format = cmp.Or(found.Format, document.OctetStream) // if it is refused
 }
 
 // nextOfLabel takes the bytes up to where a label may end, or an ESC/POS command begin.
@@ -95,6 +108,7 @@ func (j *jobReader) nextOfLabel() {
 		p = p[:i+1]
 	}
 	p = beforeCommand(p)
+	j.sawPrefix = j.sawPrefix || bytes.ContainsAny(p, "^~")
 	before := j.labels.Pages()
 	_, _ = j.labels.Write(p)
 	ends := j.labels.Pages() > before
@@ -116,6 +130,7 @@ func beforeCommand(p []byte) []byte {
 func (j *jobReader) nextOfReceipt() {
 	if p := arrived(j.r, maxLine); strings.IndexByte(escpos.Prefixes, p[0]) < 0 {
 		j.left = int64(len(beforeCommand(p)))
+		j.prints = j.prints || hasText(p[:j.left])
 		return
 	}
 	// The question stays in the receipt, since it could be the data of a command that is not known here.
@@ -127,36 +142,93 @@ func (j *jobReader) nextOfReceipt() {
 		j.format = document.OctetStream
 		return
 	}
-	cuts := continues(j.r, "\x1dV") || continues(j.r, "\x1bi") || continues(j.r, "\x1bm")
+	cuts := slices.ContainsFunc(cutCommands, func(cut string) bool { return continues(j.r, cut) })
 	opensDrawer := continues(j.r, "\x1bp") || continues(j.r, "\x10\x14\x01")
-	j.whole = cuts || opensDrawer && len(j.head) == 0 && int64(j.r.Buffered()) <= j.left
+	j.whole = cuts || opensDrawer && !j.prints && int64(j.r.Buffered()) <= j.left
+	j.prints = j.prints || j.left > maxSetting
 }
 
+var cutCommands = []string{"\x1dV", "\x1bi", "\x1bm"}
+
+// maxSetting is the length of the longest ESC/POS command that is not taken for an image or a barcode.
+const maxSetting = 5
+
+func hasText(p []byte) bool { return slices.ContainsFunc(p, func(b byte) bool { return b > ' ' }) }
+
 // labelTrailer and receiptTrailer belong to the label or receipt before them: line ends, the closing tags of a driver, a pulse
-// for the drawer.
+// for the drawer. Without Options.End, so does a feed.
 var (
 	labelTrailer   = regexp.MustCompile(`^(?:[\s\x00\x1a]+|\}\$|<xpml>(?:</page>|<end/>)</xpml>)`)
 	receiptTrailer = regexp.MustCompile(`^(?:\x1bp|\x10\x14\x01)`)
+	feed           = regexp.MustCompile(`^(?:[\r\n\f\x00]+|\x1b[dJ](?s:.))`)
 )
 
 // afterEnd decides whether the job goes on after a label or a receipt.
 func (j *jobReader) afterEnd() {
-	splits := j.end == EndAtCut && j.format == document.ESCPOS || j.end == EndAtLabel && j.format == document.ZPL
-	if !splits {
+	if j.end == EndAtCut && j.format == document.ESCPOS || j.end == EndAtLabel && j.format == document.ZPL {
+		j.left = j.trailer()
+		j.ended = j.left == 0
+		return
+	}
+	began := time.Now()
+	j.paused = j.within(min(silence, patience-j.waited), j.lookAhead)
+	j.waited += time.Since(began)
+	if j.paused {
+		j.ended = true
+		j.remember()
+	}
+}
+
+// trailer returns how many of the bytes that have arrived belong to the label or receipt before them.
+func (j *jobReader) trailer() (n int64) {
+	switch next := arrived(j.r, maxQuestion); {
+	case j.format == document.ZPL:
+		n = int64(len(labelTrailer.Find(next)))
+	case receiptTrailer.Match(next):
+		n, _ = escposLength(j.r)
+	case j.end != EndAtCut:
+		n = int64(len(feed.Find(next)))
+	}
+	return n
+}
+
+// lookAhead waits for a trailer, a question, or the end of another label or receipt. It consumes nothing, so if the client
+// falls silent, what has arrived of the next label or receipt begins the next job.
+func (j *jobReader) lookAhead() {
+	if _, err := j.r.Peek(1); err != nil {
 		// The system of a client that closes without having read an answer resets the connection.
-		if err := j.awaitMore(); err != nil {
-			j.ended = j.answered && !j.heldUp && !j.abandoned
+		j.ended = j.answered && !j.heldUp
+		return
+	}
+	if j.left = j.trailer(); j.left > 0 || j.textContinues() {
+		return
+	}
+	if q, _ := peekQuestion(j.r, j.known); q != nil {
+		j.ended = true
+		return
+	}
+	for !j.endHasArrived() && !j.textContinues() {
+		if _, err := j.r.Peek(j.r.Buffered() + 1); err != nil { // also if the buffer is full
 			return
 		}
 	}
-	if next := arrived(j.r, maxQuestion); j.format == document.ZPL {
-		j.left = int64(len(labelTrailer.Find(next)))
-	} else if receiptTrailer.Match(next) {
-		j.left, _ = escposLength(j.r)
+}
+
+// textContinues reports whether a text goes on after a cut or a label. A customer may have typed that, and the rest must not
+// become a document that begins with the customer's commands.
+func (j *jobReader) textContinues() bool {
+	rest := arrived(j.r, maxLine)
+	if j.format == document.ZPL { // after a comment, or an order number such as #12
+		return j.isText && (rest[0] != '~' || len(rest) > len("~HQES\r\n"))
 	}
-	j.ended = j.left == 0 && splits
-	if j.left == 0 && !splits {
-		q, _ := peekQuestion(j.r, j.known)
-		j.ended = q != nil
+	return j.isText && bytes.Contains(rest, []byte("\n"))
+}
+
+// endHasArrived reports whether the unread bytes seem to contain the end of a label or a receipt.
+func (j *jobReader) endHasArrived() bool {
+	ends := cutCommands
+	if j.format == document.ZPL {
+		ends = []string{"XZ", "xz"}
 	}
+	return slices.ContainsFunc(ends, func(end string) bool { return bytes.Contains(arrived(j.r, maxLine), []byte(end)) })
 }

@@ -1,66 +1,120 @@
 package raw
 
 import (
+	"context"
 	"errors"
-	"fmt"
-	"os"
-	"slices"
+	"sync"
 	"time"
 
-	"printq/printer/document"
+	"google.golang.org/protobuf/proto"
+
+	"printq/node"
+	"printq/queue"
+	"printq/queue/queuepb"
 )
 
-// Some senders keep their connection open, and expect each label or receipt to print at once. Without Options.End, their job never
-// ends. This file tells the administrator so.
+// Some senders keep their connection open, and expect each label or receipt to print at once. Others only pause within a document.
+// The server cannot tell them apart, so it commits what is complete as one document of a job that may get more (rule R19).
 
-// defaultPatience is how long a job may wait for its sender after complete labels or receipts, in total, before that is an alarm.
-const defaultPatience = 5 * time.Second
+const (
+	// silence is how long a document waits for its next label or receipt.
+	silence = time.Second
+	// patience is how long it waits in total, so that the labels of a sender that never pauses for long print, too.
+	patience = 5 * time.Second
+	// batchPause is how long a device then stays free for the sender's next document.
+	batchPause = 3 * time.Second
+)
 
-// maxOpenAlarms is how many such senders Alarms names.
-const maxOpenAlarms = 3
+// A batch is the job to which a connection's next document belongs.
+type batch struct {
+	// propose commits a command. It does not check the sender's rights, which are those for the Submit that a document replaces.
+	propose func(*queuepb.Command, []byte) (node.Answer, error)
+	lapse   *time.Timer // calls close; nil: the connection has had no batch
 
-// Alarms names the senders whose complete labels or receipts are not printing, because their connections are still open.
-func (s *Server) Alarms() (alarms []string) {
-	for _, alarm := range s.keptOpen.Range {
-		alarms = append(alarms, alarm.(string))
-	}
-	slices.Sort(alarms)
-	alarms = slices.Compact(alarms)
-	return alarms[:min(len(alarms), maxOpenAlarms)]
+	mu        sync.Mutex // guards the rest against lapse
+	job       uint64     // 0: none
+	documents uint32
+	origin    *queuepb.Command // says who the sender is
 }
 
-// noteKeptOpen raises the alarm for the current job of a session.
-func (s *Server) noteKeptOpen(n *session, host, advice string) {
-	s.keptOpen.Store(n, fmt.Sprintf("a raw job from %s for %s is not printing: %s", host, s.options.Printer, advice))
-	s.options.Logger.Warn("a raw job is not printing", "printer", s.options.Printer, "host", host, "cause", advice)
+func (s *Server) newBatch(ctx context.Context) *batch {
+	return &batch{propose: func(cmd *queuepb.Command, payload []byte) (node.Answer, error) {
+		ctx, cancel := context.WithTimeout(ctx, s.options.CommitTimeout)
+		defer cancel()
+		return s.options.Node.Propose(ctx, cmd, payload)
+	}}
 }
 
-// awaitMore waits for what follows a complete label or receipt. It calls keptOpen once, when the job's patience has run out.
-func (j *jobReader) awaitMore() error {
-	if j.patienceLeft > 0 && j.r.Buffered() == 0 {
-		began, noted := time.Now(), make(chan struct{})
-		timer := time.AfterFunc(j.patienceLeft, func() {
-			defer close(noted)
-			j.keptOpen(j.advice())
-		})
-		defer func() {
-			j.patienceLeft = max(j.patienceLeft-time.Since(began), 1)
-			if !timer.Stop() {
-				<-noted
-				j.patienceLeft = 0
-			}
-		}()
+// errNoBatch means that a document was not committed, and should be submitted as a job of its own.
+var errNoBatch = errors.New("the document is not part of a batch")
+
+// add commits the document of a Submit command as part of the batch. If there is none and more may follow, it begins one.
+func (b *batch) add(submit *queuepb.Command, payload []byte, more bool, jobs jobFinder) (node.Answer, error) {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	m := submit.GetSubmit()
+	if j, err := jobs.Job(b.job); err != nil || !j.More { // for example, an operator has canceled it
+		if !more {
+			return node.Answer{}, errNoBatch
+		}
+		b.origin = proto.CloneOf(submit)
+		create := proto.CloneOf(submit)
+		create.Body = &queuepb.Command_CreateJob{CreateJob: &queuepb.CreateJob{
+			Printer: m.Printer, Name: m.Name, User: m.User, Copies: m.Copies, Priority: m.Priority,
+			Hold: m.Hold, HoldUntil: m.HoldUntil, Ttl: m.Ttl, Options: m.Options,
+		}}
+		a, err := b.propose(create, nil)
+		if err != nil {
+			return node.Answer{}, errNoBatch
+		}
+		b.job, b.documents = a.Job, 0
 	}
-	_, err := j.r.Peek(1)
-	j.abandoned = errors.Is(err, os.ErrDeadlineExceeded)
-	return err
+	last := !more || b.documents == queue.MaxParts
+	attach := proto.CloneOf(submit)
+	attach.Body = &queuepb.Command_AttachDocument{AttachDocument: &queuepb.AttachDocument{
+		Job: b.job, Number: b.documents + 1, Last: last, Upload: m.Upload, Chunks: m.Chunks, Bytes: m.Bytes, Sha256: m.Sha256,
+		Format: m.Format, Pages: m.Pages, Units: m.Units, Intake: m.Intake,
+	}}
+	a, err := b.propose(attach, payload)
+	if errors.As(err, new(*queue.Refusal)) {
+		return a, errNoBatch
+	} else if err != nil {
+		return a, err
+	}
+	if j, err := jobs.Job(b.job); err == nil && len(j.Parts) > 0 {
+		a.Job = j.Parts[len(j.Parts)-1]
+	}
+	b.documents++
+	if last {
+		b.job = 0
+	}
+	if b.lapse == nil {
+		b.lapse = time.AfterFunc(batchPause, b.close)
+	}
+	b.extend()
+	return a, nil
 }
 
-// advice says how to make the job's labels or receipts print although the connection stays open.
-func (j *jobReader) advice() string {
-	end := EndAtCut
-	if j.format == document.ZPL {
-		end = EndAtLabel
+// extend restarts the wait for the next document.
+func (b *batch) extend() {
+	if b.lapse != nil {
+		b.lapse.Reset(batchPause)
 	}
-	return fmt.Sprintf("the sender keeps its connection open; to end a job at each %s, use --raw HOST:PORT=%s,end=%[1]s on every member", end, j.printer)
+}
+
+func (b *batch) isOpen() bool {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	return b.job != 0
+}
+
+// close frees the device for other senders. If the command fails, the queue frees the device after queue.PartWait.
+func (b *batch) close() {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	if b.job != 0 {
+		b.origin.Body = &queuepb.Command_CloseJob{CloseJob: &queuepb.CloseJob{Job: b.job}}
+		_, _ = b.propose(b.origin, nil)
+		b.job = 0
+	}
 }

@@ -1,68 +1,225 @@
 package raw_test
 
 import (
+	"context"
 	"io"
 	"log/slog"
+	"net"
+	"slices"
 	"strings"
+	"sync"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"printq/http/nodetest"
 	"printq/http/raw"
 	"printq/http/tcpserver/tcpservertest"
+	"printq/queue"
+	"printq/queue/queuepb"
 )
 
-// logLines passes on each line of a log.
-type logLines chan string
+const (
+	label   = "^XA^FDa^FS^XZ\r\n"
+	receipt = "\x1b@Tea\n\x1dVA\x03"
+	pulse   = "\x1bp\x00\x19\xfa"
+)
 
-func (l logLines) Write(p []byte) (int, error) {
-	l <- string(p)
-	return len(p), nil
+// A pipeListener accepts one connection in memory, so that a test can use virtual time.
+type pipeListener struct {
+	conns chan net.Conn
+	once  sync.Once
 }
 
-func TestSenderThatKeepsItsConnectionOpen(t *testing.T) {
-	for sent, advice := range map[string]string{"^XA^FDa^FS^XZ\r\n": "=labels,end=label", "\x1b@Tea\n\x1dVA\x03": "=labels,end=cut"} {
-		n, log := tcpservertest.New("labels"), make(logLines, 10)
-		s, err := raw.New(raw.Options{Node: n, Access: nodetest.Open(n), Printer: "labels", Logger: slog.New(slog.NewTextHandler(log, nil))})
-		if err != nil {
-			t.Fatal(err)
-		}
-		s.SetPatience(100 * time.Millisecond)
-		addr, _ := tcpservertest.Serve(t, s.Serve)
-		c := dial(t, addr)
-		// The sender never pauses for as long as the server's patience, but its pauses add up.
-		for i := 0; len(log) == 0 && i < 500; i++ {
-			if _, err := io.WriteString(c, sent); err != nil {
-				t.Fatal(err)
-			}
-			time.Sleep(10 * time.Millisecond)
-		}
-		if len(log) != 1 || !strings.Contains(<-log, advice) {
-			t.Fatalf("the log does not name %s once", advice)
-		}
-		if alarms := s.Alarms(); len(alarms) != 1 || !strings.Contains(alarms[0], advice) || !strings.Contains(alarms[0], "127.0.0.1") {
-			t.Errorf("the alarms are %q, want one with %s", alarms, advice)
-		}
-		_ = c.CloseWrite()
-		if _, err := io.ReadAll(c); err != nil || n.Count() != 1 || len(s.Alarms()) > 0 {
-			t.Errorf("after the sender's end: %v, %d jobs, and the alarms %q", err, n.Count(), s.Alarms())
-		}
+type loopbackConn struct{ net.Conn }
+
+func (loopbackConn) RemoteAddr() net.Addr { return &net.TCPAddr{IP: net.IPv4(127, 0, 0, 1), Port: 1} }
+
+func (l *pipeListener) Accept() (net.Conn, error) {
+	if c, ok := <-l.conns; ok {
+		return loopbackConn{c}, nil
 	}
+	return nil, net.ErrClosed
 }
 
-func TestDiscardedLabelsNameTheRemedy(t *testing.T) {
-	for sent, advised := range map[string]bool{"^XA^FDa^FS^XZ\r\n": true, "^XA^FDa": false, "text\n": false} {
+func (l *pipeListener) Close() error   { l.once.Do(func() { close(l.conns) }); return nil }
+func (l *pipeListener) Addr() net.Addr { return loopbackConn{}.RemoteAddr() }
+
+// A sender keeps its connection to a port without options.
+type sender struct {
+	*testing.T
+	conn   net.Conn
+	node   *tcpservertest.Node
+	server *raw.Server
+}
+
+func withSender(t *testing.T, test func(s sender)) {
+	synctest.Test(t, func(t *testing.T) {
 		n := tcpservertest.New("labels")
-		s, err := raw.New(raw.Options{Node: n, Access: nodetest.Open(n), Printer: "labels", IdleTimeout: 300 * time.Millisecond, Logger: slog.New(slog.DiscardHandler)})
+		server, err := raw.New(raw.Options{Node: n, Access: nodetest.Open(n), Printer: "labels", Logger: slog.New(slog.DiscardHandler)})
 		if err != nil {
 			t.Fatal(err)
 		}
-		addr, _ := tcpservertest.Serve(t, s.Serve)
-		c := dial(t, addr)
-		_, _ = io.WriteString(c, sent)
-		_, _ = io.ReadAll(c) // until the reset
-		if r := s.Refusals(); r.Count != 1 || strings.Contains(r.Cause.Error(), "end=label") != advised {
-			t.Errorf("%q: %+v", sent, r)
-		}
+		near, far := net.Pipe()
+		l := &pipeListener{conns: make(chan net.Conn, 1)}
+		l.conns <- far
+		ctx, cancel := context.WithCancel(t.Context())
+		var running sync.WaitGroup
+		running.Go(func() { _ = server.Serve(ctx, l) })
+		running.Go(func() { _, _ = io.Copy(io.Discard, near) })
+		defer running.Wait()
+		defer cancel()
+		defer near.Close()
+		test(sender{t, near, n, server})
+	})
+}
+
+// send writes data, and is then silent.
+func (s sender) send(data string, silence time.Duration) {
+	s.Helper()
+	if _, err := io.WriteString(s.conn, data); err != nil {
+		s.Fatalf("send %q: %v", data, err)
 	}
+	time.Sleep(silence)
+	synctest.Wait()
+}
+
+func (s sender) wantDocuments(want ...string) {
+	s.Helper()
+	var got []string
+	for id := range s.node.Count() {
+		got = append(got, string(s.node.Document(uint64(id+1))))
+	}
+	if !slices.Equal(got, want) {
+		s.Errorf("the documents are %q, want %q", got, want)
+	}
+}
+
+// wantJob checks which job a document is part of, and whether it keeps the device free for more.
+func (s sender) wantJob(id, partOf uint64, more bool) {
+	s.Helper()
+	j, err := s.node.Job(id)
+	if err != nil {
+		s.Fatal(err)
+	}
+	if j.PartOf != partOf || j.More != more {
+		s.Errorf("job %d is part of %d with more=%v, want %d and %v", id, j.PartOf, j.More, partOf, more)
+	}
+}
+
+func TestSilenceEndsADocument(t *testing.T) {
+	const (
+		download = "~DGR:A.GRF,2,1,FF"
+		setUp    = "^XA^MMT^XZ"
+		feed     = "\x1bd\x03\n"
+		quoting  = "Order 12 from the web shop, with a note\n" + label
+	)
+	for name, c := range map[string]struct{ sent, want []string }{
+		"labels":                  {[]string{label + label, label}, []string{label + label, label}},
+		"receipts":                {[]string{receipt, "Tea\n\x1dV\x00"}, []string{receipt, "Tea\n\x1dV\x00"}},
+		"feed and pulse":          {[]string{receipt + feed + pulse}, []string{receipt + feed + pulse}},
+		"late feed and pulse":     {[]string{receipt, feed, pulse}, []string{receipt, feed + pulse}},
+		"heading after the cut":   {[]string{receipt + "\x1ba\x01Shop\n", receipt}, []string{receipt, "\x1ba\x01Shop\n" + receipt}},
+		"pause in a label":        {[]string{"^XA^FD", "a^FS^XZ"}, []string{"^XA^FDa^FS^XZ"}},
+		"pause in a second label": {[]string{label + "^XA", "^FDb^FS^XZ"}, []string{label, "^XA^FDb^FS^XZ"}},
+		"pause in a receipt":      {[]string{"\x1b@Tea\n", "\x1dV", "A\x03"}, []string{receipt}},
+		"pause in an image":       {[]string{"^XA^GFB,6,6,1,^XZ", "abc^XZ"}, []string{"^XA^GFB,6,6,1,^XZabc^XZ"}},
+		"download":                {[]string{download, "FF\n", label}, []string{download + "FF\n" + label}},
+		"settings":                {[]string{setUp, label}, []string{setUp, label}},
+		"questions":               {[]string{"~HS", label, "~HS", label + "~HS"}, []string{label, label}},
+		"a text with a label":     {[]string{"Note\n" + label, quoting}, nil},
+		"a comment":               {[]string{"# shipping\n" + label}, []string{"# shipping\n" + label}},
+		"an order number":         {[]string{"#12\n" + label + "thanks"}, nil},
+		"a text with a cut":       {[]string{"Note: \x1dV\x00" + pulse + " thanks\n"}, nil},
+	} {
+		t.Run(name, func(t *testing.T) {
+			withSender(t, func(s sender) {
+				for _, data := range c.sent {
+					s.send(data, 10*time.Second)
+				}
+				s.wantDocuments(c.want...)
+			})
+		})
+	}
+}
+
+func TestOpenConnectionStaysUsable(t *testing.T) {
+	withSender(t, func(s sender) {
+		time.Sleep(time.Hour)
+		s.send("\x1bt\x00", time.Hour)
+		s.send(receipt+"\x1ba\x00", 900*time.Millisecond)
+		s.wantDocuments()
+		time.Sleep(time.Hour)
+		s.send(receipt, 1100*time.Millisecond)
+		s.wantDocuments("\x1bt\x00"+receipt, "\x1ba\x00"+receipt)
+	})
+}
+
+func TestBatchKeepsItsDevice(t *testing.T) {
+	withSender(t, func(s sender) {
+		s.send(label, 3*time.Second)
+		s.send(label, 2*time.Second)
+		s.wantJob(1, 0, true)
+		s.wantJob(2, 1, false)
+		for range 3 { // questions do not prolong the wait
+			s.send("~HS", time.Second)
+		}
+		s.wantJob(1, 0, false)
+
+		s.send(label, 2*time.Second)
+		s.wantJob(3, 0, true)
+		s.conn.Close()
+		synctest.Wait()
+		s.wantJob(3, 0, false)
+	})
+}
+
+func TestLongBatchLetsOthersPrint(t *testing.T) {
+	withSender(t, func(s sender) {
+		for range queue.MaxParts + 2 {
+			s.send(label, 2*time.Second)
+		}
+		s.wantJob(1, 0, false)
+		s.wantJob(queue.MaxParts+2, 0, true)
+	})
+}
+
+func TestLabelAfterCanceledBatch(t *testing.T) {
+	withSender(t, func(s sender) {
+		s.send(label, 2*time.Second)
+		if _, err := s.node.Propose(s.Context(), &queuepb.Command{Body: &queuepb.Command_Cancel{Cancel: &queuepb.Cancel{Job: 1}}}, nil); err != nil {
+			s.Fatal(err)
+		}
+		s.send(label, 2*time.Second)
+		s.wantJob(2, 0, true)
+	})
+}
+
+func TestSenderThatNeverPausesForLong(t *testing.T) {
+	withSender(t, func(s sender) {
+		for range 8 {
+			s.send(label, 700*time.Millisecond)
+		}
+		s.wantDocuments(strings.Repeat(label, 8))
+	})
+}
+
+func TestSenderIsCutOffAfterCompleteLabels(t *testing.T) {
+	withSender(t, func(s sender) {
+		s.send(label+label+"^XA^FDhalf", raw.BetweenJobs+time.Minute)
+		s.wantDocuments(label + label)
+		if r := s.server.Refusals(); r.Count != 1 || !strings.Contains(r.Cause.Error(), "before its last pause was accepted") {
+			s.Errorf("the refusals are %+v", r)
+		}
+	})
+}
+
+func TestLaterLabelBringsItsStoredFormat(t *testing.T) {
+	withSender(t, func(s sender) {
+		s.send("^XA^DFR:A.ZPL^FN1^FS^XZ", time.Minute)
+		s.send("^XA^XFR:A.ZPL^FN1^FDa^FS^XZ", time.Minute)
+		if got := string(s.node.Document(2)); !strings.Contains(got, "^DFR:A.ZPL") {
+			s.Errorf("the label is %q", got)
+		}
+	})
 }

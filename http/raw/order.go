@@ -2,6 +2,7 @@ package raw
 
 import (
 	"context"
+	"errors"
 	"io"
 	"time"
 
@@ -64,11 +65,27 @@ func (p *pausingReader) Read(b []byte) (int, error) {
 
 // Propose ignores the caller's deadline, so that a job is not lost only because earlier ones take long.
 func (n orderedNode) Propose(_ context.Context, cmd *queuepb.Command, payload []byte) (node.Answer, error) {
+	if n.session.paused || n.session.batch.isOpen() {
+		if a, err := n.proposeInBatch(cmd, payload); !errors.Is(err, errNoBatch) {
+			return a, err
+		}
+		n.session.batch.close()
+	}
 	p := &proposal{job: n.job, cmd: cmd, payload: payload}
 	if err := turn.Together(n.ctx, turn.From(n.ctx), p, n.session.r.Buffered() == 0, n.commit); err != nil {
 		return node.Answer{}, err
 	}
 	return p.answer, p.err
+}
+
+func (n orderedNode) proposeInBatch(cmd *queuepb.Command, payload []byte) (node.Answer, error) {
+	if err := turn.From(n.ctx).Await(n.ctx); err != nil {
+		return node.Answer{}, err
+	}
+	if n.job.hasWaited() { // only a job of its own can have the wait deducted from its ttl
+		return node.Answer{}, errNoBatch
+	}
+	return n.session.batch.add(cmd, payload, n.session.paused, n.Node)
 }
 
 // commit sets the results of the first proposals, and returns how many those are.

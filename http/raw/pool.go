@@ -13,7 +13,7 @@ import (
 // maxUndetected is how much of a job is read to see whether it is a label. That shows only at the label's end.
 const maxUndetected = 8 << 20
 
-// A poolReader reads a job of a connection with end=label. Once earlier labels may have gone to other devices, a label begins with
+// A poolReader reads a job of a connection that has end=label or stays open. Once earlier labels may have gone to other devices, a label begins with
 // what it needs of them.
 type poolReader struct {
 	job   *jobReader
@@ -58,6 +58,16 @@ func (r *poolReader) complete() (io.Reader, error) {
 	return whole, nil // a single device takes any label as it is
 }
 
+// remember notes the settings and objects of the job with which a connection has turned out to stay open. No poolReader has read it.
+func (j *jobReader) remember() {
+	if j.staysOpen || j.end == EndAtLabel || j.format != document.ZPL || len(j.head) == queue.MaxInline {
+		return
+	}
+	if r, err := j.memory.Complete(bytes.NewReader(j.head)); err == nil {
+		_, _ = io.Copy(io.Discard, r)
+	}
+}
+
 type jobFinder interface {
 	Job(id uint64) (*node.JobStatus, error)
 }
@@ -67,6 +77,7 @@ const maxStoring = 1024
 
 // submitted takes the id of the job that was read last.
 func (s *session) submitted(id uint64) {
+	s.staysOpen = s.staysOpen || s.paused
 	if s.memory.Stored && !s.spread {
 		s.storing = append(s.storing[max(0, len(s.storing)+1-maxStoring):], id)
 	}

@@ -53,7 +53,7 @@ func TestLabelsAtAPoolStandAlone(t *testing.T) {
 func TestStoredFormatFollowsARedirect(t *testing.T) {
 	const form, use = "^XA^DFE:FORM.ZPL^FS^FN1^FS^XZ", "^XA^XFE:FORM.ZPL^FN1^FDa^FS^XZ"
 	now := status{device: "a"}
-	n := &session{r: bufio.NewReader(strings.NewReader(form + use + use + use)), w: io.Discard, end: EndAtLabel, known: now, status: func() status { return now }, idle: func(bool) {}}
+	n := &session{batch: new(batch), mayRest: func(bool) {}, r: bufio.NewReader(strings.NewReader(form + use + use + use)), w: io.Discard, end: EndAtLabel, known: now, status: func() status { return now }, idle: func(bool) {}}
 	for i, want := range []string{form, use, form + use, form + use} {
 		now.device = "aaba"[i : i+1]
 		body, _, err := n.nextJob()
@@ -81,7 +81,7 @@ func TestFormatThatMissedTheDeviceIsRepeated(t *testing.T) {
 		{State: uint32(queue.Completed), Attempts: []*queuepb.Attempt{{Device: 2}}}: form + use,
 	} {
 		home := status{deviceID: 1}
-		n := &session{r: bufio.NewReader(strings.NewReader(form + use)), end: EndAtLabel, known: home, status: func() status { return home }, idle: func(bool) {}, finder: oneJob{fate}}
+		n := &session{batch: new(batch), mayRest: func(bool) {}, r: bufio.NewReader(strings.NewReader(form + use)), end: EndAtLabel, known: home, status: func() status { return home }, idle: func(bool) {}, finder: oneJob{fate}}
 		var got []byte
 		for id := range uint64(2) {
 			body, _, _ := n.nextJob()

@@ -8,7 +8,6 @@ import (
 	"fmt"
 	"io"
 	"net"
-	"sync"
 	"sync/atomic"
 	"time"
 
@@ -32,9 +31,6 @@ type Server struct {
 	spaceRetries atomic.Uint64
 	// memory bounds the buffers of jobs that are not committed.
 	memory *memlimit.Pool
-	// keptOpen has the alarm of each session whose current job has used up its patience.
-	keptOpen *sync.Map
-	patience time.Duration
 }
 
 // New returns a server that is not serving yet.
@@ -43,10 +39,7 @@ func New(o Options) (*Server, error) {
 		return nil, err
 	}
 	memory := &memlimit.Pool{Guaranteed: unstored.GuaranteedJobs}
-	return &Server{
-		options: o, lines: new(turn.Lines), memory: memory,
-		keptOpen: new(sync.Map), patience: defaultPatience,
-	}, nil
+	return &Server{options: o, lines: new(turn.Lines), memory: memory}, nil
 }
 
 // Serve takes jobs on l until ctx ends, and closes l. Idle connections are then reset. Jobs in progress have
@@ -59,7 +52,7 @@ func (s *Server) Serve(ctx context.Context, l net.Listener) error {
 	}, func(ctx context.Context, c *tcpserver.Conn) { s.serve(ctx, c, nil) })
 }
 
-// BetweenJobs is how long a connection may be idle between jobs, with Options.End.
+// BetweenJobs is how long a connection may be idle between jobs.
 const BetweenJobs = 24 * time.Hour
 
 // serve takes the jobs of a connection. Closing it in good order acknowledges them. For arrival, see session.
@@ -79,7 +72,7 @@ func (s *Server) serve(ctx context.Context, c *tcpserver.Conn, arrival *unstored
 func (s *Server) receive(ctx context.Context, c *tcpserver.Conn, arrival *unstoredJob) error {
 	o := &s.options
 	printer := o.Access.PrinterNamed(o.Printer)
-	n := &session{r: bufio.NewReaderSize(c, maxLine), w: c, end: o.End, finder: o.Node, status: func() status { return s.status(printer) }}
+	n := &session{r: bufio.NewReaderSize(c, maxLine), w: c, within: c.Within, end: o.End, finder: o.Node, status: func() status { return s.status(printer) }}
 	ctx, denied := tcpserver.Admit(ctx, o.Access, c, queue.ViaRaw, access.Print, printer)
 	denied = cmp.Or(c.Refused(), denied)
 	n.arrival, n.heldUp = arrival, arrival != nil
@@ -88,8 +81,11 @@ func (s *Server) receive(ctx context.Context, c *tcpserver.Conn, arrival *unstor
 		if idle && n.answered && n.r.Buffered() == 0 { // a client that polls the status holds up no job
 			turn.From(ctx).Rest()
 		}
+		n.mayRest(idle)
+	}
+	n.mayRest = func(may bool) {
 		c.SetIdle(o.IdleTimeout)
-		if idle && o.End != "" && denied == nil {
+		if may && denied == nil {
 			c.SetIdle(BetweenJobs)
 		}
 	}
@@ -117,9 +113,12 @@ func (s *Server) receive(ctx context.Context, c *tcpserver.Conn, arrival *unstor
 
 func (s *Server) receiveJobs(ctx context.Context, c *tcpserver.Conn, n *session, printer string) error {
 	var job *unstoredJob
-	n.awaitMemory = func() error { return job.awaitMemory(ctx, n) }
-	n.keptOpen = func(advice string) { s.noteKeptOpen(n, c.Host(), advice) }
-	n.patience, n.printer = s.patience, s.options.Printer
+	n.awaitMemory = func() error {
+		n.mayRest(false)
+		return job.awaitMemory(ctx, n)
+	}
+	n.batch = s.newBatch(ctx)
+	defer n.batch.close()
 	for {
 		body, name, err := n.nextJob()
 		if err != nil {
@@ -133,8 +132,10 @@ func (s *Server) receiveJobs(ctx context.Context, c *tcpserver.Conn, n *session,
 		}
 		done := s.track(c.Host())
 		id, err := s.submit(ctx, n, job, cmp.Or(name, "raw from "+c.Host()), body)
-		s.keptOpen.Delete(n)
-		if err != nil && (n.end != "" || n.r.Buffered() > 0) { // a status query also ends a job
+		if err != nil && n.staysOpen {
+			err = fmt.Errorf("%w (what the connection sent before its last pause was accepted)", err)
+		}
+		if err != nil && (n.end != "" || n.paused || n.r.Buffered() > 0) { // a status query also ends a job
 			err = unstored.WithLaterJobs(err)
 		}
 		done(err)

@@ -24,10 +24,13 @@ type session struct {
 	// awaitMemory is called before more than unstored.SmallJob bytes of a job are read.
 	awaitMemory func() error
 	finder      jobFinder
-	// keptOpen is told when a job has waited for the time patience after complete labels or receipts. A patience of 0: never.
-	keptOpen func(advice string)
-	patience time.Duration
-	printer  string // as in Options
+	// mayRest sets whether the client may be silent for BetweenJobs, instead of Options.IdleTimeout.
+	mayRest func(bool)
+	within  func(time.Duration, func()) (timedOut bool) // see tcpserver.Conn.Within
+
+	batch *batch
+	// paused is set if the latest job has ended because the client was silent, and staysOpen if an earlier job has.
+	paused, staysOpen bool
 
 	memory   document.LabelMemory
 	spread   bool     // its jobs may have gone to several devices: of a pool, or after a redirect or an edit
@@ -60,11 +63,13 @@ func (s *session) nextJob() (body io.Reader, name string, err error) {
 		return nil, "", io.EOF
 	}
 	s.jobs++
-	j := s.newJobReader(p.kept)
-	body = io.MultiReader(bytes.NewReader(append(kept, p.kept...)), &pausingReader{j, unstored.SmallJob, s.awaitMemory})
-	if s.end == EndAtLabel {
-		now := s.status()
-		s.spread = s.spread || now.pool || now.device != s.known.device || s.storedElsewhere()
+	s.paused = false
+	j := s.newJobReader(slices.Concat(kept, p.kept))
+	body = io.MultiReader(bytes.NewReader(j.kept), &pausingReader{j, unstored.SmallJob, s.awaitMemory})
+	if s.end == EndAtLabel || s.staysOpen && !s.receipts() {
+		if now := s.status(); !s.batch.isOpen() { // a batch stays on one device
+			s.spread = s.spread || now.pool || now.device != s.known.device || s.storedElsewhere()
+		}
 		body = &poolReader{job: j, body: body}
 	}
 	return body, p.name, nil
@@ -107,6 +112,7 @@ func (s *session) awaitJob() (kept []byte, err error) {
 // answer answers a question. A client need not read answers, so a failure does not end the session.
 func (s *session) answer(q *question, asked string) {
 	s.answered = true
+	s.mayRest(false)
 	if s.writeErr == nil {
 		_, s.writeErr = io.WriteString(s.w, q.answer(s.status(), asked[len(q.begins):]))
 	}

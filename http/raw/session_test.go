@@ -8,6 +8,7 @@ import (
 	"syscall"
 	"testing"
 	"testing/iotest"
+	"time"
 
 	"printq/http/nodetest"
 	"printq/node"
@@ -20,6 +21,8 @@ import (
 func converse(client io.Reader, end End, s status) (jobs []string, answers string) {
 	var w strings.Builder
 	n := &session{finder: nodetest.New(), r: bufio.NewReaderSize(client, maxLine), w: &w, end: end, known: s, status: func() status { return s }, idle: func(bool) {}}
+	n.batch, n.mayRest = new(batch), func(bool) {}
+	n.within = func(_ time.Duration, read func()) bool { read(); return false }
 	for {
 		body, _, err := n.nextJob()
 		var job []byte
@@ -63,6 +66,7 @@ func TestSession(t *testing.T) {
 		{sent: "~HS\r\n" + label + label + "~HS" + label + "~HS\n", jobs: []string{label + label, label}, answers: hs + hs + hs},
 		{sent: receipt + pulse + "\x10\x04\x04", jobs: []string{receipt + pulse}, answers: "\x12"},
 		{sent: "Tea\n\x10\x04\x01" + receipt, jobs: []string{"Tea\n\x10\x04\x01" + receipt}, answers: "\x12"},
+		{sent: "Note: \x1dV\x00\x10\x04\x01" + pulse + "\n", jobs: []string{"Note: \x1dV\x00\x10\x04\x01" + pulse + "\n"}, answers: "\x12"},
 		{sent: "~HIGH PRIORITY~", jobs: []string{"~HIGH PRIORITY~"}},
 		{sent: "Send " + label + "~HS", end: EndAtLabel, jobs: []string{"Send " + label + "~HS"}},
 		{sent: "%PDF-1.4\n" + receipt + "\x10\x04\x01", end: EndAtCut, jobs: []string{"%PDF-1.4\n" + receipt + "\x10\x04\x01"}},

@@ -20,6 +20,7 @@ var ErrStopping = errors.New("member is stopping")
 type Conn struct {
 	net.Conn
 	idle    time.Duration
+	until   time.Time // the deadline of all reads during Within; otherwise zero
 	guest   *admission.Guest
 	place   *turn.Place
 	memory  memlimit.Reservation
@@ -76,6 +77,9 @@ func (c *Conn) extendRead() error {
 	defer c.mu.Unlock()
 	if c.stopping && !c.busy {
 		return c.SetReadDeadline(time.Now().Add(c.silence))
+	}
+	if !c.until.IsZero() {
+		return c.SetReadDeadline(c.until)
 	}
 	return c.SetReadDeadline(time.Now().Add(c.idle))
 }

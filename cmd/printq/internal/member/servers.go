@@ -88,9 +88,6 @@ func (n servedNode) Cluster() node.ClusterStatus {
 	if alarm := n.member.lostDocuments.Load(); alarm != nil && *alarm != "" {
 		s.Alarms = append(s.Alarms, *alarm)
 	}
-	for _, server := range n.member.raw {
-		s.Alarms = append(s.Alarms, server.Alarms()...)
-	}
 	if n.member.lpd != nil {
 		s.Alarms = append(s.Alarms, n.member.lpd.Alarms()...)
 	}

@@ -102,7 +102,7 @@ func (f *serveFlags) register(c *cobra.Command) {
 	p.StringVar(&f.KeyFile, "tls-key", "", "PEM `FILE` with the private key for --tls-cert")
 	p.StringVar(&f.LPD, "lpd", "", "listen on `ADDR` for LPD (standard port: 515)")
 	p.Var(config.Repeatable(f.addRaw), "raw", "accept raw TCP jobs for a printer, given as `HOST:PORT=PRINTER` (standard port: 9100); repeatable. "+
-		"Add ,end=cut or ,end=label for clients that keep the connection open")
+		"Add ,end=cut or ,end=label to make each receipt or label a separate job")
 	p.BoolVar(&f.Advertise, "advertise", false, "announce the printers on the local network (DNS-SD, Bonjour) while this member is the leader")
 	p.BoolVar(&f.ClaimMopria, "claim-mopria", false, "tell clients that the printers are Mopria certified, which Windows asks for; printq is not certified")
 	p.StringArrayVar(&f.FetchFrom, "fetch-from", nil, "let IPP clients print documents by URL from locations under `URI`, such as http://HOST/FOLDER/; repeatable")

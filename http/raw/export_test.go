@@ -1,6 +1,0 @@
-package raw
-
-import "time"
-
-// SetPatience replaces defaultPatience.
-func (s *Server) SetPatience(d time.Duration) { s.patience = d }
