@@ -166,3 +166,29 @@ func TestBareProtocols(t *testing.T) {
 		t.Errorf("got %d bytes, want three receipts of %d", len(out), len(receipt))
 	}
 }
+
+// A till that stays connected needs no option, and does not block another till.
+func TestTillsThatStayConnected(t *testing.T) {
+	addr := harness.FreeAddrs(t, 1)[0]
+	q := newSite(t, "--raw", addr+"=escpos").speaking(t, "escpos")
+	var tills [2]net.Conn
+	for i := range tills {
+		c, err := net.Dial("tcp", addr)
+		if err != nil {
+			t.Fatal(err)
+		}
+		defer c.Close()
+		tills[i] = c
+	}
+	receipt := string(Input(t, "labels/text-then-cut.escpos"))
+	for i, till := range []net.Conn{tills[0], tills[1], tills[0]} {
+		exchange(t, till, receipt, "")
+		id := uint64(i + 1)
+		harness.Until(q.ctx, t, "the receipt is a job", func() bool {
+			return q.Call(q.ctx, http.MethodGet, fmt.Sprintf("/v1/jobs/%d", id), nil, nil) == nil
+		})
+		if job := q.settled(t, id); job.State != "completed" {
+			t.Fatalf("job %d is %s: %s", id, job.State, job.Reason)
+		}
+	}
+}
