@@ -11,17 +11,21 @@ import (
 
 	"printq/http/internal/unstored"
 	"printq/internal/device/escpos"
+	"printq/internal/device/language"
+	"printq/internal/device/star"
+	"printq/internal/ticket"
 	"printq/printer/document"
 	"printq/queue"
 )
 
-// A jobReader reads one job from a session. It follows ZPL and ESC/POS far enough to find where a label or a receipt ends.
+// A jobReader reads one job from a session. It follows ZPL, ESC/POS and Star's languages far enough to find where a label or a receipt ends.
 type jobReader struct {
 	*session
-	format string // ZPL, ESCPOS, or any other, which ends with the connection; "": not known yet
+	format string // ZPL, ESCPOS, language.Star, or any other, which ends with the connection; "": not known yet
 	kept   []byte // the fillers before head
 	head   []byte // the first maxLine bytes, or more of what may be ZPL
 	labels *document.Counter
+	star   star.Scanner
 	left   int64 // bytes to pass on before looking again
 	// whole is set if a label or a receipt ends after these bytes.
 	whole, ended bool
@@ -34,8 +38,13 @@ type jobReader struct {
 // newJobReader returns a reader of the rest of a job that begins with kept.
 func (s *session) newJobReader(kept []byte) *jobReader {
 	j := &jobReader{session: s, kept: kept, labels: document.NewCounter(document.ZPL)}
-	if bytes.Contains(kept, []byte(uel)) {
+	switch {
+	case bytes.Contains(kept, []byte(uel)):
 		j.format = document.OctetStream
+	case !s.known.speaks(document.ESCPOS) && (s.known.speaks(language.Star) || s.known.speaks(language.StarPRNT)):
+		j.format = language.Star
+	case s.resumes:
+		j.format = s.language
 	}
 	return j
 }
@@ -81,6 +90,8 @@ func (j *jobReader) next() {
 	switch {
 	case err == nil && j.format == document.ESCPOS:
 		j.nextOfReceipt()
+	case err == nil && j.format == language.Star:
+		j.nextOfStar()
 	case err == nil && (j.format == "" || j.format == document.ZPL):
 		j.nextOfLabel()
 	default: // Read gets an error again
@@ -91,7 +102,7 @@ func (j *jobReader) next() {
 // detect sets the format from what has been passed on, and the next bytes.
 func (j *jobReader) detect(next []byte) {
 	hints := document.Hints{Edition: 1, Raw: true, Speaks: []string{document.ZPL}}
-	if j.isText = document.BeginsWithText(slices.Concat(j.kept, j.head, next)); j.isText && j.end == "" {
+	if j.isText = document.BeginsWithText(slices.Concat(j.kept, j.head, next)); j.isText && j.end == "" && j.labels.Pages() > 0 {
 		hints.Edition, hints.Raw = queue.TextEdition, false // a label within a text is text
 	}
 	if j.receipts() || j.known.formats == nil {
@@ -148,6 +159,18 @@ func (j *jobReader) nextOfReceipt() {
 	j.prints = j.prints || j.left > maxSetting
 }
 
+// nextOfStar takes what has arrived. It ends a receipt if nothing is unfinished, and no content follows the last cut or a lone pulse.
+func (j *jobReader) nextOfStar() {
+	p := arrived(j.r, maxLine)
+	_, _ = j.star.Write(p)
+	finished := j.star
+	rest, _ := finished.Finish()
+	_, pulses := star.CutPulses(p)
+	isPicture := slices.Contains(ticket.Renderable, document.Sniff(j.head)) && document.Sniff(j.head) != document.Text
+	atEnd := j.star.Receipts() == j.star.Cuts() && (j.star.Cuts() > 0 || len(pulses) > 0)
+	j.left, j.whole = int64(len(p)), atEnd && len(rest) == 0 && !isPicture
+}
+
 var cutCommands = []string{"\x1dV", "\x1bi", "\x1bm"}
 
 // maxSetting is the length of the longest ESC/POS command that is not taken for an image or a barcode.
@@ -198,6 +221,9 @@ func (j *jobReader) lookAhead() {
 	if _, err := j.r.Peek(1); err != nil {
 		// The system of a client that closes without having read an answer resets the connection.
 		j.ended = j.answered && !j.heldUp
+		return
+	}
+	if j.format == language.Star { // nextOfStar decides again
 		return
 	}
 	if j.left = j.trailer(); j.left > 0 || j.textContinues() {

@@ -15,6 +15,7 @@ import (
 	"printq/http/nodetest"
 	"printq/http/raw"
 	"printq/http/tcpserver/tcpservertest"
+	"printq/printer/document"
 	"printq/queue"
 	"printq/queue/queuepb"
 )
@@ -104,6 +105,28 @@ func (s sender) wantJob(id, partOf uint64, more bool) {
 	}
 	if j.PartOf != partOf || j.More != more {
 		s.Errorf("job %d is part of %d with more=%v, want %d and %v", id, j.PartOf, j.More, partOf, more)
+	}
+}
+
+// escpos-php and python-escpos send ESC @ only when they connect.
+func TestConnectionKeepsItsLanguage(t *testing.T) {
+	const sale = "Sale" + pulse + "Thanks\n\x1dVA\x03"
+	for name, c := range map[string]struct{ first, later, format string }{
+		"till":       {"\x1b@" + sale, sale, document.ESCPOS},
+		"labels":     {label, "Label 2\r\n" + label, document.ZPL},
+		"plain text": {sale, sale, ""},
+	} {
+		t.Run(name, func(t *testing.T) {
+			withSender(t, func(s sender) {
+				s.send(c.first, time.Minute)
+				s.send(c.later, time.Minute)
+				s.wantDocuments(c.first, c.later)
+				j, _ := s.node.Job(2)
+				if isRaw := queue.OptionValue(j.Options, "raw") == "true"; isRaw != (c.format != "") || isRaw && j.Format != c.format {
+					t.Errorf("the later job is %s with %v", j.Format, j.Options)
+				}
+			})
+		})
 	}
 }
 

@@ -12,10 +12,12 @@ import (
 	"time"
 
 	"printq/http/access"
+	"printq/http/internal/intake"
 	"printq/http/internal/unstored"
 	"printq/http/tcpserver"
 	"printq/internal/disk/ration"
 	"printq/internal/disk/ration/memlimit"
+	"printq/internal/ticket"
 	"printq/internal/wait/turn"
 	"printq/node"
 	"printq/queue"
@@ -166,18 +168,22 @@ func (s *Server) refuse(c *tcpserver.Conn, cause error) error {
 func (s *Server) submit(ctx context.Context, from *session, job *unstoredJob, name string, body io.Reader) (id uint64, err error) {
 	defer job.memory.Release()
 	j := tcpserver.Job{Printer: job.printer, Name: name, User: job.host}
+	if from.resumes {
+		j.Request = &intake.Request{Declared: from.language, Options: ticket.Options{ticket.Raw: "true"}}
+	}
 	ctx = ration.Unless(ctx, func(ctx context.Context) error {
 		from.heldUp = true
 		return job.stillWanted(ctx)
 	})
 	n := tcpserver.Guard(orderedNode{Node: s.options.Node, ctx: ctx, session: from, job: job, timeout: s.options.CommitTimeout}, s.options.Access)
-	doc, err := tcpserver.Receive(ctx, n, j.Printer, body, s.options.MaxDocument)
+	doc, err := tcpserver.Receive(ctx, n, j, body, s.options.MaxDocument)
 	if err != nil {
 		if errors.Is(err, node.ErrUnknown) { // only of a chunk, which cannot print without a job
 			err = fmt.Errorf("it will not print, because a part of its document was not confirmed (%w)", err)
 		}
 		return 0, unstored.Failed(err, job.began, false)
 	}
+	from.noteFormat(doc.Format)
 	try := func() error {
 		a, err := tcpserver.Submit(ctx, n, j, doc, s.options.CommitTimeout)
 		id = a.Job

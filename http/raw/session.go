@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"printq/http/internal/unstored"
+	"printq/internal/device/language"
 	"printq/printer/document"
 )
 
@@ -31,6 +32,10 @@ type session struct {
 	batch *batch
 	// paused is set if the latest job has ended because the client was silent, and staysOpen if an earlier job has.
 	paused, staysOpen bool
+	// language is that of the first job, if it began with a command and the connection was divided after it. Libraries initialize
+	// the printer only once, so a later job may begin with text. Such a job resumes the language, and keeps its commands.
+	language               string
+	beganWithText, resumes bool
 
 	memory   document.LabelMemory
 	spread   bool     // its jobs may have gone to several devices: of a pool, or after a redirect or an edit
@@ -64,7 +69,10 @@ func (s *session) nextJob() (body io.Reader, name string, err error) {
 	}
 	s.jobs++
 	s.paused = false
-	j := s.newJobReader(slices.Concat(kept, p.kept))
+	kept = slices.Concat(kept, p.kept)
+	s.beganWithText = document.BeginsWithText(slices.Concat(kept, arrived(s.r, maxLine)))
+	s.resumes = s.beganWithText && s.language != ""
+	j := s.newJobReader(kept)
 	body = io.MultiReader(bytes.NewReader(j.kept), &pausingReader{j, unstored.SmallJob, s.awaitMemory})
 	if s.end == EndAtLabel || s.staysOpen && !s.receipts() {
 		if now := s.status(); !s.batch.isOpen() { // a batch stays on one device
@@ -73,6 +81,14 @@ func (s *session) nextJob() (body io.Reader, name string, err error) {
 		body = &poolReader{job: j, body: body}
 	}
 	return body, p.name, nil
+}
+
+// noteFormat takes the format of the job that was read last.
+func (s *session) noteFormat(format string) {
+	divisible := language.Of(format).Paper == language.Receipts || format == document.ZPL && s.end == ""
+	if s.jobs == 1 && !s.beganWithText && divisible {
+		s.language = format
+	}
 }
 
 // awaitJob reads questions and fillers, and returns the fillers that belong to the next job.

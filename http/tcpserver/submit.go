@@ -27,8 +27,8 @@ type Document struct {
 
 // Receive stores a document of at most limit bytes that ends with body. Its errors are a [document.ReadError],
 // node.ErrFormat, and those of Node.Printer and Node.Upload.
-func Receive(ctx context.Context, n Node, printer string, body io.Reader, limit int64) (*Document, error) {
-	return receive(ctx, n, printer, &intake.Request{}, body, limit)
+func Receive(ctx context.Context, n Node, j Job, body io.Reader, limit int64) (*Document, error) {
+	return receive(ctx, n, j.Printer, cmp.Or(j.Request, &intake.Request{}), body, limit)
 }
 
 // ReceiveKeyed is [Receive] for a job whose idempotency key is known only afterwards. Instead of returning

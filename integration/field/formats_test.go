@@ -169,26 +169,34 @@ func TestBareProtocols(t *testing.T) {
 
 // A till that stays connected needs no option, and does not block another till.
 func TestTillsThatStayConnected(t *testing.T) {
-	addr := harness.FreeAddrs(t, 1)[0]
-	q := newSite(t, "--raw", addr+"=escpos").speaking(t, "escpos")
-	var tills [2]net.Conn
-	for i := range tills {
-		c, err := net.Dial("tcp", addr)
-		if err != nil {
-			t.Fatal(err)
-		}
-		defer c.Close()
-		tills[i] = c
-	}
-	receipt := string(Input(t, "labels/text-then-cut.escpos"))
-	for i, till := range []net.Conn{tills[0], tills[1], tills[0]} {
-		exchange(t, till, receipt, "")
-		id := uint64(i + 1)
-		harness.Until(q.ctx, t, "the receipt is a job", func() bool {
-			return q.Call(q.ctx, http.MethodGet, fmt.Sprintf("/v1/jobs/%d", id), nil, nil) == nil
+	const sale = "Sale\x1bp022Thanks\n\x1dVA\x03"
+	for language, receipts := range map[string][]string{
+		"escpos":   {"\x1b@" + sale, string(Input(t, "labels/text-then-cut.escpos")), sale},
+		"starprnt": {"\x1b@Tea\n\x1bd\x03\a", "Tea\n\x1bd3", "\a"},
+		"star":     slices.Repeat([]string{"\x1b*rA\x1b*rP0\x00b\x01\x00\xff\x1b\x0c\x00\x1b*rB"}, 3),
+	} {
+		t.Run(language, func(t *testing.T) {
+			addr := harness.FreeAddrs(t, 1)[0]
+			q := newSite(t, "--raw", addr+"="+language).speaking(t, language)
+			var tills [2]net.Conn
+			for i := range tills {
+				c, err := net.Dial("tcp", addr)
+				if err != nil {
+					t.Fatal(err)
+				}
+				defer c.Close()
+				tills[i] = c
+			}
+			for i, till := range []net.Conn{tills[0], tills[1], tills[0]} {
+				exchange(t, till, receipts[i], "")
+				id := uint64(i + 2) // speaking has printed job 1
+				harness.Until(q.ctx, t, "the receipt is a job", func() bool {
+					return q.Call(q.ctx, http.MethodGet, fmt.Sprintf("/v1/jobs/%d", id), nil, nil) == nil
+				})
+				if job, out := q.settled(t, id), q.output(t); job.State != "completed" || string(out) != receipts[i] {
+					t.Fatalf("job %d is %s (%s), and arrived as %.80q", id, job.State, job.Reason, out)
+				}
+			}
 		})
-		if job := q.settled(t, id); job.State != "completed" {
-			t.Fatalf("job %d is %s: %s", id, job.State, job.Reason)
-		}
 	}
 }
