@@ -131,7 +131,7 @@ var sentences = map[string]sentence{
 
 	"hold-for-release":     {ErrInvalid, "hold_for_release must be at most %s days, and not negative"},
 	"needs-owner":          {ErrState, "printer %s only holds jobs until their owners release them, and a job that was sent without signing in has no owner"},
-	"held-for-release":     {ErrState, "job %[1]s waits for its owner at the printer: scan the sign there, or run printq job release %[1]s --at PRINTER"},
+	"held-for-release":     {ErrState, "job %[1]s waits to be released at the printer: scan the sign there, or run printq job release %[1]s --at PRINTER"},
 	"not-held-for-release": {ErrState, "job %[1]s does not wait to be released at a printer: it is %[2]s at %[3]s; see printq job show %[1]s"},
 	"release-no-device":    {ErrState, "printer %s has no device: name the printer at which the job is to come out"},
 	"release-late":         {ErrState, "job %s had to be released by %s: print it again"},

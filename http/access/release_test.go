@@ -103,7 +103,7 @@ func TestPrintDialogsDoNotRelease(t *testing.T) {
 			t.Fatal(err)
 		}
 		a := w.ask(callers["ann"], "POST", "/ipp/print/p", string(body), goipp.ContentType)
-		if !strings.Contains(a.Body.String(), "waits for its owner at the printer") || w.job(t, 3).Reason != queue.HeldForRelease {
+		if !strings.Contains(a.Body.String(), "waits to be released at the printer") || w.job(t, 3).Reason != queue.HeldForRelease {
 			t.Errorf("%v: %q", c.op, a.Body)
 		}
 	}

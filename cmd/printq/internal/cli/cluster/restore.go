@@ -146,7 +146,7 @@ Next:
      Release the rest, which can print pages twice:                printq job release --restored --unconfirmed
   6. Let the printers print:                                       printq printer adopt --all
   7. Add two members:                                              printq member add
-`, cli.Printable(startStep(a.Installed, dir)), cli.Printable("printq --server "+cli.ShellWord(dir)+" token confirm"))
+`, cli.Printable(startStep(a.Installed, dir)), cli.Printable("printq --server "+cli.ShellWord(asServer(dir))+" token confirm"))
 	})
 }
 
@@ -208,9 +208,17 @@ The cluster has a new certificate authority, so clients that use TLS will refuse
   - on this machine, make everybody a new access token for printq login: printq --server %s token new NAME --rotate
   - give programs and browsers the output of printq ca
   - on computers with CUPS, delete the certificates that it has stored for these members (/etc/cups/ssl, ~/.cups/ssl)
-`, dir)
+`, asServer(dir))
 		if r.Sites > 0 {
 			fmt.Fprintln(w, "  - let every site join again, with a code from printq site renew NAME")
 		}
 	}
+}
+
+// asServer returns a data directory as a value of --server, which takes a name without a slash for a host.
+func asServer(dir string) string {
+	if strings.ContainsRune(dir, filepath.Separator) {
+		return dir
+	}
+	return "." + string(filepath.Separator) + dir
 }

@@ -47,7 +47,7 @@ To use the token on the command line, run printq login. In a print dialog, enter
 password, with any user name.
 
 Jobs belong to NAME, so a name is refused if a token or a kept job has it. To give the same person
-or program a new token, use --rotate. Then revoke the old token by its ID.`,
+or program a new token, use --rotate, which keeps the roles. Then revoke the old token by its ID.`,
 		Example: `  printq token new ann
   printq token new epic --role submit:labels --role submit:wristbands --expires 365d`,
 		Args: cobra.ExactArgs(1),
@@ -63,6 +63,17 @@ or program a new token, use --rotate. Then revoke the old token by its ID.`,
 			cl, err := a.Client()
 			if err != nil {
 				return err
+			}
+			if body.Rotate && !c.Flags().Changed("role") {
+				var earlier api.AccessTokens
+				if err := cl.Call(c.Context(), &client.Request{Method: http.MethodGet, Path: "/v1/tokens"}, nil, &earlier); err != nil {
+					return err
+				}
+				for _, t := range earlier.Tokens { // the newest is last
+					if t.Name == body.Name {
+						body.Roles = t.Roles
+					}
+				}
 			}
 			var made api.AccessToken
 			if err := cl.Call(c.Context(), &client.Request{Method: http.MethodPost, Path: "/v1/tokens"}, body, &made); err != nil {
