@@ -25,7 +25,7 @@ func TestTextOnlyOption(t *testing.T) {
 		submit, document string
 		want             string // the status, the format, the options and the number of warnings
 	}{
-		{"till/jobs", note, "201 application/vnd.escpos map[] 1"}, // its pulse is left out
+		{"till/jobs", note, "201 text/plain map[] 0"},
 		{"till/jobs?text-only=true", note, text + "0"},
 		{"raw/jobs?text-only=true", note, text + "0"},
 		{"notes/jobs", note, text + "0"},

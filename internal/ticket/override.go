@@ -91,6 +91,10 @@ func Flaws(found document.Found) []Warning {
 		warnings = append(warnings, Warning{Code: Flaw + "command-in-text", Message: "the document begins with text, so a command in it that " +
 			"could open the cash drawer or change the printer is left out: to send all commands, begin the document with one, such as ESC @"})
 	}
+	if found.LabelInText {
+		warnings = append(warnings, Warning{Code: Flaw + "command-in-text", Message: "the document begins with text, so the ZPL in it prints " +
+			"as letters: to print labels, begin the document with ^XA, or declare it as ZPL"})
+	}
 	if found.PreambleSkipped {
 		warnings = append(warnings, Warning{Code: Flaw + "preamble", Message: "the job ticket or commands that a driver has put before the " +
 			"document are left out, since they would print as text: set job options instead, or send it with raw=true to a device with pjl=off"})

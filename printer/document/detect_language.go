@@ -24,9 +24,9 @@ var (
 		`(?:[~^][A-Z]{2}[A-Z\d,-]*\s*)+~DG[\w:.]+,\d+,\d+,|` + // a driver's settings before its bitmap
 		`(?:(?i:\^FX)[^^]*|[~^][A-Za-z]{2}[^\s^~]*\s*)*(?:(?i:\^XA)(?:[^\s^~]*\s*|\s*[\n;/][^^]*)[~^][A-Za-z]|\^XA\s*$)|` +
 		`(?:~(?:[HJPRW][A-Z]|SD|TA|EG|KB)[A-Z\d,.-]{0,4}\s*)+$)`)
-	// textAroundZPL matches a comment, then ZPL, and then words that are no comment.
-	textAroundZPL = regexp.MustCompile(`^[#;/-](?s:.*)(?i:\^XZ)\s*\pL[^^~]*$`)
-	zplLabelLine  = regexp.MustCompile(`\n\^XA\s*[~^][A-Z]`)
+	// textAfterZPL matches words after the last label that are no comment.
+	textAfterZPL = regexp.MustCompile(`(?i:\^XZ)\s*\pL[^^~]*$`)
+	zplLabelLine = regexp.MustCompile(`\n\^XA\s*[~^][A-Z]`)
 
 	cpclBeginning = regexp.MustCompile(`^! +\d+ +\d+ +\d+ +\d+ +\d+\s`)
 	// otherLabels begins a label in Printronix's IGP, Datamax's DPL, SATO's SBPL or Intermec's IPL.
@@ -73,7 +73,10 @@ func (d detector) labelLanguage(head []byte) string {
 
 // quotesLabel reports whether the ZPL after what looks like a comment is part of a text, such as the note in an order that begins with "#12".
 func (d detector) quotesLabel(head []byte) bool {
-	return len(head) < window && d.distrusts(head) && textAroundZPL.Match(head)
+	if !d.distrusts(head) || indexAny(head[:1], "#;/-") < 0 {
+		return false
+	}
+	return d.declared == Text || hasPrefix(head, "---") || len(head) < window && textAfterZPL.Match(head)
 }
 
 func beginsAsZPL(head []byte) bool { return zplCommands.Match(head[len(zplLead.Find(head)):]) }

@@ -82,6 +82,8 @@ type Found struct {
 	// PulseInText and CommandInText, from edition 8 on, are set for a receipt that begins with text. The first means that the receipt is
 	// declared as text but has a pulse for a cash drawer, and the second that it has another command that the printer must not get.
 	PulseInText, CommandInText bool
+	// LabelInText, from edition 8 on, is set for a text that contains ZPL, if the device reads ZPL.
+	LabelInText bool
 }
 
 // Read passes a document to store as it arrives, and returns what store returned together with a description. store gets the

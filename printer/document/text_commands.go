@@ -29,6 +29,8 @@ var (
 	HarmfulCommand = regexp.MustCompile(printableCommands + `|` + lastingPCL + `|` + escposPulse)
 
 	leadingCommand = regexp.MustCompile(`^(?:` + printableCommands + `)`)
+	// cutAndPulse is how a till ends a sale, in ESC/POS or at a Star.
+	cutAndPulse = regexp.MustCompile(`(?s)(?:\x1dV[AB]?.|\x1b[im]|\x1bd.)(?:(?:` + escposPulse + `)..?|(?:\x1b\a..?)?[\a\x19\x1a\x1c])$`)
 	// hiddenCommand also matches the commands of ESC/POS that switch the printer off or change its setup.
 	hiddenCommand = regexp.MustCompile(`^(?:` + escposPulse + `|\x10\x14\x02|\x1d\(E)`)
 )
@@ -44,10 +46,16 @@ func (d detector) distrusts(head []byte) bool {
 	return d.edition >= textEdition && !d.raw && BeginsWithText(head)
 }
 
-// quotesCommand reports whether head is a text with a command that must not reach the printer. format is the result of escapeLanguage.
-// Receipts are left to [BlankCommands].
+// quotesCommand reports whether head is a text whose commands must not reach the printer. format is the result of escapeLanguage.
 func (d detector) quotesCommand(format string, head []byte) bool {
-	if isReceipt(format) || !d.distrusts(head) {
+	switch {
+	case !d.distrusts(head):
+		return false
+	case format != "" && !d.maySpeak(format) && !d.senses(): // a document for another printer ends with a command, such as a cut
+		return isLinePrinterText(head) && bytes.LastIndexByte(head, '\n') > bytes.LastIndexAny(head, escpos.Prefixes)
+	case format == ESCPOS && d.speaks(ESCPOS):
+		return d.onlyQuotesESCPOS(head)
+	case isReceipt(format): // see BlankCommands
 		return false
 	}
 	line, _, _ := bytes.Cut(head, []byte("\n"))
@@ -56,14 +64,33 @@ func (d detector) quotesCommand(format string, head []byte) bool {
 	return !mayBeBinary && HarmfulCommand.Match(head)
 }
 
-// noteBlanks notes the commands that a receipt will lose because it begins with text. Only its head and its tail are searched.
+// onlyQuotesESCPOS reports whether a text has no command that would count, or ends inside an image that would swallow its rest.
+// Such a text is rendered and cut like any other.
+func (d detector) onlyQuotesESCPOS(head []byte) bool {
+	var s escpos.Scanner
+	_, _ = s.Write(head)
+	kept := BlankCommands(ESCPOS, head, Blanks{Pulses: d.refusesPulses(head), Untrusted: true})
+	return len(head) < window && (s.InImage() && isLinePrinterText(head) || !bytes.ContainsAny(kept, escpos.Prefixes))
+}
+
+// refusesPulses reports whether a document that begins with text, and ends with end, may not open a drawer at all. Browsers declare a
+// till's receipt as text, too.
+func (d detector) refusesPulses(end []byte) bool {
+	return d.declared == Text && !cutAndPulse.Match(end[max(0, len(end)-16):])
+}
+
+// noteBlanks notes the commands that a document will lose because it begins with text. Only its head and its tail are searched.
 func (d detector) noteBlanks(f *Found, head, tail []byte) {
+	if d.allText || !d.distrusts(head) {
+		return
+	}
+	f.LabelInText = f.Format == Text && d.speaks(ZPL) && bytes.Contains(head, []byte("^XA"))
 	forReceipts := isReceipt(f.Format) || f.Format == Text && d.speaksStar() && !d.wide && !isUTF16(head[:min(len(head), SniffLen)])
-	if !forReceipts || d.allText || !d.distrusts(head) {
+	if !forReceipts {
 		return
 	}
 	loses := func(part []byte, b Blanks) bool { return !bytes.Equal(part, BlankCommands(f.Format, part, b)) }
-	f.PulseInText = d.declared == Text && (loses(head, Blanks{Pulses: true}) || loses(tail, Blanks{Pulses: true}))
+	f.PulseInText = d.refusesPulses(slices.Concat(head, tail)) && (loses(head, Blanks{Pulses: true}) || loses(tail, Blanks{Pulses: true}))
 	f.CommandInText = !f.PulseInText && isReceipt(f.Format) && loses(head, Blanks{Untrusted: true})
 }
 
@@ -71,7 +98,7 @@ func (d detector) noteBlanks(f *Found, head, tail []byte) {
 type Blanks struct {
 	// Pulses removes all pulses for a cash drawer.
 	Pulses bool
-	// Untrusted removes the pulses between printed lines, and all commands that may affect more than the receipt.
+	// Untrusted removes the pulses in and between printed lines, and all commands that may affect more than the receipt.
 	Untrusted bool
 }
 
@@ -83,7 +110,7 @@ func BlankCommands(format string, receipt []byte, b Blanks) []byte {
 	if format == ESCPOS {
 		next = escpos.Next
 	}
-	var printed bool
+	var printed, inLine bool
 	var unsure bool     // a byte that looks like a Star's pulse may be the data of an unknown command
 	var pulses [][]byte // those since the last printed content
 	for rest := receipt; len(rest) > 0; {
@@ -91,8 +118,9 @@ func BlankCommands(format string, receipt []byte, b Blanks) []byte {
 		for format == ESCPOS && b.Untrusted && breakHidden(rest, size) {
 			size, effect = next(rest)
 		}
+		inLine = inLine && (effect != escpos.Formats || rest[0] == ' ') || effect == escpos.Prints && size == 1
 		switch {
-		case effect == escpos.Other && b.Untrusted, effect == escpos.Pulses && b.Pulses && !(unsure && printed):
+		case effect == escpos.Other && b.Untrusted, effect == escpos.Pulses && (b.Pulses && !(unsure && printed) || b.Untrusted && inLine):
 			clear(rest[:size])
 		case effect == escpos.Other:
 			unsure = format != ESCPOS

@@ -25,6 +25,14 @@ func TestBeginningDecidesFormat(t *testing.T) {
 		{"Note: \x1b&f1y10X thanks\r\n", on(PCL), Text},
 		{"#1042\n" + aLabel + "\nTotal 12.50\n", on(ZPL), Text},
 		{"# made by hand\n" + aLabel + "\n# end\n", on(ZPL), ZPL},
+		{"-----\n" + aLabel, on(ZPL), Text},
+		{"// 12\n" + aLabel, on(ZPL).as(Text), Text},
+		{"Order\nNote: \x1bp022 x\nTotal\n", on(ESCPOS), Text},
+		{"Order\nNote: \x1bp022\n", on(ESCPOS), Text},
+		{"Order\n\x1bp022", on(ESCPOS), ESCPOS},
+		{"Order\nNote: \x1dv0\x00 \x00 \x00\nTotal of this long order: 12.50\n", on(ESCPOS), Text},
+		{"Order\nNote: \x1bp022 x\nTotal\n", on(language.Star), Text},
+		{"Order\nNote: \x1b(s3B x\nTotal\n", on(ZPL), Text},
 		{"Order\n\x01\x01\x01\x01~SD30", on(ZPL, OctetStream), Text},
 	} {
 		c.hints.Edition = textEdition
@@ -54,8 +62,12 @@ func TestLeftOutCommandsAreNoted(t *testing.T) {
 		pulse, command bool
 	}{
 		{"tea\n\x1dV\x00\x1bp0AA", on(ESCPOS), false, false},
-		{"tea\n\x1dV\x00\x1bp0AA", on(ESCPOS).as(Text), true, false},
-		{"tea \x1bp0AA thanks\n", on(ESCPOS), false, true},
+		{"tea\n\x1dV\x00\x1bp0AA", on(ESCPOS).as(Text), false, false},
+		{"tea\n\x1bd3\a", on(language.StarPRNT).as(Text), false, false},
+		{"Note:\n\x1dV\x00\x1bp0AA\n", on(ESCPOS).as(Text), true, false},
+		{"Note:\n\x1bp0AA\n\x1dV\x00", on(ESCPOS).as(Text), true, false},
+		{"Note: hi\x1bp0AA\n\x1dV\x00", on(ESCPOS), false, true},
+		{"tea \x1bp0AA thanks\n\x1dV\x00", on(ESCPOS), false, true},
 		{"\x1b@tea \x1bp0AA thanks\n", on(ESCPOS).as(Text), false, false},
 		{"tea\n" + pdf417 + "\x1bd3", on(language.StarPRNT), false, false},
 		{"tea\n\x1b\x1d#+00000\n\x00\x1bd3", on(language.StarPRNT), false, true}, // a memory switch
