@@ -38,6 +38,7 @@ func (t *takeover) date(now time.Time) {
 // find out whether the printer has restarted. A blind printer is only told that units are in flight.
 func (c *Core) askRestart(o *device.Opening) {
 	w := c.drive.Oldest()
+	o.Busy = w != nil
 	o.Midway = w != nil && max(w.Printed, w.Intended) > w.Start
 	switch {
 	case w == nil || w.Intended <= w.Printed:

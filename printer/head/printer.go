@@ -49,6 +49,7 @@ func (s *Server) openPrinter(ctx context.Context, o device.Opening) error {
 	}
 	s.mu.Unlock()
 	o.Token, o.Adopt = queue.Token{Term: 1, Index: 1}, false
+	o.Busy = o.InFlight || o.Midway
 	about, err := s.printer.Open(s.witnessing(ctx), o)
 	s.mu.Lock()
 	defer s.mu.Unlock()

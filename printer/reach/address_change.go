@@ -19,8 +19,9 @@ const (
 )
 
 // watchAddress resets a connection once a change of this host's address has broken it. Its user then gets net.ErrClosed.
-// The watch ends at the first check after the connection is closed.
-func (p *Policy) watchAddress(conn *net.TCPConn) {
+// The watch ends at the first check after the connection is closed. shared says that the connection starts from the shared address,
+// which is never the one that the system would choose.
+func (p *Policy) watchAddress(conn *net.TCPConn, shared bool) {
 	local, _ := conn.LocalAddr().(*net.TCPAddr)
 	remote, _ := conn.RemoteAddr().(*net.TCPAddr)
 	raw, err := conn.SyscallConn()
@@ -34,7 +35,7 @@ func (p *Policy) watchAddress(conn *net.TCPConn) {
 		if closed := raw.Control(func(fd uintptr) { silent = unanswered(fd) }); closed != nil {
 			return
 		}
-		if (silent || p.own.lack(local.AddrPort().Addr())) && hasOtherSource(local, remote) {
+		if (silent && !shared || p.own.lack(local.AddrPort().Addr())) && hasOtherSource(local, remote) {
 			failures++
 		} else {
 			failures = 0

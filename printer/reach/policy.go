@@ -14,6 +14,7 @@
 package reach
 
 import (
+	"context"
 	"errors"
 	"fmt"
 	"net/netip"
@@ -44,6 +45,8 @@ type Options struct {
 	Ports []uint16
 	// Members returns the addresses, HOST:PORT, at which the members of the cluster listen. Nil: none.
 	Members func() []string
+	// Shared returns the cluster's shared address with the size of its subnet, or zero if this host does not hold it. Nil: there is none.
+	Shared func(context.Context) netip.Prefix
 
 	// Secrets are the passwords of devices, as ReadSecrets returns them.
 	Secrets map[string]string

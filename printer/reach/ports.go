@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"math/rand/v2"
 	"net"
+	"net/netip"
 	"syscall"
 	"time"
 
@@ -23,20 +24,21 @@ func (p *Policy) DialFrom(ctx context.Context, from Ports, address string, timeo
 	if p.forward != nil {
 		return p.forward(ctx, from, address, timeout)
 	}
-	if conn, err = p.dialDirectly(ctx, from, address, timeout); err == nil {
-		p.watchAddress(conn.(*net.TCPConn))
+	if conn, err = p.dialDirectly(ctx, netip.Addr{}, from, address, timeout); err == nil {
+		p.watchAddress(conn.(*net.TCPConn), false)
 	}
 	return conn, err
 }
 
-func (p *Policy) dialDirectly(ctx context.Context, from Ports, address string, timeout time.Duration) (conn net.Conn, err error) {
+// dialDirectly connects from this host. If source is zero, the system chooses the address.
+func (p *Policy) dialDirectly(ctx context.Context, source netip.Addr, from Ports, address string, timeout time.Duration) (conn net.Conn, err error) {
 	if from.Count == 0 {
 		return p.Dialer(timeout).DialContext(ctx, "tcp", address)
 	}
 	d := p.dialerWith(timeout, reuseAddress)
 	start := rand.N(from.Count)
 	for i := range min(from.Count, maxPortTries) {
-		d.LocalAddr = &net.TCPAddr{Port: from.First + (start+i)%from.Count}
+		d.LocalAddr = &net.TCPAddr{IP: source.AsSlice(), Port: from.First + (start+i)%from.Count}
 		conn, err = d.DialContext(ctx, "tcp", address)
 		if !sockerr.PortTaken(err) {
 			return conn, err

@@ -1,6 +1,9 @@
 package reach
 
-import "syscall"
+import (
+	"net/netip"
+	"syscall"
+)
 
 const halfOpen = true
 
@@ -9,4 +12,19 @@ func withholdAck(fd uintptr) {
 	// Without these options a probe is an ordinary connection.
 	_ = syscall.SetsockoptInt(int(fd), syscall.IPPROTO_TCP, syscall.TCP_QUICKACK, 0)
 	_ = syscall.SetsockoptLinger(int(fd), syscall.SOL_SOCKET, syscall.SO_LINGER, &syscall.Linger{Onoff: 1})
+}
+
+// knock sends a SYN from an IPv4 address and port, and leaves the system to reset whatever answers. It does nothing if this host has
+// such a connection.
+func knock(from, to netip.AddrPort) {
+	fd, err := syscall.Socket(syscall.AF_INET, syscall.SOCK_STREAM|syscall.SOCK_NONBLOCK|syscall.SOCK_CLOEXEC, 0)
+	if err != nil {
+		return
+	}
+	defer syscall.Close(fd)
+	reuseAddress(uintptr(fd))
+	withholdAck(uintptr(fd))
+	if syscall.Bind(fd, &syscall.SockaddrInet4{Addr: from.Addr().As4(), Port: int(from.Port())}) == nil {
+		_ = syscall.Connect(fd, &syscall.SockaddrInet4{Addr: to.Addr().As4(), Port: int(to.Port())}) // it returns EINPROGRESS
+	}
 }

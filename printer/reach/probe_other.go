@@ -2,6 +2,10 @@
 
 package reach
 
+import "net/netip"
+
 const halfOpen = false
 
 func withholdAck(uintptr) {}
+
+func knock(from, to netip.AddrPort) {}

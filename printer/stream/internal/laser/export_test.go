@@ -5,7 +5,7 @@ import "printq/printer/internal/risk"
 // These give the tests in package laser_test access to private state.
 
 const (
-	AnswersPJL                                 = answersPJL
+	AnswersPJL                                 = Answers
 	PollSilent, PollReporting, StoppedLimit    = pollSilent, pollReporting, stoppedLimit
 	LagTime, FirstPageTime, PathTime, BusyTime = lagTime, firstPageTime, pathTime, busyTime
 	EarlierPagesTime, LongestPageRun           = earlierPagesTime, longestPageRun
