@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 	"net"
+	"net/netip"
 	"time"
 
 	"printq/cmd/printq/internal/proxy"
@@ -42,6 +43,8 @@ type Config struct {
 	HTTP, Peer string
 	// AdvertiseHTTP and AdvertisePeer are where others reach these ports. Empty: where this member listens.
 	AdvertiseHTTP, AdvertisePeer string
+	// SharedAddress is an IPv4 address in the members' subnet, which the leader holds. Zero: none.
+	SharedAddress netip.Addr
 	// Zone is the place that this member may fail with, such as a building.
 	Zone string
 	// IPP and IPPS are further ports like HTTP, and LPD is one for that protocol. Empty: none.
@@ -110,6 +113,16 @@ type Config struct {
 	certificates *expiry.Servers // of those that the member connects to; set by New
 }
 
+// SetSharedAddress sets SharedAddress from the value of its flag.
+func (c *Config) SetSharedAddress(text string) error {
+	addr, err := netip.ParseAddr(text)
+	if text != "" && (err != nil || !addr.Is4() || !addr.IsGlobalUnicast()) {
+		return errors.New("write a free IPv4 address in the members' subnet, such as 10.0.0.10")
+	}
+	c.SharedAddress = addr
+	return nil
+}
+
 // A RawPort takes documents for one printer.
 type RawPort struct {
 	Addr, Printer string
@@ -132,6 +145,8 @@ func (c *Config) Check() error {
 			"or with the package run printq setup", c.Dir)
 	case c.HTTP == "" || c.Peer == "":
 		return errors.New("--http and --peer must not be empty")
+	case c.SharedAddress.IsValid() && hostIn(c.HTTP) != "":
+		return fmt.Errorf("clients could not reach the shared address, because this member listens only on %s: add --http :%d", c.HTTP, clientPort)
 	case c.EraseWithin != 0 && c.EraseWithin < time.Second:
 		return fmt.Errorf("--erase-within must be at least 1s, got %v", c.EraseWithin)
 	case c.Poll != 0 && c.Poll < time.Second:

@@ -64,6 +64,9 @@ func (c *Config) applyBootstrapID(known node.Identity) {
 
 // listenAt fills in the addresses that are still empty. The port for members follows that for clients.
 func (c *Config) listenAt(host string, port int) {
+	if c.HTTP == "" && c.SharedAddress.IsValid() {
+		c.HTTP = ":" + strconv.Itoa(port)
+	}
 	c.HTTP = cmp.Or(c.HTTP, net.JoinHostPort(host, strconv.Itoa(port)))
 	c.Peer = cmp.Or(c.Peer, net.JoinHostPort(host, strconv.Itoa(port+peerPort-clientPort)))
 }

@@ -9,8 +9,10 @@ import (
 	"errors"
 	"log/slog"
 	"net/netip"
+	"slices"
 	"sync/atomic"
 
+	"printq/cmd/printq/internal/sharedaddr"
 	"printq/http"
 	"printq/http/access"
 	"printq/http/admission"
@@ -34,11 +36,12 @@ type Member struct {
 	logger *slog.Logger
 	ports  ports
 
-	node      *node.Node      // the replicated queue
-	transport *peer.Transport // carries the node's messages to the other members
-	sites     *sitehub.Hub    // has the tunnels to the agents of sites
-	opener    printer.Opener  // opens devices, as far as the flags allow
-	driver    *printer.Driver // drives the printers while this member leads
+	node      *node.Node         // the replicated queue
+	transport *peer.Transport    // carries the node's messages to the other members
+	shared    *sharedaddr.Holder // holds Config.SharedAddress while this member leads
+	sites     *sitehub.Hub       // has the tunnels to the agents of sites
+	opener    printer.Opener     // opens devices, as far as the flags allow
+	driver    *printer.Driver    // drives the printers while this member leads
 
 	notifier *notify.Notifier // sends webhooks and mail while this member leads
 
@@ -70,6 +73,9 @@ type Member struct {
 // New makes a member from a checked Config. If that is to join a cluster, New waits until it has, or until ctx ends.
 func New(ctx context.Context, c Config, logger *slog.Logger) (*Member, error) {
 	m := &Member{Config: c, logger: logger, limiter: admission.NewLimiter(0)}
+	if c.SharedAddress.IsValid() {
+		m.Hosts = append(slices.Clip(c.Hosts), c.SharedAddress.String())
+	}
 	m.certificates, m.expiries.look = new(expiry.Servers), m.expiring
 	for _, step := range []func() error{
 		m.listen,

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"printq/cmd/printq/internal/proxy"
+	"printq/cmd/printq/internal/sharedaddr"
 	"printq/internal/device/checksession"
 	"printq/internal/sitehub"
 	"printq/internal/wait"
@@ -30,6 +31,7 @@ func (m *Member) newNode() (err error) {
 	if err != nil {
 		return err
 	}
+	m.shared = sharedaddr.New(m.SharedAddress, m.node, m.logger)
 	m.transport, err = peer.New(peer.Options{ID: m.ID, Secret: m.Secret, Listener: m.ports.peer, Advertise: peerAddr, Logger: m.logger}, m.node)
 	return err
 }

@@ -12,7 +12,7 @@ import (
 //
 //  1. the servers, which finish the requests under way,
 //  2. the node, which hands over leadership once the page in the printer is out,
-//  3. the transport, the driver and the tunnels of sites, which the node needs for that, and the renderer.
+//  3. the transport, the driver, the shared address and the tunnels of sites, which the node needs for that, and the renderer.
 func (m *Member) Run(ctx context.Context) error {
 	m.logger.Info("printq", "version", m.Version, "member", m.ID, "http", m.ports.http.Addr(), "peer", m.transport.Addr(), "data", m.Dir)
 	serverCtx, stopServers := context.WithCancel(ctx)
@@ -26,6 +26,7 @@ func (m *Member) Run(ctx context.Context) error {
 	transport := start(func() error { return ignoreCanceled(m.transport.Run(supportCtx)) })
 	driver := start(func() error { return ignoreCanceled(m.driver.Run(supportCtx)) })
 	sites := start(func() error { m.sites.Run(supportCtx); return nil })
+	shared := start(func() error { m.shared.Run(supportCtx); return nil })
 	pictures := start(func() error { m.drawPictures(supportCtx); return nil })
 	service := start(func() error { systemd.Notify(serverCtx, m.logger, m.serviceState); return nil })
 	addresses := start(func() error { m.rememberAddresses(serverCtx); return nil })
@@ -38,7 +39,7 @@ func (m *Member) Run(ctx context.Context) error {
 	stopServers()
 	err = errors.Join(err, <-servers, <-service, <-addresses)
 	stopSupport()
-	err = errors.Join(err, <-memory, <-transport, m.awaitDriver(ctx, driver), <-sites, <-pictures, <-notifier)
+	err = errors.Join(err, <-memory, <-transport, m.awaitDriver(ctx, driver), <-sites, <-shared, <-pictures, <-notifier)
 	if err == nil {
 		m.logger.Info("stopped")
 	}

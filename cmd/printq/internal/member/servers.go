@@ -82,6 +82,7 @@ func (n servedNode) Cluster() node.ClusterStatus {
 		s.Alarms = append(s.Alarms, *alarm)
 	}
 	s.Alarms = append(s.Alarms, n.member.failover.alarms()...)
+	s.Alarms = append(s.Alarms, n.member.shared.Alarms()...)
 	refusals := n.member.rawRefusals()
 	s.Alarms = append(s.Alarms, rawAlarms(refusals, time.Now())...)
 	s.Alarms = append(s.Alarms, n.member.rawRecord.alarms(refusals)...)

@@ -90,6 +90,7 @@ func (f *serveFlags) register(c *cobra.Command) {
 	p.StringVar(&f.Peer, "peer", "", "listen on `ADDR` for the other members (default the previous address; on the first start, port 8632 of the default client address)")
 	p.StringVar(&f.AdvertiseHTTP, "advertise-http", "", "tell clients to connect to `ADDR` instead of --http")
 	p.StringVar(&f.AdvertisePeer, "advertise-peer", "", "tell the other members to connect to `ADDR` instead of --peer")
+	p.Func("shared-address", "hold `IP`, a free IPv4 address in the members' subnet, while this member is the leader; clients and printers then continue within seconds of a power failure", f.SetSharedAddress)
 	p.StringVar(&f.Zone, "zone", "", "failure zone of this member: a `PLACE`, such as a building, whose members can fail together; see printq printer edit --durability")
 	p.BoolVar(&f.Insecure, "insecure", false, "for testing only: give everyone full access, even without encryption")
 	p.StringSliceVar(&f.Hosts, "host", nil, "accept `NAME` as an additional host name for this member; use NAME:PORT if browsers connect through a proxy on that port; repeatable")
