@@ -24,6 +24,7 @@ type hosts struct {
 	t        *testing.T
 	launcher harness.Launcher
 	byAddr   map[string]*host
+	wire     *host // has the bridge
 }
 
 type host struct {
@@ -34,7 +35,7 @@ type host struct {
 // newHosts makes hosts with these addresses in 10.0.0.0/24. It skips the test where that is not possible.
 func newHosts(t *testing.T, addrs ...string) *hosts {
 	t.Helper()
-	n := &hosts{t, harness.NewLauncher(t), map[string]*host{}}
+	n := &hosts{t, harness.NewLauncher(t), map[string]*host{}, nil}
 	missing := func(err error) {
 		if os.Getenv("PRINTQ_NETWORK") == "required" {
 			t.Fatal(err)
@@ -48,6 +49,7 @@ func newHosts(t *testing.T, addrs ...string) *hosts {
 	if err != nil {
 		missing(err)
 	}
+	n.wire = wire
 	for i, addr := range addrs {
 		h, err := n.add(t.TempDir())
 		if err != nil {

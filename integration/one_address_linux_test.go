@@ -35,14 +35,10 @@ func (s *rack) daemon(h *host, command string) *harness.Process {
 	return s.serve(h, "unshare --pid --kill-child sh -c '"+command+" & wait'")
 }
 
-// TestFloatingAddress runs the shipped configuration of keepalived on the members.
-func TestFloatingAddress(t *testing.T) {
+// TestSharedAddress has all kinds of clients print at the address that follows the leader.
+func TestSharedAddress(t *testing.T) {
 	t.Parallel()
-	s := newRack(harness.Within(t, 90*time.Second), t, "--host "+oneAddress, []string{"keepalived", "cupsd", "rlpr"})
-	for i := range s.members {
-		s.take(s.member(i), fmt.Sprintf("sed 's/priority 200/priority %d/' %s >keepalived.conf; mount -t tmpfs none /run", 200-75*i, example(t, "keepalived.conf")))
-		s.daemon(s.member(i), "keepalived --dont-fork --log-console --no-syslog --vrrp --use-file $PWD/keepalived.conf")
-	}
+	s := newRack(harness.Within(t, 90*time.Second), t, "--shared-address "+oneAddress, []string{"cupsd", "rlpr"})
 	s.printThroughFaults()
 }
 

@@ -93,21 +93,17 @@ func Label(t *testing.T, page time.Duration) *Press {
 }
 
 // WithLabels makes each page a ZPL label. It returns p.
-func (p *Press) WithLabels() *Press {
-	p.labels = true
-	return p.trimming("^XA^FD", "^XZ")
-}
-
-const receiptStart, receiptCut = "\x1b@", "\x1dVB\x00"
+func (p *Press) WithLabels() *Press { return p.framed("^XA^FD", "^XZ") }
 
 // WithReceipts makes each page an ESC/POS receipt. It returns p.
-func (p *Press) WithReceipts() *Press {
-	p.receipts = true
-	return p.trimming(receiptStart, receiptCut)
-}
+func (p *Press) WithReceipts() *Press { return p.framed("\x1b@", "\x1dVB\x00") }
 
-// trimming makes Pages leave out the commands around each page. It returns p.
-func (p *Press) trimming(prefix, suffix string) *Press {
+// WithStarReceipts makes each page a StarPRNT receipt. It returns p.
+func (p *Press) WithStarReceipts() *Press { return p.framed("\x1b\x1da\x00", "\x1bd3") }
+
+// framed makes Submit put commands around each page, and Pages leave them out. It returns p.
+func (p *Press) framed(prefix, suffix string) *Press {
+	p.begin, p.end = prefix, suffix
 	printed := p.Pages
 	p.Pages = func() []emulator.Page {
 		pages := printed()

@@ -25,10 +25,10 @@ type Press struct {
 	Accidents map[string]func(pause func())
 	Documents []paper.Document
 	Jobs      []uint64
-	Size      int  // of a page; 0: as paper has it
-	labels    bool // its pages go as ZPL
-	receipts  bool // its pages go as ESC/POS
-	codes     bool // its documents are PDFs with a code on each page
+	Size      int // of a page; 0: as paper has it
+	// begin and end are the commands around each page. Without them, its pages go as text.
+	begin, end string
+	codes      bool // its documents are PDFs with a code on each page
 	// Jobs that were in doubt, and units; of those that are pages, which.
 	Doubts, inDoubt int
 	Vouched         int // units that are out only by a person's answer
@@ -64,11 +64,8 @@ func (p *Press) Submit(ctx context.Context, c *harness.Cluster, pages int) {
 	d := paper.Document{Name: fmt.Sprintf("%s job %d", p.Name, len(p.Jobs)+1), Pages: pages, Size: p.Size}
 	sent := harness.TextOf(p.Name, d.Name, pages, 1)
 	sent.Data = harness.InMemory(d.Text())
-	if p.labels {
-		sent.Data = harness.InMemory([]byte("^XA^FD" + strings.ReplaceAll(strings.TrimSuffix(string(d.Text()), "\f"), "\f", "^XZ^XA^FD") + "^XZ"))
-	}
-	if p.receipts {
-		sent.Data = harness.InMemory([]byte(receiptStart + strings.ReplaceAll(strings.TrimSuffix(string(d.Text()), "\f"), "\f", receiptCut+receiptStart) + receiptCut))
+	if p.end != "" {
+		sent.Data = harness.InMemory([]byte(p.begin + strings.ReplaceAll(strings.TrimSuffix(string(d.Text()), "\f"), "\f", p.end+p.begin) + p.end))
 	}
 	if p.codes {
 		sent.Data, sent.Pages = harness.InMemory(codedPDF(len(p.Documents), pages)), make([]harness.Body, 1)
