@@ -45,7 +45,7 @@ func start(life context.Context, command []string) (*child, error) {
 	if err != nil {
 		return nil, err
 	}
-	if err := c.command.Start(); err != nil {
+	if err := startUnprivileged(c.command); err != nil {
 		return nil, err
 	}
 	c.pipe = newPipe(out, in)

@@ -1,0 +1,7 @@
+//go:build !linux
+
+package render
+
+import "os/exec"
+
+func startUnprivileged(c *exec.Cmd) error { return c.Start() }
