@@ -7,6 +7,8 @@ import (
 	"fmt"
 	"io"
 	"io/fs"
+	"net"
+	"net/netip"
 	"os"
 	"os/user"
 	"path/filepath"
@@ -49,6 +51,7 @@ func newTestHost(t *testing.T) *testHost {
 		t.Setenv(name, dir)
 	}
 	h.Installation = &cli.Installation{Config: filepath.Join(dir, "printq.toml"), Data: filepath.Join(dir, "data"), User: me.Username, Service: h}
+	h.DropIn = filepath.Join(dir, "printq.service.d", "shared-address.conf")
 	writeFile(t, h.Config, fmt.Sprintf("# Ours.\r\nhttp = %q\r\npeer = %q\r\nlow-disk = 1 # small", h.http, addrs[1]))
 	return h
 }
@@ -164,6 +167,51 @@ func TestSetupProblems(t *testing.T) {
 			h.expect(c.line, c.code, c.want)
 		})
 	}
+}
+
+// The host has no systemd, so no member runs, and the address is never taken or dialed.
+func TestSetupSharedAddress(t *testing.T) {
+	h := newTestHost(t)
+	h.noSystem = true
+	h.expect("setup --shared-address 198.51.100.10", cli.ExitUsage, "in none of its subnets")
+	h.expect("setup --shared-address ::1", cli.ExitUsage, "IPv4")
+	h.expect("setup", 0, "member 1")
+	if _, err := os.Stat(h.DropIn); err == nil {
+		t.Error("the service has capabilities without a shared address")
+	}
+
+	own := ownAddress(t)
+	shared := own.Addr().Next()
+	if !own.Contains(shared) {
+		shared = own.Addr().Prev()
+	}
+	line := "setup --shared-address " + shared.String()
+	h.expect(line, cli.ExitUsage, "listens only on")
+	writeFile(t, h.Config, strings.Replace(h.configText(), h.http, ":8631", 1))
+	h.expect("setup --shared-address "+own.Addr().String(), cli.ExitUsage, "own address")
+	h.expect(line+" --address other", cli.ExitRefused, "member 1 already")
+	h.expect(line, 0, "member 1")
+	if dropIn, _ := os.ReadFile(h.DropIn); !bytes.Contains(dropIn, []byte("CAP_NET_RAW")) || !strings.Contains(h.configText(), shared.String()) {
+		t.Errorf("the drop-in is %q, and the configuration %q", dropIn, h.configText())
+	}
+
+	h.expect("setup --shared-address=", 0, "member 1")
+	h.expect("config check "+h.Config, 0, "is valid")
+	if _, err := os.Stat(h.DropIn); err == nil || strings.Contains(h.configText(), shared.String()) {
+		t.Errorf("the address or its capabilities remain: %s", h.configText())
+	}
+}
+
+// ownAddress returns an address of this host whose subnet has room for another.
+func ownAddress(t *testing.T) netip.Prefix {
+	all, _ := net.InterfaceAddrs()
+	for _, a := range all {
+		if p, _ := netip.ParsePrefix(a.String()); p.Addr().Is4() && p.Addr().IsGlobalUnicast() && p.Bits() < 31 {
+			return p
+		}
+	}
+	t.Skip("needs an IPv4 subnet")
+	return netip.Prefix{}
 }
 
 // printer add names the steps that are still missing before the installed member can use a port.

@@ -26,6 +26,7 @@ type Installation struct {
 	Data    string // the data directory, unless the file names another
 	User    string
 	Enabled string // the link that exists while the service is enabled
+	DropIn  string // the file that extends the service's sandbox for a shared address
 	Service Service
 	Site    *Installation // the agent's
 }
@@ -44,6 +45,7 @@ func Packaged() *Installation {
 	return &Installation{
 		Config: PackagedConfig, Data: "/var/lib/printq", User: "printq", Service: systemd.Unit("printq.service"),
 		Enabled: "/etc/systemd/system/multi-user.target.wants/printq.service",
+		DropIn:  "/etc/systemd/system/printq.service.d/shared-address.conf",
 		Site:    &Installation{Config: "/etc/printq/site.toml", Data: "/var/lib/printq-site", User: "printq", Service: systemd.Unit("printq-site.service")},
 	}
 }
@@ -63,12 +65,14 @@ func (i *Installation) RunningMember() string {
 }
 
 // DataDir returns the service's data directory, as far as this user can read the configuration file.
-func (i *Installation) DataDir() string {
-	var dir string
+func (i *Installation) DataDir() string { return cmp.Or(i.Setting("data"), i.Data) }
+
+// Setting returns the text of a key in the configuration file, or "" if this user cannot read it.
+func (i *Installation) Setting(key string) (text string) {
 	if file, err := config.Read(i.Config); err == nil {
-		dir, _ = file.Value("data").(string)
+		text, _ = file.Value(key).(string)
 	}
-	return cmp.Or(dir, i.Data)
+	return text
 }
 
 // HasMember reports whether this host was set up as a member, which may be down. Users who cannot look into the data directory

@@ -37,7 +37,7 @@ func Enroll(ctx context.Context, c Config, owner func(write func() error) error)
 
 // Publish fills in the addresses that are empty, so that other hosts reach this member at a host name or an IP address. If
 // that is empty, Publish takes it from the addresses that are set, from the route to Config.Join, or from this host's
-// interfaces. Clients may use any address of the host, such as a floating one.
+// interfaces. Clients may use any address of the host, such as the shared one.
 func (c *Config) Publish(host string) (err error) {
 	host = cmp.Or(host, hostIn(c.AdvertisePeer), hostIn(c.Peer))
 	if host == "" && c.Join != nil {

@@ -46,7 +46,7 @@ func openLink(addr netip.Addr) (*link, error) {
 		l.arp, err = arp.Dial(device)
 	}
 	if errors.Is(err, os.ErrPermission) || errors.Is(err, unix.EAFNOSUPPORT) {
-		return nil, fmt.Errorf("%w: it needs the capabilities CAP_NET_ADMIN and CAP_NET_RAW, which printq setup --shared-address gives the service", err)
+		return nil, fmt.Errorf("%w: it needs the capabilities CAP_NET_ADMIN and CAP_NET_RAW, which the service gets from sudo printq setup --shared-address %v", err, addr)
 	}
 	return l, err
 }

@@ -23,7 +23,7 @@ func (u Unit) Check(ctx context.Context) error { return u.control(ctx, "cat") }
 
 // Start starts the service now and at each boot. It returns when the service is ready or has failed.
 func (u Unit) Start(ctx context.Context) error {
-	if err := u.control(ctx, "enable"); err != nil {
+	if err := u.control(ctx, "enable"); err != nil { // also reloads the unit's files
 		return err
 	}
 	return u.control(ctx, "restart") // it may be trying to start with its old configuration

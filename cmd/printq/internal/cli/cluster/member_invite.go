@@ -107,14 +107,19 @@ func printJoin(a *cli.App, i *api.Invitation) {
 		dir = fmt.Sprintf("printq-%d", i.Member)
 	}
 	// Standard output has one line, which scripts run.
-	setup, packaged := "sudo printq setup --join "+cli.Printable(i.Token), !trial && a.Installed.RunningMember() != ""
+	join := "--join " + cli.Printable(i.Token)
+	packaged := !trial && a.Installed.RunningMember() != ""
+	if packaged && a.Installed.Setting("shared-address") != "" {
+		join += " --shared-address " + cli.Printable(a.Installed.Setting("shared-address"))
+	}
+	setup := "sudo printq setup " + join
 	if packaged {
 		fmt.Fprintf(a.Stderr, "Run this on %s, within an hour:\n\n%s\n\nOr, without the package, this instead:\n\n", where, setup)
 	} else {
 		a.Hint("Run this on %s, within an hour:", where)
 		a.Hint("")
 	}
-	fmt.Fprintf(a.Stdout, "%s serve --join %s --data %s\n", program, i.Token, dir)
+	fmt.Fprintf(a.Stdout, "%s serve %s --data %s\n", program, join, dir)
 	if !trial && !packaged && a.Terminal {
 		fmt.Fprintf(a.Stderr, "\nOr, where the package is installed, this instead:\n\n%s\n", setup)
 	}

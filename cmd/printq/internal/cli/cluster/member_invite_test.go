@@ -32,4 +32,13 @@ func TestPackagedMemberNamesSetupFirst(t *testing.T) {
 	if before, _, _ := strings.Cut(screen.String(), serve); !strings.Contains(before, "\nsudo printq setup --join pqjoin1abc\n") || stdout.String() != serve {
 		t.Errorf("standard output has %q of:\n%s", &stdout, &screen)
 	}
+
+	a.Installed.Config = filepath.Join(dir, "printq.toml")
+	if err := os.WriteFile(a.Installed.Config, []byte("shared-address = '10.0.0.10'"), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	printJoin(a, &api.Invitation{Member: 2, Token: "pqjoin1abc"})
+	if strings.Count(screen.String(), "--join pqjoin1abc --shared-address 10.0.0.10") != 2 {
+		t.Errorf("both commands must have the shared address:\n%s", &screen)
+	}
 }

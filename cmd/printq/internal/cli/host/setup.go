@@ -30,16 +30,18 @@ type setup struct {
 	*cli.App
 	invitation, address string
 	spare               bool
+	shared              *string // the value of --shared-address, if it is given
 
-	owner  account.Account
-	file   *config.File
-	member member.Config
+	owner    account.Account
+	file     *config.File
+	member   member.Config
+	existing uint64 // the member that only gets another shared address, or 0
 }
 
 func SetupCmd(a *cli.App) *cobra.Command {
 	s := &setup{App: a}
 	c := &cobra.Command{
-		Use: "setup [--join INVITATION] [--address HOST]", Short: "Set up this machine as a member of a new or existing cluster",
+		Use: "setup [--join INVITATION] [--address HOST] [--shared-address IP]", Short: "Set up this machine as a member of a new or existing cluster",
 		Long: `Set up this machine as a member, after you install the deb or rpm package.
 
 On the first machine, run the command without --join to create a cluster with one member. High
@@ -49,7 +51,9 @@ to run there.
 The command adds the member's addresses to ` + cli.PackagedConfig + `, and keeps existing settings.
 It then enables and starts printq.service, and waits for the member to respond. Clients connect to
 port 8631 on any of the machine's addresses, and other members connect to port 8632. The command
-never overwrites an existing member.`,
+never overwrites an existing member.
+
+On an existing member, --shared-address alone changes that setting and restarts the member.`,
 		Example: "  sudo printq setup\n  sudo printq setup --join pqjoin1... --address 10.0.0.2",
 		Args:    cobra.NoArgs,
 		RunE: func(c *cobra.Command, _ []string) error {
@@ -62,6 +66,10 @@ never overwrites an existing member.`,
 	p := c.Flags()
 	p.StringVar(&s.invitation, "join", "", "join a running cluster with the `INVITATION` from printq member add")
 	p.StringVar(&s.address, "address", "", "`HOST` name or IP address that others use to reach this machine (default its only address; with --join, the local address that reaches the cluster)")
+	p.Func(sharedAddressKey, "let the leader hold `IP`, a free IPv4 address in the members' subnet, and give the service the capabilities for that; an empty value removes both", func(text string) error {
+		s.shared = &text
+		return s.member.SetSharedAddress(text)
+	})
 	p.BoolVar(&s.spare, "spare", false, "with --join: join as a spare, which votes only in place of a member that has been unreachable for ten minutes")
 	return c
 }
@@ -98,6 +106,9 @@ func (s *setup) run(ctx context.Context) (err error) {
 	if err := s.owner.ShareFile(s.Installed.Config, text, func() error { return s.enroll(ctx) }); err != nil {
 		return err
 	}
+	if err := s.writeDropIn(); err != nil {
+		return fmt.Errorf("the member is set up, but its service is not: %w", err)
+	}
 	fmt.Fprintf(s.Stdout, "This host is member %d. Its configuration is in %s, and its data in %s.\n", s.member.ID, s.Installed.Config, s.member.Dir)
 	if !s.Installed.Service.Managed() {
 		_, err := fmt.Fprintf(s.Stdout, "It is not running: this host has no systemd. Let your service manager run it, or run:\n\n"+
@@ -113,6 +124,21 @@ func (s *setup) plan() ([]byte, error) {
 		return nil, err
 	}
 	m := &s.member
+	if err := checkSubnet(m.SharedAddress); err != nil {
+		return nil, err
+	}
+	added := map[string]any{}
+	if s.shared != nil {
+		added[sharedAddressKey] = *s.shared
+	}
+	if s.existing != 0 {
+		trial := *m
+		if _, err := trial.DryRun(); err != nil {
+			return nil, cli.Usage("%s: %v", s.file.Path, err)
+		}
+		m.ID = s.existing
+		return s.file.With("Added by printq setup.", added)
+	}
 	if err := s.checkVacant(); err != nil {
 		return nil, err
 	}
@@ -123,7 +149,6 @@ func (s *setup) plan() ([]byte, error) {
 	if _, err := trial.DryRun(); err != nil {
 		return nil, cli.Usage("%s: %v", s.file.Path, err)
 	}
-	added := map[string]any{}
 	for key, value := range map[string]string{
 		"data": m.Dir, "http": m.HTTP, "peer": m.Peer, "advertise-http": m.AdvertiseHTTP, "advertise-peer": m.AdvertisePeer,
 	} {
@@ -147,18 +172,36 @@ func (s *setup) readSettings() (err error) {
 	if err != nil {
 		return err
 	}
-	if f.ID != 0 || f.BootstrapID != 0 || len(f.Members) > 0 || f.Join != nil {
+	f.Dir = cmp.Or(f.Dir, s.Installed.Data)
+	s.existing = s.memberToChange(f.Dir)
+	describesMember := f.ID != 0 || f.BootstrapID != 0 || len(f.Members) > 0 || f.Join != nil
+	if describesMember && s.existing == 0 {
 		return cli.Usage("%s has id, cluster or join: delete these keys, or start the member that they describe with systemctl enable --now printq", s.file.Path)
 	}
-	f.Join = s.member.Join
+	f.Join = cmp.Or(s.member.Join, f.Join)
 	f.Spare = f.Spare || s.spare
-	f.Dir = cmp.Or(f.Dir, s.Installed.Data)
+	if s.shared != nil {
+		f.SharedAddress = s.member.SharedAddress
+	}
 	if !filepath.IsAbs(f.Dir) {
 		return cli.Usage("%s: data must be an absolute path, got %q", s.file.Path, f.Dir)
 	}
 	s.member = f.Config
 	_, err = f.log.logger(s.Stderr)
 	return err
+}
+
+// memberToChange returns the member in dir if the command line has only --shared-address. It returns 0 if there is no
+// member, or a restored one that still needs its addresses.
+func (s *setup) memberToChange(dir string) uint64 {
+	if s.shared == nil || s.member.Join != nil || s.address != "" {
+		return 0
+	}
+	known, _ := node.Identify(dir) // checkVacant reports the error
+	if last, _ := node.Remembered(dir); known.Restored && last.Peer == "" {
+		return 0
+	}
+	return known.Member
 }
 
 // checkVacant refuses a data directory that has a member, unless that was restored and has never been given addresses.
@@ -177,7 +220,7 @@ func (s *setup) checkVacant() error {
 }
 
 func (s *setup) enroll(ctx context.Context) (err error) {
-	if s.member.ID != 0 { // restored
+	if s.member.ID != 0 { // restored or existing
 		return nil
 	}
 	if err := s.owner.MakeDir(s.member.Dir); err != nil {
@@ -201,6 +244,10 @@ func (s *setup) start(ctx context.Context) error {
 	if err != nil {
 		showJournal(s.Stderr, s.Installed.Service.Journal(ctx, began))
 		return fmt.Errorf("the member is set up, but does not work: %w. See journalctl -u printq, remove the cause, and run systemctl restart printq", err)
+	}
+	if s.existing != 0 {
+		_, err = fmt.Fprintln(s.Stdout, "It has restarted. Give all members the same shared address, one at a time, and then check sudo printq status.")
+		return err
 	}
 	_, err = fmt.Fprintf(s.Stdout, "It is running, and clients reach it at https://%s/.\n\n%s\n", cmp.Or(s.member.AdvertiseHTTP, s.member.HTTP), nextStep(v))
 	return err
