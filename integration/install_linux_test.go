@@ -59,6 +59,9 @@ func TestInstall(t *testing.T) {
 	// Labels print while the member restarts, and while two more join.
 	const submitLabel = `n=$((n+1)); echo "^XA^FDlabel $n^FS^XZ" >label.zpl; printq submit label.zpl -p labels`
 	first.run("n=0; while [ $n -lt 10 ]; do " + submitLabel + "; done; systemctl restart printq")
+	followInstall(t, servers, "## Add a shared address\n")
+	const holds = "ip -o address | grep -q ' 10.0.0.10/'"
+	first.until(holds)
 	var said bytes.Buffer
 	sender := first.command(ctx, "n=10; until [ -e enough ]; do "+submitLabel+" --wait; done; echo $n >sent")
 	sender.Stderr = &said
@@ -91,6 +94,9 @@ func TestInstall(t *testing.T) {
 	servers[0].run("find /var/cache/printq -type f -size +1M | grep renderer")
 	servers[0].want("grep Seccomp: /proc/$(systemctl show printq -P MainPID)/status", "2") // the kernel applies the filters
 
+	const renderer = "/proc/$(pgrep -n -P $(" + process + "))/status"
+	first.want("grep CapPrm: "+renderer, "0000000000000000")
+
 	// The three are one cluster: it prints without its founder.
 	for _, s := range servers {
 		s.until(`test $(printq member list -o json | grep -c '"voter": true') = 3`)
@@ -98,6 +104,7 @@ func TestInstall(t *testing.T) {
 	servers[0].run("systemctl stop printq")
 	servers[0].want("systemctl show printq -p Result", "Result=success")
 	servers[2].run("systemctl is-enabled printq; printq submit /usr/share/doc/printq/copyright -p office --wait")
+	servers[2].until("bash -c ': </dev/tcp/10.0.0.10/8631'")
 	if got := len(p.Pages()); got != 2 {
 		t.Errorf("%d pages came out, want 2", got)
 	}

@@ -18,6 +18,6 @@ scrape_configs:
       ca_file: printq-ca.pem
     authorization:
       credentials_file: printq.token
-    # List every member, not a floating address or a load balancer.
+    # List every member, not the shared address or a load balancer.
     static_configs:
       - targets: ["print1.example.com:8631", "print2.example.com:8631", "print3.example.com:8631"]
