@@ -213,7 +213,7 @@ func (w *World) checkSubmission(sub *submission) {
 	case state == queue.Canceled && h != nil && h.canceled:
 	case state == queue.Aborted && sub.ttl > 0 && h != nil && (!w.medianHolds || h.abortedAt-sub.submittedAt+h.stampLag >= sub.ttl-w.expiryTolerance()):
 		w.counts.add("job expired")
-	case state == queue.Canceled && j.Reason == queue.ReleaseExpired && sub.owner != "":
+	case state == queue.Canceled && j.Reason == queue.ReleaseExpired && (sub.owner != "" || w.plan.Ownerless && w.plan.Secure != ""):
 		w.counts.add("job not collected")
 	default:
 		w.violated(2, "%s, job %d, has ended as %v, %s", sub.key, sub.job, state, j.Reason)

@@ -62,6 +62,9 @@ func (h *committedLog) checkRoute(l line, j *jobHistory, began *queue.Job) {
 		return
 	}
 	h.w.counts.add("job begins after its release at a printer")
+	if began.Owner == "" {
+		h.w.counts.add("job without an owner begins after its release")
+	}
 	if j.unreleased {
 		h.w.violated(releaseInvariant, "job %d begins, and its owner has not released it since it was submitted, held or moved", l.Job)
 	}

@@ -75,6 +75,9 @@ func (c *clients) init(w *World) {
 // submit starts a submission, as a step of the plan describes it.
 func (c *clients) submit(s Step) {
 	sub := c.newSubmission(fmt.Sprint(len(c.submissions)), s)
+	if p := &c.w.plan; p.Ownerless && !p.FollowMe && len(c.submissions)%2 == 0 {
+		sub.owner = ""
+	}
 	if c.w.plan.Quantities && !c.w.oneIn(6) {
 		c.makeLabels(sub)
 	}

@@ -27,6 +27,7 @@ type link struct {
 	closeDelivery                   delivery      // what happens to a unit under way when the member closes
 	bootID                          string        // as of the last Ready
 	overlap
+	transmission
 }
 
 // linkIdleTimeout is how long a printer keeps a silent connection.
@@ -49,6 +50,9 @@ func (s *simDriver) connect(h *deviceHandler, p *plainPrinter, served func(l *li
 			if p.serving != nil && p.serving.member != l.member {
 				p.w.counts.add("race: new leader's connection waits for the old one's")
 			}
+			if p.serving != nil && p.serving.abandoned {
+				p.w.counts.add("dead host: successor waits")
+			}
 			p.waiting = append(p.waiting, l)
 		default:
 			p.serve(l)
@@ -59,7 +63,10 @@ func (s *simDriver) connect(h *deviceHandler, p *plainPrinter, served func(l *li
 
 // send delivers something to the printer, after everything that was sent before it. If the link is cut, the member
 // learns that only after a while.
-func (l *link) send(do func()) {
+func (l *link) send(do func()) { l.sendOr(do, func() {}) }
+
+// sendOr is send, but calls withheld instead if the member's host fails before it has transmitted the data.
+func (l *link) sendOr(do, withheld func()) {
 	w := l.p.w
 	delay := w.between(200*time.Microsecond, 10*time.Millisecond)
 	if w.random.IntN(1000) < w.network.delayed {
@@ -67,7 +74,14 @@ func (l *link) send(do func()) {
 		w.counts.add("unit to a device delayed")
 	}
 	l.lastArrival = max(l.lastArrival, w.now+delay)
-	w.after(l.lastArrival-w.now, func() { l.arrive(do) })
+	l.sent++
+	w.after(l.lastArrival-w.now, func() {
+		if l.leftHost() {
+			l.arrive(do)
+		} else {
+			withheld()
+		}
+	})
 }
 
 func (l *link) arrive(do func()) {
@@ -105,6 +119,9 @@ func (l *link) isCut() bool { return l.member.cutFrom(l.p.tray) }
 // sendBack delivers something from the printer to the process that made the connection.
 func (l *link) sendBack(do func()) {
 	w := l.p.w
+	if l.abandoned {
+		return
+	}
 	if l.isCut() {
 		w.counts.add("device's reply lost in a partition")
 		l.failAfter(w.between(time.Second, 5*time.Second))
@@ -159,11 +176,13 @@ func (l *link) endAtPrinter() {
 
 // watchIdle closes a connection that has been silent for too long: the member may be gone.
 func (l *link) watchIdle() {
-	l.p.w.after(linkIdleTimeout, func() {
+	timeout := l.p.w.plan.idleTimeout()
+	l.p.w.after(timeout, func() {
 		switch p := l.p; {
 		case l.closedByPrinter:
-		case p.w.now-l.lastHeard >= linkIdleTimeout && len(p.buffer) == 0 && !p.blocked():
+		case p.w.now-l.lastHeard >= timeout && len(p.buffer) == 0 && !p.blocked():
 			p.w.counts.add("printer ends a silent connection")
+			l.endAbandoned("timed out")
 			l.endAtPrinter()
 			if !l.isCut() {
 				l.failAfter(p.w.between(time.Millisecond, 20*time.Millisecond))
@@ -197,6 +216,7 @@ func (l *link) takeUnit(r request, i printedUnit) {
 		p.tray.tear(i.attempt)
 	}
 	i.torn, i.link, i.due = f == torn, l, p.earliestOut()
+	i.dueBefore = p.countDue
 	p.noteDue(i, f)
 	if f != lost {
 		w.paper.checkUnit(p.tray, i, r.body)

@@ -43,6 +43,7 @@ type printedUnit struct {
 	torn         bool
 	dropped      bool          // the printer skips it
 	countDue     uint64        // what it sets that variable to; 0: nothing
+	dueBefore    uint64        // that variable before it arrived
 	due          time.Duration // it is not out before
 	link         *link
 	spooled      *spoolerJob

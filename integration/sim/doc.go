@@ -13,7 +13,7 @@
 //	device_               trays, print heads, streams with and without a counter, spoolers
 //	site                  agents, and their tunnels to the members
 //	client_               people and programs that print, and an administrator, who also adds and replaces members
-//	fault_                what breaks: disks, clocks, links, devices, processes
+//	fault_                what breaks: disks, clocks, links, devices, processes, hosts
 //	check_                the invariants; check_histories tests that answers to clients are linearizable
 //	backup                runs in which a new cluster is made of a backup (rule R13)
 //	coverage              counts what occurred; a long range of seeds must meet every fault and race

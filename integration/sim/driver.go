@@ -34,6 +34,7 @@ type deviceHandler struct {
 	current  *execution
 	previous *execution // from an earlier term
 	link     *link      // the connection to a printer without a fence
+	socket   socket
 	laser    laserWatch
 	till     tillWatch
 	// The core's last step has asked for nothing; it has proposed something; the last operation has found no tunnel.

@@ -183,6 +183,9 @@ func (s *simDriver) finish(h *deviceHandler, x *execution, r printer.Result) {
 	if s.w.trace.enabled && r.Err != nil {
 		s.w.trace.logf(s.w.now, "m%d: %s: %v", s.m.id, describeOperation(x.op), r.Err)
 	}
+	if x.op.Kind == printer.OpenDevice {
+		h.socket.opened(r.Err)
+	}
 	if x.op.Kind == printer.OpenDevice && r.Err != nil && s.term == x.op.Term {
 		s.w.counts.add("race: device unreachable at takeover")
 	}

@@ -78,6 +78,7 @@ func (s *simDriver) dial(h *deviceHandler, x *execution, p *plainPrinter, r requ
 		s.m.after(w.between(time.Millisecond, 20*time.Millisecond), func() { s.finish(h, x, printer.Result{ID: op.ID, Err: errRefused}) })
 		return
 	}
+	s.reclaim(h, p, op)
 	p.dialed(h, s.m)
 	h.link = s.connect(h, p, func(l *link) {
 		drained, intact := p.watchDrain(op.Opening), p.watchSingles()
@@ -174,7 +175,8 @@ func (s *simDriver) sendUnit(h *deviceHandler, x *execution, r request) {
 		l.inFlight++
 		s.w.pulse(r, i.unit)
 		x.inFlight++
-		l.send(func() { l.takeUnit(r, i) })
+		l.sendOr(func() { l.takeUnit(r, i) }, func() { l.withholdUnit(r, i) })
+		s.w.threatenHost(s.m, l.p)
 		if l.p.tray.triggerFault(s.m); l.p.uncountedLaser() {
 			s.w.disturbLaser(l.p.tray, s.m)
 		} else if l.p.countsReceipts() && s.w.oneIn(4) {

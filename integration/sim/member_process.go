@@ -44,6 +44,9 @@ func (m *member) stop(power bool) {
 	m.w.trace.logf(m.w.now, "m%d is down (power %v)", m.id, power)
 	m.w.paper.countUnrecorded(m)
 	m.up, m.leadingTerm, m.writing = false, 0, false
+	if power {
+		m.abandonLinks()
+	}
 	for _, t := range m.w.trays {
 		if t.plain != nil {
 			t.plain.memberStopped(m, !power)

@@ -28,6 +28,8 @@ type Mutant struct {
 	// checks it before each job.
 	Lock         time.Duration
 	ReplayDrives bool // the driver acts on the state that a start finds
+	// ReclaimsSilent makes the driver end the connections of earlier leaders at silent printers, too.
+	ReclaimsSilent bool
 	// Decide changes a driver's decision before it is proposed, or adds others.
 	Decide func(s *simDriver, c *queuepb.Command) []*queuepb.Command
 	// Stale changes an old leader's decision that reaches the new leader's log, so that it counts.

@@ -48,6 +48,7 @@ var mutants = []plantedBug{
 	{name: "done-without-its-attempt", mutant: Mutant{Decide: doneTwice}, focus: []Kind{SlowGoroutines}},
 	{name: "progress-before-the-device-says-so", mutant: Mutant{Decide: earlyProgress}},
 	{name: "clear-though-a-unit-was-begun", mutant: Mutant{Decide: alwaysClear}, invariant: 8},
+	{name: "silent-printer-reclaimed", mutant: Mutant{ReclaimsSilent: true}, plan: silentPlan, invariant: 8, text: "neither came out"},
 	{name: "replay-that-drives-a-device", mutant: Mutant{ReplayDrives: true, NoLocalCheck: true}, focus: []Kind{Kill}},
 
 	{name: "acknowledge-before-sync", mutant: Mutant{NoSync: true}, focus: []Kind{Power, RestartAll}},

@@ -45,6 +45,10 @@ type Plan struct {
 	Runs bool `json:",omitempty"`
 	// Quantities makes most jobs ZPL with ^PQ, and spoolers heads. It needs Labels and the newest Version, and rules out RestoreDisks.
 	Quantities bool `json:",omitempty"`
+	// DeadHosts lets the machines of members lose power or freeze while they print, and lengthens the printers' idle timeout.
+	DeadHosts bool `json:",omitempty"`
+	// SharedAddress lets a leader end the connections of other members at printers that answer. It needs DeadHosts.
+	SharedAddress bool `json:",omitempty"`
 	// Outages allows the steps from Die on. Devices that are broken at the end stay so for a while after all else is healed.
 	Outages bool `json:",omitempty"`
 	// Pooling is the printers' pool setting; empty means the default.
@@ -53,6 +57,8 @@ type Plan struct {
 	Alias    bool   `json:",omitempty"`
 	FollowMe bool   `json:",omitempty"`
 	Secure   string `json:",omitempty"`
+	// Ownerless submits every second job without an owner, unless the plan has FollowMe. It needs the newest Version, and rules out RemoveDevice.
+	Ownerless bool `json:",omitempty"`
 	// Renames allows the steps Rename and Limit, and makes some jobs ask for color.
 	Renames bool `json:",omitempty"`
 	// Checks adds an administrator who checks printers.

@@ -42,6 +42,7 @@ type World struct {
 	successor        *successor               // nil unless the cluster was made of a backup
 	rollback         *rollback                // of one disk; nil: none
 	defect           defect
+	hostFaults       hostFaults
 	flood            *flood // nil: none
 	vigil            *vigil // non-nil during endure
 	unattended       bool   // there is no administrator
@@ -164,6 +165,7 @@ func Run(p Plan, m Mutant) (r Result) {
 func newWorld(p Plan, m Mutant) *World {
 	w := &World{plan: p, mutant: m, medianHolds: true, clocksAgree: true, random: rand.New(rand.NewPCG(p.Seed, 0x5eed))}
 	w.trace.enabled = p.Transcript
+	w.hostFaults.random = rand.New(rand.NewPCG(p.Seed, 0xdead))
 	w.coreSeed = p.Seed << 20
 	w.committed.init(w)
 	w.paper.init(w)
