@@ -62,7 +62,7 @@ func newPlant(ctx context.Context, t *testing.T, members int, flags string) *pla
 			"--peer 10.0.0.%[2]d:8632 --cluster %[4]s %s", os.Getenv("PRINTQ_SECRET"), id, t.TempDir(), strings.Join(peers, ","), flags)))
 	}
 	s.cluster = &harness.Cluster{T: t, Client: harness.NewClient(addrs...)}
-	s.cluster.HTTP.Transport = &http.Transport{DisableKeepAlives: true, DialContext: func(_ context.Context, _, addr string) (c net.Conn, err error) {
+	s.cluster.HTTP.Transport = &http.Transport{DialContext: func(_ context.Context, _, addr string) (c net.Conn, err error) {
 		id := net.ParseIP(strings.TrimSuffix(addr, ":8631")).To4()[3]
 		err = s.members[id-1].current().do(func() (err error) { c, err = net.Dial("tcp", addr); return err })
 		return c, err

@@ -1,7 +1,6 @@
 package integration
 
 import (
-	"fmt"
 	"math/rand/v2"
 	"net/http"
 	"slices"
@@ -11,7 +10,6 @@ import (
 
 	"printq/http/api"
 	"printq/integration/internal/harness"
-	"printq/integration/internal/press"
 	"printq/integration/testsize"
 )
 
@@ -64,7 +62,7 @@ func TestLeaderOutage(t *testing.T) {
 		clusters int // in the long run
 	}{{"power cut", powerCut, 4}, {"freeze", freeze, 4}, {"partition", partition, 1}, {"crash", crash, 1}, {"handover", handover, 1}}
 	for _, o := range outages {
-		clusters, times := 1, 2
+		clusters, times := 1, 3
 		if testsize.Long() {
 			clusters, times = o.clusters, 25
 		}
@@ -180,42 +178,38 @@ func TestSharedAddressFailsLoudly(t *testing.T) {
 	}
 }
 
-// printThrough strikes a machine several times, each at a random moment while all printers print. It then compares the paper with the
+// A tally is what the outages have cost at one printer.
+type tally struct {
+	pages, onlySent int
+	pauses          []time.Duration // the longest time between two pages in each outage
+}
+
+// printThrough strikes a machine several times, each at a random moment while all printers print. It compares the paper with the
 // documents, and logs how long the paper stood still.
 func (s *plant) printThrough(times int, seed uint64, victim func() *machine, strike outage) {
 	for range 3 { // printq trusts a counter once it has added up
 		for _, p := range s.presses {
 			p.Submit(s.ctx, s.cluster, 1)
 		}
-		s.finish()
+		s.finish(make([]tally, len(s.presses)))
 	}
 	random := rand.New(rand.NewPCG(seed, 1))
-	pauses := map[*press.Press][]time.Duration{}
+	tallies := make([]tally, len(s.presses))
 	for range times {
 		m := victim()
-		before := s.submitBatches()
+		s.submitBatches()
 		harness.Sleep(s.ctx, time.Duration(random.Int64N(int64(5*pageTime))))
 		end := strike(m)
 		if len(s.members) > 1 && slices.Contains(s.members, m) {
 			s.awaitSuccessor(m)
 		}
 		end() // a frozen leader thaws while its successor prints
-		s.finish()
-		for i, p := range s.presses {
-			pages := p.Pages()[before[i]:]
-			var longest time.Duration
-			for n := 1; n < len(pages); n++ {
-				longest = max(longest, pages[n].Time.Sub(pages[n-1].Time))
-			}
-			pauses[p] = append(pauses[p], longest.Round(100*time.Millisecond))
-		}
+		s.finish(tallies)
 	}
-	for _, p := range s.presses {
-		tally, wrong := p.Verdict(p.Pages())
-		for _, w := range wrong {
-			s.t.Error(w)
-		}
-		s.t.Logf("%s: %v; %d jobs were in doubt, and %d only sent; pauses: %v", p.Name, tally, p.Doubts, s.onlySent(p), slices.Sorted(slices.Values(pauses[p])))
+	for i, p := range s.presses {
+		t := tallies[i]
+		slices.Sort(t.pauses)
+		s.t.Logf("%s: %d pages; %d jobs were in doubt, and %d only sent; pauses: %v", p.Name, t.pages, p.Doubts, t.onlySent, t.pauses)
 	}
 }
 
@@ -231,15 +225,13 @@ func (s *plant) awaitSuccessor(old *machine) {
 	harness.Until(s.ctx, s.t, "the Zebra continues", func() bool { return len(zebra.Pages()) > printed || zebra.Rests() })
 }
 
-// submitBatches gives each printer about three seconds of work, and waits until all have begun. It returns how many pages each had
-// printed before.
-func (s *plant) submitBatches() (before []int) {
-	const pages = 30
+// submitBatches gives each printer a batch, and waits until all have begun.
+func (s *plant) submitBatches() {
+	const pages = 15
 	for _, p := range s.presses {
-		before = append(before, len(p.Pages()))
 		s.cluster.Post(s.ctx, "/v1/printers/"+p.Name+"/pause")
 		jobs := 1
-		if strings.Contains(p.URI, "status=") && !strings.Contains(p.URI, "status=zpl") { // each receipt is a job
+		if p.Name == "epson" || p.Name == "star" { // each receipt is a job
 			jobs = pages
 		}
 		for range jobs {
@@ -249,32 +241,31 @@ func (s *plant) submitBatches() (before []int) {
 	for _, p := range s.presses {
 		s.cluster.Post(s.ctx, "/v1/printers/"+p.Name+"/resume")
 	}
-	for i, p := range s.presses {
-		harness.Until(s.ctx, s.t, p.Name+" prints", func() bool { return len(p.Pages()) > before[i] })
-	}
-	return before
-}
-
-// finish waits until all jobs have printed, and resolves doubts from the paper. A job that is completed must be on paper at once.
-func (s *plant) finish() {
 	for _, p := range s.presses {
-		p.Finish(s.ctx, s.cluster)
-		if tally, _ := p.Verdict(p.Pages()); tally.Lost > 0 {
-			s.t.Fatalf("%s: %v", p.Name, tally)
-		}
+		harness.Until(s.ctx, s.t, p.Name+" prints", func() bool { return len(p.Pages()) > 0 })
 	}
 }
 
-// onlySent counts the jobs of a printer that are not confirmed.
-func (s *plant) onlySent(p *press.Press) (n int) {
-	for _, id := range p.Jobs {
-		var j api.Job
-		if err := s.cluster.Call(s.ctx, http.MethodGet, fmt.Sprintf("/v1/jobs/%d", id), nil, &j); err != nil {
-			s.t.Fatal(err)
+// finish waits until all jobs have printed, resolves doubts from the paper, and checks the paper.
+func (s *plant) finish(tallies []tally) {
+	for i, p := range s.presses {
+		p.Finish(s.ctx, s.cluster)
+		pages := p.Pages()
+		if paper, wrong := p.Verdict(slices.Clone(pages)); len(wrong) > 0 || paper.Doubled > 0 {
+			s.t.Fatalf("%s: %v: %q", p.Name, paper, wrong)
 		}
-		if j.Output != "confirmed" {
-			n++
+		var longest time.Duration
+		for n := 1; n < len(pages); n++ {
+			longest = max(longest, pages[n].Time.Sub(pages[n-1].Time))
 		}
+		t := &tallies[i]
+		t.pages += len(pages)
+		t.pauses = append(t.pauses, longest.Round(100*time.Millisecond))
+		for _, id := range p.Jobs {
+			if j, err := s.cluster.WaitJob(s.ctx, id, harness.Ended); err != nil || j.Output != "confirmed" {
+				t.onlySent++
+			}
+		}
+		p.Forget()
 	}
-	return n
 }

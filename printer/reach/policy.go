@@ -45,6 +45,8 @@ type Options struct {
 	Ports []uint16
 	// Members returns the addresses, HOST:PORT, at which the members of the cluster listen. Nil: none.
 	Members func() []string
+	// Member is this member's ID, or 0 for an agent.
+	Member uint64
 	// Shared returns the cluster's shared address with the size of its subnet, or zero if this host does not hold it. Nil: there is none.
 	Shared func(context.Context) netip.Prefix
 

@@ -17,12 +17,23 @@ import (
 // So connections to printers start from a few known ports, and from the cluster's shared address if there is one. A successor sends a
 // SYN from each port. That needs no record, so it also ends a connection that was open before or between jobs.
 
-// reclaimPorts lie above the ports that Linux hands out. A port can be blocked for a minute after its connection, if the printer does
-// not use TCP timestamps.
-var reclaimPorts = Ports{First: 61100, Count: 64}
+// If a printer does not use TCP timestamps, a port is blocked for a minute after its connection, even for a SYN. So members take their
+// ports from separate blocks, and a member that has used up its first ports takes spare ones. All lie above those that Linux hands out.
+const (
+	blocks = 4
+
+	firstPorts, firstPerBlock = 61100, 32
+	sparePorts, sparePerBlock = firstPorts + blocks*firstPerBlock, 224
+)
+
+// reclaimPorts returns the first and the spare ports of a member.
+func reclaimPorts(member uint64) []Ports {
+	block := int(member % blocks)
+	return []Ports{{firstPorts + block*firstPerBlock, firstPerBlock}, {sparePorts + block*sparePerBlock, sparePerBlock}}
+}
 
 // knockPause is the time between two SYNs, so that a small printer has dropped one before it gets the next.
-const knockPause = time.Millisecond
+const knockPause = 500 * time.Microsecond
 
 // DialReclaimable connects like Dial, but so that [Policy.Reclaim] can end the connection after this host has failed. The printer may
 // then drop what it has received and not read, so it must be one that reports what it prints.
@@ -31,24 +42,39 @@ func (p *Policy) DialReclaimable(ctx context.Context, address string) (net.Conn,
 	if !ok {
 		return p.Dial(ctx, address, 0)
 	}
-	conn, err := p.dialDirectly(ctx, r.source, reclaimPorts, address, 0)
-	if sockerr.PortTaken(err) {
-		return p.Dial(ctx, address, 0)
-	} else if err == nil {
-		p.watchAddress(conn.(*net.TCPConn), r.shared)
+	for _, ports := range reclaimPorts(p.o.Member) {
+		conn, err := p.dialDirectly(ctx, r.source, ports, address, 0)
+		if err == nil {
+			p.watchAddress(conn.(*net.TCPConn), r.shared)
+		}
+		if !sockerr.PortTaken(err) {
+			return conn, err
+		}
 	}
-	return conn, err
+	return p.Dial(ctx, address, 0)
 }
 
 // Reclaim ends the connections to HOST:PORT that DialReclaimable has made from the same address, except those that are open on this
-// host. It reports whether that is the shared address, so that no other member has a connection left.
-func (p *Policy) Reclaim(ctx context.Context, address string) (shared bool) {
+// host. Unless thorough is set, it leaves out the spare ports. It reports whether the address is the shared one, and so covers the
+// connections of other members.
+func (p *Policy) Reclaim(ctx context.Context, address string, thorough bool) (shared bool) {
 	r, ok := p.routeTo(ctx, address)
-	for i := 0; ok && i < reclaimPorts.Count; i++ {
-		knock(netip.AddrPortFrom(r.source, uint16(reclaimPorts.First+i)), r.printer)
-		ok = wait.Sleep(ctx, knockPause) == nil
+	if !ok {
+		return false
 	}
-	return ok && r.shared
+	all := reclaimPorts(p.o.Member)
+	if r.shared {
+		all = []Ports{{firstPorts, blocks * firstPerBlock}, {sparePorts, blocks * sparePerBlock}}
+	}
+	if !thorough {
+		all = all[:1]
+	}
+	for _, ports := range all {
+		for port := ports.First; port < ports.First+ports.Count && wait.Sleep(ctx, knockPause) == nil; port++ {
+			knock(netip.AddrPortFrom(r.source, uint16(port)), r.printer)
+		}
+	}
+	return r.shared
 }
 
 // A route says from which address this host connects to a printer.

@@ -2,15 +2,18 @@ package stream
 
 import (
 	"context"
+	"errors"
 	"sync/atomic"
+	"time"
 
 	"printq/printer/device"
 	"printq/printer/reach"
 	"printq/printer/stream/internal/laser"
 )
 
-// maxReclaims is how often in a term the connection of an earlier leader is ended. The first try may get lost.
-const maxReclaims = 3
+// lastReclaim is the time after which a printer that still does not answer is freed once more. By then, no port is blocked by an
+// earlier connection of this host.
+const lastReclaim = time.Minute
 
 // A socket connects to a printer on the network, and frees it from the connection of a host that has failed.
 //
@@ -21,9 +24,10 @@ type socket struct {
 	address string
 	answers atomic.Bool
 
-	term     uint64 // of the last Open
-	reclaims int    // that are left in this term
-	failed   bool   // the last Open of this term has failed
+	term  uint64    // of the last Open
+	began time.Time // the first Open of this term
+	// due are the times after began at which the printer is freed again, if it has not answered by then.
+	due []time.Duration
 }
 
 // answers reports whether the options say that the printer answers on its connection. A Brother QL answers only by SNMP.
@@ -43,20 +47,26 @@ func (d *Device) openDriver(ctx context.Context, o device.Opening) (device.State
 	if s == nil {
 		return d.p.Driver.Open(ctx, o)
 	}
-	if s.term != o.Token.Term {
-		s.term = o.Token.Term
-		s.reclaims = maxReclaims
-		s.failed = false
-		d.p.Sole = false
-	}
 	s.answers.Store(d.o.answers() || o.Learned == laser.Answers)
-	if s.answers.Load() && s.reclaims > 0 && (o.Busy || s.failed) {
-		s.reclaims--
-		d.p.Sole = s.policy.Reclaim(ctx, s.address)
+	reclaim := func(thorough bool) {
+		d.p.Sole = s.answers.Load() && s.policy.Reclaim(ctx, s.address, thorough)
+	}
+	switch {
+	case s.term != o.Token.Term:
+		s.term, s.began = o.Token.Term, time.Now()
+		s.due = []time.Duration{0, 0, lastReclaim} // a SYN can get lost
+		if d.p.Sole = false; o.Busy {
+			reclaim(false)
+		}
+	case len(s.due) > 0 && time.Since(s.began) >= s.due[0]:
+		s.due = s.due[1:]
+		reclaim(true)
 	}
 	state, err := d.p.Driver.Open(ctx, o)
-	if s.failed = err != nil; !s.failed {
-		s.reclaims = 0
+	if _, hasStopped := errors.AsType[*device.Trouble](err); err == nil || hasStopped { // the printer has answered
+		s.due = nil
+	}
+	if err == nil {
 		s.answers.Store(d.o.answers() || state.Learned == laser.Answers)
 	}
 	return state, err

@@ -34,6 +34,7 @@ type Press struct {
 	Vouched         int // units that are out only by a person's answer
 	doubted         []paper.Unit
 	whys            map[string]int
+	forgotten       int // jobs; see Forget
 }
 
 // Emulated is what the emulators have in common.
@@ -61,7 +62,7 @@ func (p *Press) Make(ctx context.Context, c *harness.Cluster) {
 // Submit sends a document.
 func (p *Press) Submit(ctx context.Context, c *harness.Cluster, pages int) {
 	c.T.Helper()
-	d := paper.Document{Name: fmt.Sprintf("%s job %d", p.Name, len(p.Jobs)+1), Pages: pages, Size: p.Size}
+	d := paper.Document{Name: fmt.Sprintf("%s job %d", p.Name, p.forgotten+len(p.Jobs)+1), Pages: pages, Size: p.Size}
 	sent := harness.TextOf(p.Name, d.Name, pages, 1)
 	sent.Data = harness.InMemory(d.Text())
 	if p.end != "" {
@@ -78,6 +79,15 @@ func (p *Press) Submit(ctx context.Context, c *harness.Cluster, pages int) {
 		c.T.Fatal(err)
 	}
 	p.Documents, p.Jobs = append(p.Documents, d), append(p.Jobs, sent.Job)
+}
+
+// Forget drops the jobs and the paper so far, so that a long campaign need not look at them again.
+func (p *Press) Forget() {
+	pages, old := p.Pages, len(p.Pages())
+	p.Pages = func() []emulator.Page { return pages()[old:] }
+	p.forgotten += len(p.Jobs)
+	p.Jobs, p.Documents = nil, nil
+	p.doubted, p.inDoubt = nil, 0
 }
 
 // Settle waits until each job is completed, held or behind a held one, and the printer is at rest. It returns the jobs that

@@ -59,6 +59,7 @@ func (m *Member) newOpener() error {
 	o.Ports = m.ports.numbers
 	o.Members = m.memberAddresses
 	o.Certificates = m.certificates
+	o.Member = m.ID
 	o.Shared = m.shared.Source
 	policy, err := reach.New(o)
 	m.opener = printer.Opener{Member: m.ID, Policy: policy, Sites: m.sites}
