@@ -8,6 +8,7 @@ import (
 	"printq/printer/head"
 	"printq/printer/internal/unsent"
 	"printq/printer/ipp"
+	"printq/printer/reach"
 	"printq/printer/stream"
 	"printq/queue/queuepb"
 )
@@ -42,7 +43,8 @@ func (w *worker) runCheck(ctx context.Context, d *Driver, op *Operation, r *Resu
 	}
 	switch device := w.device.(type) {
 	case *stream.Device:
-		return run(check.Printer{Speaks: device.Languages(), Dial: device.Dial, Uptime: device.Uptime, QLStatus: device.QLStatus})
+		supplant := func(conn io.Closer) func() { return reach.Supplant(conn.(*checkConn).ReadWriteCloser) }
+		return run(check.Printer{Speaks: device.Languages(), Dial: device.Dial, Supplant: supplant, Uptime: device.Uptime, QLStatus: device.QLStatus})
 	case *ipp.Printer:
 		return run(check.Printer{IPP: device})
 	case *head.Device:

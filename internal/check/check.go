@@ -31,6 +31,8 @@ type Printer struct {
 	// Dial opens a connection for reading and writing. Close must end a Read or Write that is blocked. A socket is dialed
 	// a second time while the first connection is open; a file never is.
 	Dial func(context.Context) (io.ReadWriteCloser, error)
+	// Supplant is like reach.Supplant, for a connection from Dial. It may be nil.
+	Supplant func(io.Closer) (restore func())
 	// Uptime returns for how long the printer has been on according to SNMP, or 0 if that is unknown. It may be nil.
 	Uptime func(context.Context) time.Duration
 	// QLStatus returns the status of a Brother QL according to SNMP, or nil. Only such a printer with a socket needs it.

@@ -261,9 +261,9 @@ func (j *judge) connections() (result, text string) {
 	}
 	switch j.step(stepConnections).last(func(e Event) bool { return e.Second != "" }).Second {
 	case secondRefused:
-		return good, "The printer serves one connection at a time, and refuses a second one."
+		return j.withRelease("The printer serves one connection at a time, and refuses a second one.")
 	case secondWaits:
-		return good, "The printer serves one connection at a time, and lets a second one wait."
+		return j.withRelease("The printer serves one connection at a time, and lets a second one wait.")
 	case secondReplaces:
 		return good, "The printer serves one connection at a time, and drops the first for a second one."
 	case secondServed:
@@ -277,4 +277,16 @@ func (j *judge) connections() (result, text string) {
 		return note, "The printer serves two connections at once, so the jobs of another computer can get between yours."
 	}
 	return unknown, "Whether the printer serves two connections at once was not checked: it did not answer on the first."
+}
+
+// withRelease completes the finding about a printer that serves one connection, if the check has tried a successor.
+func (j *judge) withRelease(finding string) (result, text string) {
+	switch released := j.step(stepConnections).last(func(e Event) bool { return e.Released != nil }).Released; {
+	case released == nil:
+		return good, finding
+	case *released:
+		return good, finding + " With a shared address, it accepts the next leader at once after a power cut."
+	}
+	return note, finding + " After a power cut of the leader, it waits for its idle timeout, even with a shared address. " +
+		"Shorten that timeout in the printer's network settings."
 }

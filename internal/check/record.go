@@ -87,6 +87,8 @@ type Event struct {
 	BootID *bool `json:"boot_id,omitempty"`
 	// Second is what became of a second connection: refused, waits, replaces (the first) or served.
 	Second string `json:"second,omitempty"`
+	// Released says whether the printer gave up a dead connection for a successor with the same address and port.
+	Released *bool `json:"released,omitempty"`
 	// Timed is how many sheets are out at the end of each part of the step speed.
 	Timed int `json:"timed,omitempty"`
 	// RoundTripMs is the longest round trip to the site during the step.

@@ -20,6 +20,8 @@ const (
 	// Once the person has seen the sheets, the printer's reports may take settleTime to agree; lateTime where the delay is measured.
 	// quietTime follows, in which a counter can go too far.
 	settleTime, lateTime, quietTime = 20 * time.Second, time.Minute, 2 * time.Second
+	// packetTime is how long a packet and its delayed acknowledgment may take.
+	packetTime = 300 * time.Millisecond
 	// holdTime is how long a printer that cannot print has for a false report.
 	holdTime = 15 * time.Second
 	// bootTime is how long a printer may take to start.

@@ -99,16 +99,58 @@ func (c *checker) connections() {
 	if !c.answersNow() {
 		return
 	}
+	c.polling = false // no third connection
 	first := c.link
-	second, err := dial(c.ctx, c.printer, c.dialect)
-	if err != nil {
-		c.note(Event{Second: secondRefused})
+	second, result := c.trySecond(greetTime)
+	if result == secondServed && (c.link != first || !c.answersNow()) {
+		result = secondReplaces
+	}
+	if second != nil {
+		second.close()
+	}
+	c.note(Event{Second: result})
+	if result == secondWaits || result == secondRefused {
+		c.succeed()
+	}
+	c.polling = true
+}
+
+// succeed finds out whether the printer gives up the open connection for a successor, as it must after a power cut of the leader.
+func (c *checker) succeed() {
+	if c.printer.Supplant == nil {
 		return
 	}
+	c.watch(packetTime, nil) // a packet that the printer still has to repeat would end the connection, too
+	if c.link == nil || c.err != nil {
+		return
+	}
+	restore := c.printer.Supplant(c.link.conn)
+	if restore == nil {
+		c.tell("Not checked: whether the printer accepts the next leader at once after a power cut. That test needs a member with a shared address.")
+		return
+	}
+	c.watch(packetTime, nil)
+	successor, result := c.trySecond(quietTime)
+	if successor != nil {
+		successor.close()
+	}
+	restore()
+	c.note(Event{Released: new(result == secondServed)})
+	c.hangUp()
+	c.watch(packetTime, nil)
+	c.polling = true
+	c.answersNow()
+}
+
+// trySecond asks for the printer's state on another connection. The caller closes that connection, unless it is nil.
+func (c *checker) trySecond(limit time.Duration) (second *link, result string) {
+	second, err := dial(c.ctx, c.printer, c.dialect)
+	if err != nil {
+		return nil, secondRefused
+	}
 	second.send(c.dialect.AskState)
-	result := secondWaits
-	c.polling = false // no third connection
-	c.watch(greetTime, func() bool {
+	result = secondWaits
+	c.watch(limit, func() bool {
 		select {
 		case r, ok := <-second.reports:
 			if !ok {
@@ -120,12 +162,7 @@ func (c *checker) connections() {
 		}
 		return result != secondWaits
 	})
-	if result == secondServed && (c.link != first || !c.answersNow()) {
-		result = secondReplaces
-	}
-	second.close()
-	c.polling = true
-	c.note(Event{Second: result})
+	return second, result
 }
 
 // answersNow reports whether the printer answers a new query on the connection that is open.
