@@ -28,7 +28,7 @@
 //
 //   - The Core: core.go, step.go, operation.go, result.go, session.go, propose.go, attempt.go.
 //   - Fenced devices and print agents: fenced.go, head_*.go, site_unsent.go.
-//   - Stream devices: stream.go, ahead.go, labels.go, cleared.go, loss.go, restart.go.
+//   - Stream devices: stream.go, ahead.go, labels.go, cleared.go, loss.go, restart.go, lost_leader.go.
 //   - Whole-job devices: spool*.go, sets.go.
 //   - Stopping, handover and retries: ended.go, discard.go, wind_down.go, run_empty.go, attended.go, returns.go, wrong_roll.go.
 //   - Formats, plans and warnings: format.go, plan.go, warn.go, findings.go, left_out.go, redirect.go.

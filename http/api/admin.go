@@ -362,6 +362,8 @@ type Member struct {
 	Running bool `json:"running,omitempty"`
 	// CutOff says that the member runs, but cannot exchange messages with the leader.
 	CutOff bool `json:"cut_off,omitempty"`
+	// Silent says that the member has stopped sending without closing its connection: it hangs, or has lost power or its network.
+	Silent bool `json:"silent,omitempty"`
 	// Unfit says that an alarm calls the member unfit to lead.
 	Unfit bool `json:"unfit,omitempty"`
 	// Behind says that the member is so far behind the leader that it is not ready, and does not count toward fault tolerance.

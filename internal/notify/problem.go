@@ -191,6 +191,8 @@ func addClusterProblems(problems map[string]problem, c node.ClusterStatus, added
 		}
 		if m.Running {
 			p.remedy = "it runs, so check the network and the firewall; printq status says more"
+		} else if m.Silent {
+			p.remedy = "it hangs, or has lost power or its network: restart or kill its process, or check its machine"
 		}
 		problems[fmt.Sprintf("%s/%d", kindMember, m.ID)] = p
 	}

@@ -21,6 +21,23 @@ type failover struct {
 	// Connection resets are ignored before the tick ignoreUntil, which is ignoreFor ticks after the last reset from a leader that
 	// turned out to be alive.
 	ignoreUntil, ignoreFor uint64
+
+	last uint64 // the last known leader
+	lost uint64 // see ClusterStatus.LostLeader
+}
+
+// noteSuccession records whether the previous leader fell silent with its connections open. After a handover it is still sending, and
+// after a crash its connections are reset.
+func (c *Core) noteSuccession(leader uint64) {
+	f := &c.failover
+	if leader == f.last {
+		return
+	}
+	f.lost = 0
+	if p := c.peers[f.last]; p != nil && p.connected && c.ticks-p.activeAt >= electionTicks/2 {
+		f.lost = f.last
+	}
+	f.last = leader
 }
 
 // Connected tells the core that the connection on which it receives a member's messages is established.

@@ -210,6 +210,7 @@ func (c *Core) noteLeader() {
 	c.sendAll()
 	if leader != raft.None {
 		c.failover.ticksLeft = 0
+		c.noteSuccession(leader)
 		c.reads.askAgain(func(*readIndex) bool { return true })
 		c.logger.Info("leader", "leader", leader, "term", term)
 	}

@@ -26,6 +26,8 @@ type ClusterStatus struct {
 	Members     []MemberStatus // by id
 	// OthersLeader is the leader that other members follow while this member is cut off and knows no leader. Otherwise it is 0.
 	OthersLeader uint64
+	// LostLeader is the previous leader, if it fell silent without closing its connections, as in a power cut or a freeze. Otherwise it is 0.
+	LostLeader uint64
 	// This member has only just started, so its connections may still be missing.
 	Starting bool
 	// How many more voters may fail while the rest can still elect a leader. A value of -n means that n voters must come back first.
@@ -55,6 +57,8 @@ type MemberStatus struct {
 	Connected  bool
 	// Running means that the member is connected, answers when it is dialed, or is connected to another member.
 	Running bool
+	// Silent means that the member has stopped sending without closing its connection: it hangs, or has lost power or its network.
+	Silent bool
 	// CutOff means that the member is running, but cannot exchange messages with the leader.
 	CutOff bool
 	// Unfit means that an alarm names the member as unfit to lead.
@@ -87,6 +91,7 @@ func (c *Core) Cluster() ClusterStatus {
 		KeyReach: c.queue.Stats().KeyReach,
 		Log:      c.queue.LogSettings(), OthersLeader: c.othersLeader(), Tolerates: c.tolerates(), BrokenLinks: c.brokenLinks(),
 		OldestWaiting: c.queue.OldestWaiting(), ClockCorrection: c.clock.correction, Starting: c.ticks <= silentTicks,
+		LostLeader: c.failover.lost,
 	}
 	for _, m := range c.queue.Members() {
 		if id := m.GetId(); queue.Belongs(m) {
@@ -95,7 +100,7 @@ func (c *Core) Cluster() ClusterStatus {
 				ID: id, HTTP: m.GetHttp(), Peer: m.GetPeer(), Zone: m.GetZone(), Voter: c.votesThroughout(id),
 				Connected: id == c.id || c.responds(id), Leaving: m.GetLeaving(), Spare: m.GetSpare(), Replaces: m.GetReplaces(),
 				Apart: c.apart(id), Lag: c.lag(id, commit), Running: c.running(id), CutOff: c.cutOff(id), Software: software, KnowsVersion: knows,
-				Unfit: c.whyUnfit(id) != "", Behind: c.behindFor(id) > 0,
+				Unfit: c.whyUnfit(id) != "", Behind: c.behindFor(id) > 0, Silent: id != c.id && c.peer(id).connected && !c.responds(id),
 			})
 		}
 	}

@@ -293,7 +293,7 @@ func ClusterOf(s node.ClusterStatus, version string) api.Cluster {
 	for i, m := range s.Members {
 		c.Members[i] = api.Member{
 			ID: m.ID, HTTP: m.HTTP, Peer: m.Peer, Zone: m.Zone, Voter: m.Voter, Spare: m.Spare, Leaving: m.Leaving, Replaces: m.Replaces,
-			Connected: m.Connected, Lag: m.Lag, Running: m.Running, CutOff: m.CutOff, Unfit: m.Unfit, Behind: m.Behind,
+			Connected: m.Connected, Lag: m.Lag, Running: m.Running, CutOff: m.CutOff, Silent: m.Silent, Unfit: m.Unfit, Behind: m.Behind,
 			Software: m.Software, KnowsVersion: m.KnowsVersion,
 		}
 		if m.KnowsVersion > s.Version {

@@ -65,6 +65,7 @@ func (m *Member) newDriver() error {
 		Member: m.ID, Open: deviceOpener(m.opener), Renderer: m.renderer, Dir: pages, Logger: m.logger,
 		Unwritable: m.node.SetPagesUnwritable, NoRenderer: m.node.SetNoRenderer,
 		Poll: m.Poll, Check: checks.Run, Sites: m.sites,
+		LostLeader:  func() uint64 { return m.node.Cluster().LostLeader },
 		RecordReset: func(device, job uint64) { go m.recordReset(device, job) },
 	})
 	return nil

@@ -24,18 +24,25 @@ func isDown(v *api.Cluster, m api.Member) bool { return !m.Connected && !m.Runni
 func (s *status) memberAlarms() (list []string) {
 	v := s.Cluster
 	var missing []uint64
+	cure := "start what is down"
 	for _, m := range v.Members {
 		switch {
 		case !isDown(v, m) || m.Leaving || slices.ContainsFunc(v.Members, func(o api.Member) bool { return o.Replaces == m.ID }):
+		case v.Leader != 0 && m.Silent:
+			list = append(list, fmt.Sprintf("member %d hangs, or has lost power or its network: restart or kill its process; "+
+				"or if its machine or disk is lost, replace it: printq member replace %[1]d", m.ID))
 		case v.Leader != 0:
 			list = append(list, fmt.Sprintf("member %d is not connected to member %d: start it; or if its machine or disk is lost, "+
 				"replace it: printq member replace %[1]d", m.ID, v.ID))
 		default:
 			missing = append(missing, m.ID)
+			if m.Silent {
+				cure = "restart what hangs or is down"
+			}
 		}
 	}
 	if len(missing) > 0 {
-		list = append(list, fmt.Sprintf("member %d hears nothing from %s: start what is down, or check the network", v.ID, membersNamed(missing)))
+		list = append(list, fmt.Sprintf("member %d hears nothing from %s: %s, or check the network", v.ID, membersNamed(missing), cure))
 	}
 	return list
 }

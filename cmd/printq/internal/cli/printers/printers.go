@@ -97,9 +97,15 @@ func Cure(p *api.Printer) string {
 	return queue.Cure(p.Reason, detail)
 }
 
+// awaitsLostLeader reports whether the device's detail names a lost leader's connection as the cause, together with the cure.
+func awaitsLostLeader(d api.Device) bool {
+	return strings.HasPrefix(d.Detail, "the printer is probably still waiting for the connection")
+}
+
 // StoppedWhy says why a printer begins no job, or else gives its notice.
 func StoppedWhy(p *api.Printer) string {
 	toAdopt := slices.IndexFunc(p.Status, isToAdopt)
+	lost := slices.IndexFunc(p.Status, awaitsLostLeader)
 	trouble := queue.Trouble(p.Reason)
 	switch {
 	case p.PausedBy != "":
@@ -115,6 +121,8 @@ func StoppedWhy(p *api.Printer) string {
 		return p.Status[toAdopt].Detail
 	case p.Paused:
 		return pauseWords(p) + ": printq printer resume " + p.Name
+	case lost >= 0 && p.Reason == queue.Offline:
+		return p.Status[lost].Detail
 	case trouble != "" && p.Reason != queue.WaitsForSite: // that one's detail names the site
 		return trouble
 	}

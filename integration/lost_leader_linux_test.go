@@ -1,0 +1,79 @@
+package integration
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"net"
+	"net/http"
+	"strings"
+	"syscall"
+	"testing"
+	"time"
+
+	"printq/http/api"
+	"printq/integration/internal/harness"
+	"printq/integration/testsize"
+	"printq/printer/reach"
+)
+
+func TestLostLeaderIsNamed(t *testing.T) {
+	testsize.NeedFull(t, "it waits for an election")
+	t.Parallel()
+	for name, strike := range map[string]outage{"power cut": powerCut, "freeze": freeze} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			s := newPlant(harness.Within(t, time.Minute), t, 3, "")
+			s.addPrinters("")
+			leader, zebra := s.leader(), s.presses[0]
+			zebra.Submit(s.ctx, s.cluster, 200)
+			harness.Until(s.ctx, t, "the Zebra prints", func() bool { return len(zebra.Pages()) > 0 })
+			strike(leader)
+			other := s.members[leader.number%3]
+			s.cluster.Client = harness.NewClient(fmt.Sprintf("127.0.0.%d:8631", other.number))
+			s.cluster.HTTP.Transport = s.transportTo(other)
+			want := fmt.Sprintf("probably still waiting for the connection of member %d,", leader.number)
+			var job api.Job
+			harness.Until(s.ctx, t, "the job names the leader", func() bool {
+				err := s.cluster.Call(s.ctx, http.MethodGet, "/v1/jobs/1?consistency=stale", nil, &job)
+				return err == nil && strings.Contains(job.Waits, want)
+			})
+			t.Log(job.Waits)
+			harness.Until(s.ctx, t, "the leader is silent", func() bool { return s.status().Members[leader.number-1].Silent })
+		})
+	}
+}
+
+func (s *plant) transportTo(m *machine) *http.Transport {
+	return &http.Transport{DisableKeepAlives: true, DialContext: func(_ context.Context, _, addr string) (c net.Conn, err error) {
+		err = m.current().do(func() (err error) { c, err = net.Dial("tcp", addr); return err })
+		return c, err
+	}}
+}
+
+// The printer must see a reset of a supplanted connection, although its client has not closed it.
+func TestSupplantedConnectionEnds(t *testing.T) {
+	t.Parallel()
+	s := &plant{walk: &walk{ctx: harness.Within(t, time.Minute), t: t, hosts: newHosts(t), exports: map[*host]string{}}}
+	member, l := s.plug(1), s.listen(s.plug(50), nearPrinters+":9100")
+	var conn net.Conn
+	if err := member.do(func() (err error) { conn, err = net.Dial("tcp", nearPrinters+":9100"); return err }); err != nil {
+		t.Fatal(err)
+	}
+	defer conn.Close()
+	served, err := l.Accept()
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer served.Close()
+	var restore func()
+	if err := member.do(func() error { restore = reach.Supplant(conn); return nil }); err != nil || restore == nil {
+		t.Fatal("the connection was not supplanted:", err)
+	}
+	defer restore()
+	_ = served.SetReadDeadline(time.Now().Add(10 * time.Second))
+	if _, err := io.ReadAll(served); !errors.Is(err, syscall.ECONNRESET) {
+		t.Errorf("the printer got %v, want a reset", err)
+	}
+}
