@@ -1,7 +1,6 @@
 package integration
 
 import (
-	"context"
 	"errors"
 	"fmt"
 	"io"
@@ -30,26 +29,17 @@ func TestLostLeaderIsNamed(t *testing.T) {
 			zebra.Submit(s.ctx, s.cluster, 200)
 			harness.Until(s.ctx, t, "the Zebra prints", func() bool { return len(zebra.Pages()) > 0 })
 			strike(leader)
-			other := s.members[leader.number%3]
-			s.cluster.Client = harness.NewClient(fmt.Sprintf("127.0.0.%d:8631", other.number))
-			s.cluster.HTTP.Transport = s.transportTo(other)
+			s.cluster.Turn.Store(uint32(leader.number)) // the next member
 			want := fmt.Sprintf("probably still waiting for the connection of member %d,", leader.number)
 			var job api.Job
 			harness.Until(s.ctx, t, "the job names the leader", func() bool {
-				err := s.cluster.Call(s.ctx, http.MethodGet, "/v1/jobs/1?consistency=stale", nil, &job)
+				err := s.cluster.Call(s.ctx, http.MethodGet, "/v1/jobs/1", nil, &job)
 				return err == nil && strings.Contains(job.Waits, want)
 			})
 			t.Log(job.Waits)
 			harness.Until(s.ctx, t, "the leader is silent", func() bool { return s.status().Members[leader.number-1].Silent })
 		})
 	}
-}
-
-func (s *plant) transportTo(m *machine) *http.Transport {
-	return &http.Transport{DisableKeepAlives: true, DialContext: func(_ context.Context, _, addr string) (c net.Conn, err error) {
-		err = m.current().do(func() (err error) { c, err = net.Dial("tcp", addr); return err })
-		return c, err
-	}}
 }
 
 // The printer must see a reset of a supplanted connection, although its client has not closed it.

@@ -15,8 +15,8 @@ func withholdAck(fd uintptr) {
 }
 
 // knock sends a SYN from an IPv4 address and port, and leaves the system to reset whatever answers. It does nothing if this host has
-// such a connection.
-func knock(from, to netip.AddrPort) {
+// such a connection. device is the interface to use; empty means that of the route.
+func knock(from, to netip.AddrPort, device string) {
 	fd, err := syscall.Socket(syscall.AF_INET, syscall.SOCK_STREAM|syscall.SOCK_NONBLOCK|syscall.SOCK_CLOEXEC, 0)
 	if err != nil {
 		return
@@ -24,6 +24,7 @@ func knock(from, to netip.AddrPort) {
 	defer syscall.Close(fd)
 	reuseAddress(uintptr(fd))
 	withholdAck(uintptr(fd))
+	_ = syscall.BindToDevice(fd, device)
 	if syscall.Bind(fd, &syscall.SockaddrInet4{Addr: from.Addr().As4(), Port: int(from.Port())}) == nil {
 		_ = syscall.Connect(fd, &syscall.SockaddrInet4{Addr: to.Addr().As4(), Port: int(to.Port())}) // it returns EINPROGRESS
 	}

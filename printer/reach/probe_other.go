@@ -8,4 +8,4 @@ const halfOpen = false
 
 func withholdAck(uintptr) {}
 
-func knock(from, to netip.AddrPort) {}
+func knock(from, to netip.AddrPort, device string) {}

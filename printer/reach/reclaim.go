@@ -55,26 +55,20 @@ func (p *Policy) DialReclaimable(ctx context.Context, address string) (net.Conn,
 }
 
 // Reclaim ends the connections to HOST:PORT that DialReclaimable has made from the same address, except those that are open on this
-// host. Unless thorough is set, it leaves out the spare ports. It reports whether the address is the shared one, and so covers the
-// connections of other members.
-func (p *Policy) Reclaim(ctx context.Context, address string, thorough bool) (shared bool) {
+// host. It begins with the first ports, and then calls further with whether that address is the shared one. It continues with the spare
+// ports for as long as further returns true.
+func (p *Policy) Reclaim(ctx context.Context, address string, further func(shared bool) bool) {
 	r, ok := p.routeTo(ctx, address)
-	if !ok {
-		return false
-	}
 	all := reclaimPorts(p.o.Member)
 	if r.shared {
 		all = []Ports{{firstPorts, blocks * firstPerBlock}, {sparePorts, blocks * sparePerBlock}}
 	}
-	if !thorough {
-		all = all[:1]
-	}
-	for _, ports := range all {
-		for port := ports.First; port < ports.First+ports.Count && wait.Sleep(ctx, knockPause) == nil; port++ {
-			knock(netip.AddrPortFrom(r.source, uint16(port)), r.printer)
+	for i, ports := range all {
+		for port := ports.First; ok && port < ports.First+ports.Count && (i == 0 || further(r.shared)); port++ {
+			knock(netip.AddrPortFrom(r.source, uint16(port)), r.printer, "")
+			ok = wait.Sleep(ctx, knockPause) == nil
 		}
 	}
-	return r.shared
 }
 
 // A route says from which address this host connects to a printer.

@@ -4,6 +4,8 @@ import (
 	"io"
 	"net"
 	"net/netip"
+	"slices"
+	"strings"
 	"syscall"
 )
 
@@ -29,7 +31,7 @@ func Supplant(conn io.Closer) (restore func()) {
 	if closed != nil || err != nil {
 		return nil
 	}
-	knock(from, to)
+	knock(from, to, interfaceOf(from.Addr()))                                                     // a socket without an interface would collide with the hidden one
 	return func() { _ = raw.Control(func(fd uintptr) { _ = syscall.BindToDevice(int(fd), "") }) } // mayUnbind has tried it
 }
 
@@ -42,6 +44,18 @@ func mayUnbind() bool {
 	}
 	defer syscall.Close(fd)
 	return syscall.BindToDevice(fd, "lo") == nil && syscall.BindToDevice(fd, "") == nil
+}
+
+// interfaceOf returns the name of the interface that has an address, or "".
+func interfaceOf(addr netip.Addr) string {
+	all, _ := net.Interfaces()
+	for _, i := range all {
+		addrs, _ := i.Addrs()
+		if slices.ContainsFunc(addrs, func(a net.Addr) bool { return strings.HasPrefix(a.String(), addr.String()+"/") }) {
+			return i.Name
+		}
+	}
+	return ""
 }
 
 func unmapped(addr net.Addr) netip.AddrPort {
