@@ -136,6 +136,7 @@ func TestSharedAddressFailsLoudly(t *testing.T) {
 		spoil        func(*plant) (cure func())
 	}{
 		"another subnet": {flags: "--shared-address 10.0.2.10", alarm: "in none of its subnets"},
+		"broadcast":      {flags: "--shared-address 10.0.0.255", alarm: "no host can have"},
 		"another host": {sharing, "another host answers for it", func(s *plant) func() {
 			s.plug(10)
 			return func() { s.must(s.wire, "ip link del port10") }
@@ -159,16 +160,15 @@ func TestSharedAddressFailsLoudly(t *testing.T) {
 			t.Parallel()
 			s := newPlant(harness.Within(t, 2*time.Minute), t, 3, c.flags)
 			alarmed := func() bool {
-				return slices.ContainsFunc(s.cluster.Addrs, func(addr string) bool {
-					_, body, _ := s.cluster.Try(s.ctx, addr, &harness.Request{Method: http.MethodGet, Path: "/v1/cluster"})
-					return strings.Contains(string(body), c.alarm)
-				})
+				addr := s.cluster.Addrs[s.leader().number-1] // whoever uses the shared address sees the leader's alarms
+				_, body, _ := s.cluster.Try(s.ctx, addr, &harness.Request{Method: http.MethodGet, Path: "/v1/cluster"})
+				return strings.Contains(string(body), c.alarm)
 			}
 			cure := func() {}
 			if c.spoil != nil {
 				cure = c.spoil(s)
 			}
-			harness.Until(s.ctx, t, "a member raises an alarm", alarmed)
+			harness.Until(s.ctx, t, "the leader raises an alarm", alarmed)
 			s.addPrinters("")
 			s.printThrough(0, 0, nil, nil)
 			if cure(); c.spoil != nil {

@@ -285,7 +285,7 @@ func (j *judge) withRelease(finding string) (result, text string) {
 	case released == nil:
 		return good, finding
 	case *released:
-		return good, finding + " With a shared address, it accepts the next leader at once after a power cut."
+		return good, finding + " If the cluster has a shared address, it accepts the next leader at once after a power cut."
 	}
 	return note, finding + " After a power cut of the leader, it waits for its idle timeout, even with a shared address. " +
 		"Shorten that timeout in the printer's network settings."

@@ -5,6 +5,8 @@ import (
 	"fmt"
 	"io/fs"
 	"net"
+
+	"printq/cmd/printq/internal/sharedaddr"
 )
 
 // ports are a member's listeners, and the addresses of its failover ports. One that was not asked for is nil.
@@ -40,6 +42,9 @@ func (m *Member) listen() (err error) {
 		return l.Addr()
 	}
 	p.http = open("--http", m.HTTP)
+	if err == nil && m.SharedAddress.IsValid() {
+		sharedaddr.KeepAnswering(p.http)
+	}
 	p.peer = open("--peer", m.Peer)
 	p.pprof = open("--pprof", m.Pprof)
 	p.ipp = try("--ipp", m.IPP)

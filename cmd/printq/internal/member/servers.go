@@ -13,6 +13,7 @@ import (
 	"golang.org/x/sync/errgroup"
 
 	"printq/cmd/printq/internal/proxy"
+	"printq/cmd/printq/internal/sharedaddr"
 	"printq/http"
 	"printq/http/access"
 	"printq/http/fetch"
@@ -149,6 +150,9 @@ func (m *Member) newFailoverPorts() error {
 			}
 			if p.mute {
 				m.rawRecord.portOpened()
+			}
+			if m.SharedAddress.IsValid() {
+				sharedaddr.KeepAnswering(l)
 			}
 			p.socket = l.(*net.TCPListener)
 			return proxy.Listen(l, m.proxies, silence, m.logger), nil

@@ -11,6 +11,7 @@ import (
 	"errors"
 	"fmt"
 	"log/slog"
+	"maps"
 	"net/netip"
 	"slices"
 	"sync"
@@ -27,8 +28,6 @@ const (
 	renewal  = lifetime / 4
 	// overlap is how long an earlier leader's kernel may still answer for the address.
 	overlap = 2 * lifetime
-	// farewell is how long a member keeps the address after a handover, so that its last responses reach their clients.
-	farewell = 300 * time.Millisecond
 	// poll is the time between two looks at who leads.
 	poll = 20 * time.Millisecond
 )
@@ -50,16 +49,18 @@ type Holder struct {
 	// inherits is set if the last leader that this member knows of has held the address. Nobody else can have had it then.
 	inherits atomic.Bool
 
-	mu       sync.Mutex   // guards the fields below
-	term     uint64       // the last term in which this member has tried to take the address
-	held     netip.Prefix // the address and the size of its subnet; zero unless this member holds it
-	failure  string       // why this member cannot hold the address
-	mismatch string       // how the leader's setting differs
+	mu      sync.Mutex   // guards the fields below
+	term    uint64       // the last term in which this member has tried to take the address
+	held    netip.Prefix // the address and the size of its subnet; zero unless this member holds it
+	failure string       // why this member cannot hold the address
+
+	mismatches map[uint64]string // by member: how its setting differs in the term compared
+	compared   uint64
 }
 
 // New returns the Holder of an address. With the zero address, it only compares this member's setting with the leader's.
 func New(addr netip.Addr, n Node, logger *slog.Logger) *Holder {
-	h := &Holder{addr: addr, node: n, logger: logger}
+	h := &Holder{addr: addr, node: n, logger: logger, mismatches: map[uint64]string{}}
 	n.Answer(subject, h.answer)
 	return h
 }
@@ -81,11 +82,15 @@ func (h *Holder) Source(ctx context.Context) netip.Prefix {
 	}
 }
 
-// Alarms says why this member cannot hold the address, and whether the leader has another setting.
+// Alarms says why this member cannot hold the address, and which members have another setting. A follower knows only the leader's.
 func (h *Holder) Alarms() []string {
 	h.mu.Lock()
 	defer h.mu.Unlock()
-	return slices.DeleteFunc([]string{h.failure, h.mismatch}, func(alarm string) bool { return alarm == "" })
+	alarms := slices.Sorted(maps.Values(h.mismatches))
+	if h.failure != "" {
+		alarms = append(alarms, h.failure)
+	}
+	return alarms
 }
 
 // Run holds the address whenever the member leads, until ctx ends.
@@ -124,7 +129,6 @@ func (h *Holder) serve(ctx context.Context) error {
 		return err
 	}
 	h.report(0, netip.Prefix{}, nil)
-	_ = wait.Sleep(ctx, farewell)
 	return nil
 }
 

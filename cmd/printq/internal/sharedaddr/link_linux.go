@@ -37,6 +37,9 @@ func openLink(addr netip.Addr) (*link, error) {
 		return nil, errors.New("it is this host's own address, or in none of its subnets: choose a free address in the members' subnet")
 	}
 	bits, _ := all[i].Mask.Size()
+	if subnet := netip.PrefixFrom(addr, bits).Masked(); addr == subnet.Addr() || !subnet.Contains(addr.Next()) {
+		return nil, errors.New("it is the first or the last address of its subnet, which no host can have: choose another one")
+	}
 	l := &link{subnet: netip.PrefixFrom(addr, bits), device: &netlink.Device{LinkAttrs: netlink.LinkAttrs{Index: all[i].LinkIndex}}}
 	device, err := net.InterfaceByIndex(all[i].LinkIndex)
 	if err == nil {
@@ -118,4 +121,14 @@ func (l *link) ask(from netip.Addr) error {
 func (l *link) close() {
 	_ = l.remove()
 	_ = l.arp.Close()
+}
+
+// KeepAnswering lets the connections of a listener send after this host has lost the address. Otherwise a client that has sent its
+// request would wait for a deposed leader's response until its own timeout.
+func KeepAnswering(l net.Listener) {
+	if raw, err := l.(*net.TCPListener).SyscallConn(); err == nil {
+		_ = raw.Control(func(fd uintptr) {
+			_ = unix.SetsockoptInt(int(fd), unix.IPPROTO_IP, unix.IP_TRANSPARENT, 1) // the Holder reports a missing capability
+		})
+	}
 }

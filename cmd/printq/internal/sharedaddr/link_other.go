@@ -4,6 +4,7 @@ package sharedaddr
 
 import (
 	"errors"
+	"net"
 	"net/netip"
 )
 
@@ -15,3 +16,6 @@ func (*link) renew(bool) error     { return errors.ErrUnsupported }
 func (*link) remove() error        { return errors.ErrUnsupported }
 func (*link) probe() (bool, error) { return false, errors.ErrUnsupported }
 func (*link) close()               {}
+
+// KeepAnswering does nothing.
+func KeepAnswering(net.Listener) {}
