@@ -240,7 +240,7 @@ export default {
     offline: "Drücken Sie am Drucker die Online-Taste, dann geht es weiter.",
     restart: "Ein Auftrag wurde unterbrochen. Lassen Sie den Drucker fertig drucken, schalten Sie ihn aus und ein und bestätigen Sie das auf seiner Seite.",
     away: "Prüfen Sie Strom und Kabel.",
-    lostServer: "Meist geht es nach einigen Minuten weiter. Aus- und Einschalten ist schneller, prüfen Sie dann aber, was gedruckt wurde.",
+    lostServer: "Meist geht es nach einigen Minuten weiter. Prüfen Sie nach einem Neustart, was gedruckt wurde.",
     reserved: "Jener Auftrag ist teilweise gedruckt. Setzen Sie ihn fort, brechen Sie ihn ab oder lassen Sie die anderen vor.",
     askSender: "Jener Auftrag ist teilweise gedruckt. Fragen Sie den Absender oder den IT-Support.",
     history: "Er hat Seiten gedruckt, die printq nicht kennt.",

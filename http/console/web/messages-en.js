@@ -228,7 +228,7 @@ export default {
     offline: "Printing resumes when you press the printer’s Online button.",
     restart: "A job was cut off. Let the printer finish, turn it off and on, and confirm the restart on its page.",
     away: "Check its power and its cable.",
-    lostServer: "It usually resumes within minutes. Turning it off and on is faster, but then check what has printed.",
+    lostServer: "It usually resumes within minutes. If you restart it, check what has printed.",
     reserved: "That job is partly printed. Finish it, cancel it, or let the others go first.",
     askSender: "That job is partly printed. Ask its sender, or your administrator.",
     history: "It has printed pages that the cluster has no record of.",

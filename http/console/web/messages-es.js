@@ -237,7 +237,7 @@ export default {
     offline: "Pulse el botón Online de la impresora para continuar.",
     restart: "Se ha cortado un trabajo. Deje que la impresora termine, apáguela, enciéndala y confírmelo en su página.",
     away: "Compruebe la corriente y el cable.",
-    lostServer: "Suele continuar en unos minutos. Apagarla y encenderla es más rápido, pero compruebe después qué se ha impreso.",
+    lostServer: "Suele continuar en unos minutos. Si la reinicia, compruebe qué se ha impreso.",
     reserved: "Ese trabajo está impreso en parte. Termínelo, cancélelo o deje pasar los demás.",
     askSender: "Ese trabajo está impreso en parte. Consulte a quien lo envió o al soporte técnico.",
     history: "Ha impreso páginas que printq no conoce.",

@@ -238,7 +238,7 @@ export default {
     offline: "Appuyez sur sa touche Online pour continuer.",
     restart: "Une tâche a été coupée. Laissez l’imprimante finir, redémarrez-la, puis confirmez-le sur sa page.",
     away: "Vérifiez son alimentation et son câble.",
-    lostServer: "Elle reprend en général après quelques minutes. La redémarrer est plus rapide, mais vérifiez ensuite ce qui est imprimé.",
+    lostServer: "Elle reprend souvent en quelques minutes. Si vous la redémarrez, vérifiez ce qui est imprimé.",
     reserved: "Cette tâche est imprimée en partie. Terminez-la, annulez-la ou laissez passer les autres.",
     askSender: "Cette tâche est imprimée en partie. Contactez son auteur ou le service informatique.",
     history: "Elle a imprimé des pages inconnues de printq.",

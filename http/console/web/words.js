@@ -149,7 +149,7 @@ function causeOf(p) {
   if (p.reason === "waiting-for-site") return ["site"];
   const known = Object.entries(troubles).find(([reason]) => p.reason?.startsWith(reason))?.[1];
   if (known?.[0] === "paper" && labels(p)) return ["labels"];
-  if (known === away && p.detail?.startsWith("the printer is probably still waiting for the connection")) return ["lostServer"];
+  if (known === away && p.detail?.startsWith("the printer is probably still waiting")) return ["lostServer"];
   if (known === away && p.since && !p.never_answered) return ["awaySince", "away"];
   return known ?? ["other"];
 }
