@@ -16,6 +16,7 @@ import (
 
 	"printq/http/api"
 	"printq/http/nodetest"
+	"printq/internal/audit/logline"
 	"printq/queue"
 	"printq/queue/queuepb"
 )
@@ -44,6 +45,14 @@ func searchLog(t testing.TB, s *Server, query string) (found []uint64, next uint
 	var older api.Older
 	_ = json.Unmarshal([]byte(lines[len(lines)-1]), &older) // there may be no line
 	return found, max(older.Before, bookmark)
+}
+
+// The console names nearly all types in one request.
+func TestLogFilterTakesAllTypes(t *testing.T) {
+	s := newServer(t, nodetest.New("office"))
+	if w := ask(s, "GET", "/v1/log?type="+strings.Join(logline.Types, ","), ""); w.Code != 200 {
+		t.Errorf("%d %s", w.Code, w.Body)
+	}
 }
 
 // TestLogSearch compares searches in both orders, whole and in pages, with a naive filter. The log has several blocks of jobs,

@@ -162,7 +162,7 @@ export const isByPerson = (line) => Boolean(line.by || line.via);
 
 /**
  * The types of line that tell people something. The others matter only to the servers.
- * Sign-in codes are left out: a filter may have at most 1,023 bytes.
+ * Sign-in codes are left out, too.
  */
 export const newsTypes = Object.keys(sentences).filter((type) => type !== "void" && !type.startsWith("sign-in-code-"));
 

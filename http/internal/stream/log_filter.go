@@ -33,8 +33,8 @@ func (h *Handler) parseFilter(q *call.Query, r *nethttp.Request) (f filter, zone
 		printer: h.PrinterNamed(q.Text("printer")), job: q.Number("job", 1, call.MaxNumber, 0), people: q.Flag("people"),
 		related: q.Flag("related"), caller: access.From(r.Context()),
 	}
-	if types := q.Text("type"); types != "" {
-		f.types = strings.Split(strings.ReplaceAll(types, " ", ""), ",")
+	if types := q.Values.Get("type"); types != "" { // the list of all types is longer than other texts may be
+		f.types = slices.Compact(slices.Sorted(strings.SplitSeq(strings.ReplaceAll(types, " ", ""), ",")))
 	}
 	for _, kind := range f.types { // an empty result would say that no such thing has happened
 		if !slices.Contains(logline.Types, kind) {
