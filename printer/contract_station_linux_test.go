@@ -354,7 +354,9 @@ func (s *station) order(sheets int, batch bool) {
 	if s.printer.job != nil {
 		data = s.printer.job(int(first), int(first)+sheets-1)
 	}
-	intake := &queuepb.Intake{Edition: queue.Edition(queue.Version)}
+	s.mu.Lock()
+	intake := &queuepb.Intake{Edition: s.state.Edition()}
+	s.mu.Unlock()
 	_, found, err := document.Read(strings.NewReader(data), document.Hints{Edition: intake.Edition, Speaks: []string{s.printer.format}}, io.ReadAll)
 	if err != nil {
 		s.t.Fatal(err)
