@@ -15,7 +15,7 @@ const unconfirmedText = "the cluster was restored, so access tokens and people c
 
 var errUnconfirmed = refuse(ErrDenied, unconfirmedText)
 
-// unconfirmed reports whether the caller has signed in, and its rights wait for the confirmation.
+// unconfirmed reports whether the caller is signed in, but has limited rights until an administrator confirms them.
 func (c *Caller) unconfirmed() bool { return c.rules.Unconfirmed() != 0 && c.Name != "" && !c.all }
 
 // setRoles gives a caller that has a name those of its roles that count now.

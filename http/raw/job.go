@@ -166,7 +166,8 @@ func (j *jobReader) nextOfStar() {
 	finished := j.star
 	rest, _ := finished.Finish()
 	_, pulses := star.CutPulses(p)
-	isPicture := slices.Contains(ticket.Renderable, document.Sniff(j.head)) && document.Sniff(j.head) != document.Text
+	format := document.Sniff(j.head)
+	isPicture := format != document.Text && slices.Contains(ticket.Renderable, format)
 	atEnd := j.star.Receipts() == j.star.Cuts() && (j.star.Cuts() > 0 || len(pulses) > 0)
 	j.left, j.whole = int64(len(p)), atEnd && len(rest) == 0 && !isPicture
 }

@@ -58,7 +58,8 @@ func (r *poolReader) complete() (io.Reader, error) {
 	return whole, nil // a single device takes any label as it is
 }
 
-// remember notes the settings and objects of the job with which a connection has turned out to stay open. No poolReader has read it.
+// remember stores the settings and downloads in the first job that ends with a pause, so that later labels can repeat them.
+// A poolReader does the same for the later jobs.
 func (j *jobReader) remember() {
 	if j.staysOpen || j.end == EndAtLabel || j.format != document.ZPL || len(j.head) == queue.MaxInline {
 		return

@@ -90,8 +90,7 @@ func (p *Policy) routeTo(ctx context.Context, address string) (r route, ok bool)
 		return r, false
 	}
 	defer conn.Close()
-	printer := conn.RemoteAddr().(*net.UDPAddr).AddrPort()
-	r.printer = netip.AddrPortFrom(printer.Addr().Unmap(), printer.Port())
+	r.printer = unmapped(conn.RemoteAddr().(*net.UDPAddr).AddrPort())
 	r.source = conn.LocalAddr().(*net.UDPAddr).AddrPort().Addr().Unmap()
 	if !r.source.Is4() || r.source == r.printer.Addr() || r.source.IsLoopback() {
 		return r, false
@@ -102,4 +101,8 @@ func (p *Policy) routeTo(ctx context.Context, address string) (r route, ok bool)
 		}
 	}
 	return r, true
+}
+
+func unmapped(at netip.AddrPort) netip.AddrPort {
+	return netip.AddrPortFrom(at.Addr().Unmap(), at.Port())
 }

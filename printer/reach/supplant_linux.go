@@ -18,7 +18,7 @@ func Supplant(conn io.Closer) (restore func()) {
 	if !ok {
 		return nil
 	}
-	from, to := unmapped(tcp.LocalAddr()), unmapped(tcp.RemoteAddr())
+	from, to := unmapped(tcp.LocalAddr().(*net.TCPAddr).AddrPort()), unmapped(tcp.RemoteAddr().(*net.TCPAddr).AddrPort())
 	raw, err := tcp.SyscallConn()
 	if err != nil || !to.Addr().Is4() || to.Addr().IsLoopback() || to.Addr() == from.Addr() || !mayUnbind() {
 		return nil
@@ -31,7 +31,8 @@ func Supplant(conn io.Closer) (restore func()) {
 	if closed != nil || err != nil {
 		return nil
 	}
-	knock(from, to, interfaceOf(from.Addr()))                                                     // a socket without an interface would collide with the hidden one
+	// A socket without an interface would collide with the hidden one.
+	knock(from, to, interfaceOf(from.Addr()))
 	return func() { _ = raw.Control(func(fd uintptr) { _ = syscall.BindToDevice(int(fd), "") }) } // mayUnbind has tried it
 }
 
@@ -56,9 +57,4 @@ func interfaceOf(addr netip.Addr) string {
 		}
 	}
 	return ""
-}
-
-func unmapped(addr net.Addr) netip.AddrPort {
-	at := addr.(*net.TCPAddr).AddrPort()
-	return netip.AddrPortFrom(at.Addr().Unmap(), at.Port())
 }

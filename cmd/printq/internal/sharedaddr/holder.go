@@ -23,7 +23,7 @@ import (
 )
 
 const (
-	// lifetime is how long the kernel keeps the address after a renewal. It checks once a second.
+	// lifetime is how long the kernel keeps the address after a renewal. The kernel can be up to a second late.
 	lifetime = 2 * time.Second
 	renewal  = lifetime / 4
 	// overlap is how long an earlier leader's kernel may still answer for the address.

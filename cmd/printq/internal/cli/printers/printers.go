@@ -97,7 +97,7 @@ func Cure(p *api.Printer) string {
 	return queue.Cure(p.Reason, detail)
 }
 
-// awaitsLostLeader reports whether the device's detail names a lost leader's connection as the cause, together with the cure.
+// awaitsLostLeader reports whether the printer probably waits for the connection of a failed leader.
 func awaitsLostLeader(d api.Device) bool {
 	return strings.HasPrefix(d.Detail, "the printer is probably still waiting for the connection")
 }
