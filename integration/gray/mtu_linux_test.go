@@ -46,15 +46,13 @@ func TestMTUMismatchWithSmallEntries(t *testing.T) {
 		p.Size = 4000
 		c.post("/v1/printers/"+p.Name+"/pause", nil)
 		p.Submit(c.ctx, c.Cluster, 1)
-		for _, h := range c.hosts { // the transfer of the certificate authority has large packets, too
-			c.until("a member has the authority", func() bool { return said(c.T, "clients can use TLS", h.Member) > 0 })
-		}
 		c.first.run("nft 'add table ip f; add chain ip f out { type filter hook output priority 0; }; "+
-			"add rule ip f out ip daddr %s meta length > 1300 counter drop; add rule ip f out ip daddr %s meta length > 1300 counter drop; "+
-			"add rule ip f out tcp dport 9100-9199 meta length > 1300 drop'", c.hosts[1].ip, c.hosts[2].ip)
-		c.until("a large packet to each follower is dropped", func() bool {
-			return shell("nsenter -t %d -n nft list ruleset | grep -c 'counter packets [1-9]' | grep -qx 2", c.first.pid()) == nil
-		})
+			"add rule ip f out ip daddr != %s meta length > 1300 drop; add rule ip f out tcp dport 9100-9199 meta length > 1300 drop'", c.ip(gateway))
+		for _, h := range c.hosts[1:] { // TLS handshakes get stuck too, but only the link test has 16 KiB
+			c.until("the link test is stuck", func() bool {
+				return shell("nsenter -t %d -n ss -tnH dst %s | awk '$3 >= 16384' | grep -q .", c.first.pid(), h.ip) == nil
+			})
+		}
 		c.post("/v1/printers/"+p.Name+"/resume", nil)
 		c.prints(p)
 		c.handedOver("(MTU mismatch|cut off)")
