@@ -15,7 +15,7 @@
 //  4. A connection that sends nothing, or only asks questions, makes no job. So software may probe the port.
 //  5. A connection that begins as an HTTP request or a TLS handshake makes no job. Otherwise any web page could print.
 //     Neither does one that begins with a PROXY protocol header.
-//  6. A job also ends before the connection does: where a second of silence or a status question follows a cut or a ZPL label, and at
+//  6. A job also ends before the connection does: where a second of silence or a status question follows a cut or a label, and at
 //     each cut or label if [Options.End] says so. It is committed before the next answer, and a later reset does not undo it.
 //     After silence, the device stays free for the connection's next labels or receipts for three more seconds.
 //  7. The jobs of one host are committed in the order of their connections. A connection that is idle does not hold up later ones.

@@ -18,12 +18,13 @@ import (
 	"printq/queue"
 )
 
-// A jobReader reads one job from a session. It follows ZPL, ESC/POS and Star's languages far enough to find where a label or a receipt ends.
+// A jobReader reads one job from a session. It follows the languages of label and receipt printers far enough to find where a label or a receipt ends.
 type jobReader struct {
 	*session
-	format string // ZPL, ESCPOS, language.Star, or any other, which ends with the connection; "": not known yet
+	format string // "": not known yet; one that has no labels or receipts ends with the connection
 	kept   []byte // the fillers before head
 	head   []byte // the first maxLine bytes, or more of what may be ZPL
+	line   []byte // the end of what has been passed on of the current line
 	labels *document.Counter
 	star   star.Scanner
 	left   int64 // bytes to pass on before looking again
@@ -92,6 +93,8 @@ func (j *jobReader) next() {
 		j.nextOfReceipt()
 	case err == nil && j.format == language.Star:
 		j.nextOfStar()
+	case err == nil && document.HasLabelLines(j.format):
+		j.nextOfLines()
 	case err == nil && (j.format == "" || j.format == document.ZPL):
 		j.nextOfLabel()
 	default: // Read gets an error again
@@ -101,6 +104,9 @@ func (j *jobReader) next() {
 
 // detect sets the format from what has been passed on, and the next bytes.
 func (j *jobReader) detect(next []byte) {
+	if j.detectLines(next) {
+		return
+	}
 	hints := document.Hints{Edition: 1, Raw: true, Speaks: []string{document.ZPL}}
 	if j.isText = document.BeginsWithText(slices.Concat(j.kept, j.head, next)); j.isText && j.end == "" && j.labels.Pages() > 0 {
 		hints.Edition, hints.Raw = queue.TextEdition, false // a label within a text is text
@@ -119,6 +125,14 @@ func (j *jobReader) nextOfLabel() {
 		p = p[:i+1]
 	}
 	p = beforeCommand(p)
+	if j.format == "" && len(j.head) < maxLine {
+		var prints bool
+		p, prints = j.takeLine(p)
+		if (prints || len(j.head)+len(p) >= maxLine) && j.detectLines(p) {
+			j.left, j.whole = int64(len(p)), prints
+			return
+		}
+	}
 	j.sawPrefix = j.sawPrefix || bytes.ContainsAny(p, "^~")
 	before := j.labels.Pages()
 	_, _ = j.labels.Write(p)
@@ -203,10 +217,14 @@ func (j *jobReader) afterEnd() {
 	}
 }
 
+func (j *jobReader) hasLabels() bool {
+	return j.format == document.ZPL || document.HasLabelLines(j.format)
+}
+
 // trailer returns how many of the bytes that have arrived belong to the label or receipt before them.
 func (j *jobReader) trailer() (n int64) {
 	switch next := arrived(j.r, maxQuestion); {
-	case j.format == document.ZPL:
+	case j.hasLabels():
 		n = int64(len(labelTrailer.Find(next)))
 	case receiptTrailer.Match(next):
 		n, _ = escposLength(j.r)
@@ -253,6 +271,9 @@ func (j *jobReader) textContinues() bool {
 
 // endHasArrived reports whether the unread bytes seem to contain the end of a label or a receipt.
 func (j *jobReader) endHasArrived() bool {
+	if document.HasLabelLines(j.format) {
+		return printLine.Match(arrived(j.r, maxLine))
+	}
 	ends := cutCommands
 	if j.format == document.ZPL {
 		ends = []string{"XZ", "xz"}

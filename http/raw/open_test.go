@@ -130,30 +130,53 @@ func TestConnectionKeepsItsLanguage(t *testing.T) {
 	}
 }
 
+func TestLaterLabelInLinesIsNoText(t *testing.T) {
+	withSender(t, func(s sender) {
+		s.send("N\nA50,50,0,3,1,1,N,\"a\"\nP1\n", time.Minute)
+		s.send("P1\n", time.Minute)
+		if j, err := s.node.Job(2); err != nil || j.Format != document.EPL {
+			t.Errorf("the later job is %v, %v", j, err)
+		}
+	})
+}
+
 func TestSilenceEndsADocument(t *testing.T) {
 	const (
 		download = "~DGR:A.GRF,2,1,FF"
 		setUp    = "^XA^MMT^XZ"
 		feed     = "\x1bd\x03\n"
+		epl      = "N\nA50,50,0,3,1,1,N,\"Size\"\nP1\n"
+		tspl     = "SIZE 4,6\r\nCLS\r\nTEXT 9,9,\"3\",0,1,1,\"a\"\r\nPRINT 1,1\r\n"
+		cpcl     = "! 0 200 200 210 1\r\nTEXT 4 0 30 40 a\r\nFORM\r\nPRINT\r\n"
 		quoting  = "Order 12 from the web shop, with a note\n" + label
 	)
+	bitmap := func(dots string) string {
+		return "CLS\r\nBITMAP 0,0,100,90,0," + strings.Repeat(dots, 4500) + "\r\nPRINT 1\r\n"
+	}
 	for name, c := range map[string]struct{ sent, want []string }{
-		"labels":                  {[]string{label + label, label}, []string{label + label, label}},
-		"receipts":                {[]string{receipt, "Tea\n\x1dV\x00"}, []string{receipt, "Tea\n\x1dV\x00"}},
-		"feed and pulse":          {[]string{receipt + feed + pulse}, []string{receipt + feed + pulse}},
-		"late feed and pulse":     {[]string{receipt, feed, pulse}, []string{receipt, feed + pulse}},
-		"heading after the cut":   {[]string{receipt + "\x1ba\x01Shop\n", receipt}, []string{receipt, "\x1ba\x01Shop\n" + receipt}},
-		"pause in a label":        {[]string{"^XA^FD", "a^FS^XZ"}, []string{"^XA^FDa^FS^XZ"}},
-		"pause in a second label": {[]string{label + "^XA", "^FDb^FS^XZ"}, []string{label, "^XA^FDb^FS^XZ"}},
-		"pause in a receipt":      {[]string{"\x1b@Tea\n", "\x1dV", "A\x03"}, []string{receipt}},
-		"pause in an image":       {[]string{"^XA^GFB,6,6,1,^XZ", "abc^XZ"}, []string{"^XA^GFB,6,6,1,^XZabc^XZ"}},
-		"download":                {[]string{download, "FF\n", label}, []string{download + "FF\n" + label}},
-		"settings":                {[]string{setUp, label}, []string{setUp, label}},
-		"questions":               {[]string{"~HS", label, "~HS", label + "~HS"}, []string{label, label}},
-		"a text with a label":     {[]string{"Note\n" + label, quoting}, nil},
-		"a comment":               {[]string{"# shipping\n" + label}, []string{"# shipping\n" + label}},
-		"an order number":         {[]string{"#12\n" + label + "thanks"}, nil},
-		"a text with a cut":       {[]string{"Note: \x1dV\x00" + pulse + " thanks\n"}, nil},
+		"EPL":                         {[]string{epl + epl, epl, "P2\n"}, []string{epl + epl, epl, "P2\n"}},
+		"TSPL":                        {[]string{tspl, tspl}, []string{tspl, tspl}},
+		"CPCL":                        {[]string{cpcl, cpcl}, []string{cpcl, cpcl}},
+		"bitmaps in TSPL":             {[]string{bitmap("\xff\xfe"), bitmap("\x1b\n")}, []string{bitmap("\xff\xfe"), bitmap("\x1b\n")}},
+		"bitmap with commands":        {[]string{bitmap("\x1b\n")}, []string{bitmap("\x1b\n")}},
+		"pause in EPL":                {[]string{epl + epl[:9], epl[9 : len(epl)-1], "\n"}, []string{epl, epl}},
+		"a text with a print command": {[]string{"Seats\nP1\n"}, nil},
+		"labels":                      {[]string{label + label, label}, []string{label + label, label}},
+		"receipts":                    {[]string{receipt, "Tea\n\x1dV\x00"}, []string{receipt, "Tea\n\x1dV\x00"}},
+		"feed and pulse":              {[]string{receipt + feed + pulse}, []string{receipt + feed + pulse}},
+		"late feed and pulse":         {[]string{receipt, feed, pulse}, []string{receipt, feed + pulse}},
+		"heading after the cut":       {[]string{receipt + "\x1ba\x01Shop\n", receipt}, []string{receipt, "\x1ba\x01Shop\n" + receipt}},
+		"pause in a label":            {[]string{"^XA^FD", "a^FS^XZ"}, []string{"^XA^FDa^FS^XZ"}},
+		"pause in a second label":     {[]string{label + "^XA", "^FDb^FS^XZ"}, []string{label, "^XA^FDb^FS^XZ"}},
+		"pause in a receipt":          {[]string{"\x1b@Tea\n", "\x1dV", "A\x03"}, []string{receipt}},
+		"pause in an image":           {[]string{"^XA^GFB,6,6,1,^XZ", "abc^XZ"}, []string{"^XA^GFB,6,6,1,^XZabc^XZ"}},
+		"download":                    {[]string{download, "FF\n", label}, []string{download + "FF\n" + label}},
+		"settings":                    {[]string{setUp, label}, []string{setUp, label}},
+		"questions":                   {[]string{"~HS", label, "~HS", label + "~HS"}, []string{label, label}},
+		"a text with a label":         {[]string{"Note\n" + label, quoting}, nil},
+		"a comment":                   {[]string{"# shipping\n" + label}, []string{"# shipping\n" + label}},
+		"an order number":             {[]string{"#12\n" + label + "thanks"}, nil},
+		"a text with a cut":           {[]string{"Note: \x1dV\x00" + pulse + " thanks\n"}, nil},
 	} {
 		t.Run(name, func(t *testing.T) {
 			withSender(t, func(s sender) {

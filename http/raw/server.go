@@ -20,6 +20,7 @@ import (
 	"printq/internal/ticket"
 	"printq/internal/wait/turn"
 	"printq/node"
+	"printq/printer/document"
 	"printq/queue"
 )
 
@@ -169,7 +170,10 @@ func (s *Server) submit(ctx context.Context, from *session, job *unstoredJob, na
 	defer job.memory.Release()
 	j := tcpserver.Job{Printer: job.printer, Name: name, User: job.host}
 	if from.resumes {
-		j.Request = &intake.Request{Declared: from.language, Options: ticket.Options{ticket.Raw: "true"}}
+		j.Request = &intake.Request{Declared: from.language}
+		if !document.HasLabelLines(from.language) { // whose commands always begin like text
+			j.Request.Options = ticket.Options{ticket.Raw: "true"}
+		}
 	}
 	ctx = ration.Unless(ctx, func(ctx context.Context) error {
 		from.heldUp = true

@@ -86,7 +86,7 @@ func (s *session) nextJob() (body io.Reader, name string, err error) {
 // noteFormat takes the format of the job that was read last.
 func (s *session) noteFormat(format string) {
 	divisible := language.Of(format).Paper == language.Receipts || format == document.ZPL && s.end == ""
-	if s.jobs == 1 && !s.beganWithText && divisible {
+	if s.jobs == 1 && (!s.beganWithText && divisible || document.HasLabelLines(format)) {
 		s.language = format
 	}
 }

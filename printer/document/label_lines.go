@@ -113,6 +113,17 @@ type lineCounter struct {
 // lineSyntaxes has the label languages with one command on each line.
 var lineSyntaxes = map[string]*lineSyntax{EPL: eplLines, TSPL: tsplLines}
 
+// HasLabelLines reports whether a format is a label language with one command on each line.
+func HasLabelLines(format string) bool { return lineSyntaxes[format] != nil || format == cpcl }
+
+// LineLanguage returns such a language if a document begins in it, and otherwise "". speaks lists the device's formats.
+func LineLanguage(head []byte, speaks []string) string {
+	if format := newDetector(Hints{Speaks: speaks}).labelLanguage(head); HasLabelLines(format) {
+		return format
+	}
+	return ""
+}
+
 func newLineCounter(format string) *lineCounter {
 	return &lineCounter{lineSyntax: cmp.Or(lineSyntaxes[format], tsplLines)}
 }
