@@ -130,41 +130,44 @@ func (p *Policy) leadsToPrivate(path string) bool {
 	return err == nil && errPrivate == nil && below(real, private)
 }
 
-// MakeTray creates the directory of a tray if it does not exist, and returns its path without symbolic links. The path
-// was allowed at that moment. Only somebody who may write to the directories above it on this host can change that
-// later; a device cannot, since none makes links.
-func (p *Policy) MakeTray(path string) (string, error) {
+// OpenTray creates the directory of a tray if it does not exist, and opens it. No symbolic link can lead out of the result, even one
+// that is made later.
+func (p *Policy) OpenTray(path string) (*os.Root, error) {
 	named, err := p.allowed(path, p.trays())
 	if err != nil {
-		return "", err
-	}
-	if err := os.MkdirAll(named, 0o700); err != nil {
-		return "", err
-	}
-	top, err := filepath.EvalSymlinks(named)
-	if err != nil {
-		return "", err
+		return nil, err
 	}
 	name, err := filepath.Rel(named, filepath.Clean(path))
 	if err != nil {
-		return "", err
+		return nil, err
 	}
-	root, err := os.OpenRoot(top)
+	if err := os.MkdirAll(named, 0o700); err != nil {
+		return nil, err
+	}
+	top, err := os.OpenRoot(named)
 	if err != nil {
-		return "", err
+		return nil, err
 	}
-	defer root.Close()
-	if err := root.MkdirAll(name, 0o700); err != nil {
-		return "", err
+	defer top.Close()
+	if err := top.MkdirAll(name, 0o700); err != nil {
+		return nil, err
 	}
-	real, err := filepath.EvalSymlinks(filepath.Join(top, name))
+	tray, err := top.OpenRoot(name)
 	if err != nil {
-		return "", err
+		return nil, err
 	}
-	if private, err := filepath.EvalSymlinks(p.o.Private); !below(real, top) || err == nil && p.o.Private != "" && below(real, private) {
-		return "", fmt.Errorf("%w: a symbolic link leads from %s to another place", ErrForbidden, path)
+	if real, err := filepath.EvalSymlinks(path); err != nil || p.leadsToPrivate(real) || !isAt(tray, real) {
+		_ = tray.Close()
+		return nil, fmt.Errorf("%w: a symbolic link leads from %s to another place", ErrForbidden, path)
 	}
-	return real, nil
+	return tray, nil
+}
+
+// isAt reports whether a path names an open directory.
+func isAt(dir *os.Root, path string) bool {
+	opened, err := dir.Stat(".")
+	named, errNamed := os.Stat(path)
+	return err == nil && errNamed == nil && os.SameFile(opened, named)
 }
 
 // resolve returns a path without symbolic links. The last element need not exist.

@@ -99,13 +99,15 @@ func TestTrays(t *testing.T) {
 	dir, allowed := makeTree(t)
 	p := newPolicy(t, Options{Trays: allowed, Private: filepath.Join(allowed, "folder")})
 	for name, want := range map[string]string{"allowed/a/b": "allowed/a/b", "allowed": "allowed"} {
-		if got, err := p.MakeTray(filepath.Join(dir, name)); err != nil || got != filepath.Join(dir, want) {
-			t.Errorf("%s: %s, %v", name, got, err)
+		got, err := p.OpenTray(filepath.Join(dir, name))
+		if err != nil || !isAt(got, filepath.Join(dir, want)) {
+			t.Fatalf("%s: %v, %v", name, got, err)
 		}
+		got.Close()
 	}
 	for _, name := range []string{"a", "allowed/out", "allowed/out/a", "allowed/in/a", "allowed/folder"} {
-		if got, err := p.MakeTray(filepath.Join(dir, name)); err == nil {
-			t.Errorf("%s: made %s", name, got)
+		if got, err := p.OpenTray(filepath.Join(dir, name)); err == nil {
+			t.Errorf("%s: made %s", name, got.Name())
 		}
 	}
 	if left, err := os.ReadDir(filepath.Join(dir, "elsewhere")); err != nil || len(left) > 0 {

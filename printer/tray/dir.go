@@ -9,17 +9,18 @@ import (
 	"strings"
 )
 
+const idName = "id"
+
 // makeDirs creates directories of the tray if they do not exist, and makes their names durable.
-func (d disk) makeDirs(dir string, subs ...string) error {
-	made := false
+func (d disk) makeDirs(root *os.Root, subs ...string) error {
+	dir, made := root.Name(), false
 	for _, sub := range subs {
-		path := filepath.Join(dir, sub)
-		if info, err := os.Lstat(path); err == nil && info.IsDir() {
+		if info, err := root.Lstat(sub); err == nil && info.IsDir() {
 			continue
 		} else if err == nil {
-			return fmt.Errorf("%s must be a directory and no symbolic link: remove it", path)
+			return fmt.Errorf("%s must be a directory and no symbolic link: remove it", filepath.Join(dir, sub))
 		}
-		if err := os.MkdirAll(path, 0o700); err != nil {
+		if err := root.MkdirAll(sub, 0o700); err != nil {
 			return err
 		}
 		made = true
@@ -32,38 +33,38 @@ func (d disk) makeDirs(dir string, subs ...string) error {
 
 // identity returns the content of DIR/id and creates the file if it does not exist. Processes that do so at the
 // same time get the same identity.
-func (d disk) identity(dir string) (string, error) {
-	path := filepath.Join(dir, "id")
-	b, err := os.ReadFile(path)
+func (d disk) identity(root *os.Root) (string, error) {
+	b, err := root.ReadFile(idName)
 	if errors.Is(err, os.ErrNotExist) {
-		if err := d.makeIdentity(dir, path); err != nil {
+		if err := d.makeIdentity(root); err != nil {
 			return "", err
 		}
-		b, err = os.ReadFile(path)
+		b, err = root.ReadFile(idName)
 	}
 	if err != nil {
 		return "", err
 	}
 	id := strings.TrimSpace(string(b))
 	if id == "" {
-		return "", fmt.Errorf("%s is empty", path)
+		return "", fmt.Errorf("%s is empty", filepath.Join(root.Name(), idName))
 	}
 	return id, nil
 }
 
-func (d disk) makeIdentity(dir, path string) error {
-	temp, err := os.CreateTemp(dir, ".id-")
+func (d disk) makeIdentity(root *os.Root) error {
+	name := ".id-" + rand.Text()
+	temp, err := root.OpenFile(name, os.O_RDWR|os.O_CREATE|os.O_EXCL, 0o600)
 	if err != nil {
 		return err
 	}
-	defer os.Remove(temp.Name())
+	defer root.Remove(name)
 	_, err = temp.WriteString(rand.Text() + "\n")
 	if err := errors.Join(err, d.sync(temp), temp.Close()); err != nil {
 		return err
 	}
 	// Link, because Rename would replace another process's file.
-	if err := os.Link(temp.Name(), path); err != nil && !errors.Is(err, os.ErrExist) {
+	if err := root.Link(name, idName); err != nil && !errors.Is(err, os.ErrExist) {
 		return err
 	}
-	return d.syncDir(dir)
+	return d.syncDir(root.Name())
 }

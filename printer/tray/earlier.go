@@ -19,24 +19,23 @@ func (r record) earlierStem() string { return fmt.Sprintf("%s-%x", r.stem(), r.s
 // That name follows from the content, and a link replaces nothing. So any process may do this, and at any time: if
 // another one has replaced the file since it was read, the name exists already.
 func (t *Tray) keepEarlier(p part) error {
-	path := t.pagePath(p)
-	info, err := os.Lstat(path)
+	path := p.pagePath()
+	info, err := t.root.Lstat(path)
 	if err != nil || !info.Mode().IsRegular() {
 		return unlessGone(err)
 	}
 	old := p.record
-	if old.sha256, err = checksum(path); err != nil || old.sha256 == p.sha256 {
+	if old.sha256, err = checksum(t.root.Open(path)); err != nil || old.sha256 == p.sha256 {
 		return unlessGone(err)
 	}
-	if err := errors.Join(t.step("keep"), t.disk.makeDirs(t.dir, earlierDir)); err != nil {
+	if err := errors.Join(t.step("keep"), t.disk.makeDirs(t.root, earlierDir)); err != nil {
 		return err
 	}
-	dir := filepath.Join(t.dir, earlierDir)
-	if err := os.Link(path, filepath.Join(dir, old.earlierStem()+"."+p.ext)); err != nil && !errors.Is(err, os.ErrExist) {
+	if err := t.root.Link(path, filepath.Join(earlierDir, old.earlierStem()+"."+p.ext)); err != nil && !errors.Is(err, os.ErrExist) {
 		return unlessGone(err)
 	}
 	// Another process may have made the directory or the link, and not synced it.
-	return errors.Join(t.disk.syncDir(dir), t.disk.syncDir(t.dir))
+	return errors.Join(t.disk.syncDir(filepath.Join(t.dir, earlierDir)), t.disk.syncDir(t.dir))
 }
 
 // unlessGone returns err, or nil if it says that a file does not exist. Programs may take pages out of the tray.

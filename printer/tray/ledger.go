@@ -6,11 +6,12 @@ import (
 	"fmt"
 	"io"
 	"os"
-	"path/filepath"
 
 	"printq/printer/device"
 	"printq/queue"
 )
+
+const ledgerName = "ledger.ndjson"
 
 // errLost means that a record was written but is not in the ledger as a line of its own.
 var errLost = errors.New("the record is not in the ledger")
@@ -19,6 +20,7 @@ var errLost = errors.New("the record is not in the ledger")
 // may append lines at any time.
 type ledgerFile struct {
 	path   string
+	root   *os.Root // the tray's directory; nil: it is not open
 	disk   disk
 	f      *os.File    // nil: not open
 	info   os.FileInfo // of f when it was opened, to notice that path names another file
@@ -113,25 +115,23 @@ func (l *ledgerFile) secure() error {
 
 // reopen makes f the file that path names now, and returns its size.
 func (l *ledgerFile) reopen(flag int) (size int64, err error) {
-	if l.f != nil {
-		now, err := os.Stat(l.path)
-		if err == nil && os.SameFile(now, l.info) {
-			return now.Size(), nil
-		}
-		if err != nil && !errors.Is(err, os.ErrNotExist) {
-			return 0, fmt.Errorf("look for the ledger: %w", err)
-		}
+	now, err := os.Stat(l.path)
+	switch {
+	case err == nil && l.f != nil && os.SameFile(now, l.info):
+		return now.Size(), nil
+	case err != nil && !errors.Is(err, os.ErrNotExist):
+		return 0, fmt.Errorf("look for the ledger: %w", err)
+	case flag&os.O_CREATE == 0:
+		return 0, fmt.Errorf("open ledger: %w", l.replaced("it is gone, or was replaced"))
 	}
 	l.close()
-	f, err := os.OpenFile(l.path, os.O_RDWR|os.O_APPEND|flag, 0o600)
-	if errors.Is(err, os.ErrNotExist) {
-		return 0, fmt.Errorf("open ledger: %w", l.replaced("it is gone"))
-	} else if err != nil {
+	f, err := l.root.OpenFile(ledgerName, os.O_RDWR|os.O_APPEND|flag, 0o600)
+	if err != nil {
 		return 0, fmt.Errorf("open ledger: %w", err)
 	}
 	info, err := f.Stat()
-	if err == nil && flag&os.O_CREATE != 0 {
-		err = l.disk.syncDir(filepath.Dir(l.path))
+	if err == nil {
+		err = l.disk.syncDir(l.root.Name())
 	}
 	if err != nil {
 		_ = f.Close()
@@ -148,7 +148,7 @@ func (l *ledgerFile) close() {
 	if l.f != nil {
 		_ = l.f.Close()
 	}
-	*l = ledgerFile{path: l.path, disk: l.disk, unplaced: map[queue.Token]record{}}
+	*l = ledgerFile{path: l.path, root: l.root, disk: l.disk, unplaced: map[queue.Token]record{}}
 }
 
 func (l *ledgerFile) replaced(why string) error {

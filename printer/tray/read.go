@@ -56,7 +56,7 @@ type Ignored struct {
 // Read reads the ledger of the tray in dir. The tray may be printing meanwhile. If the tray was never opened, the
 // error is fs.ErrNotExist.
 func Read(dir string) (*Ledger, error) {
-	f, err := os.Open(filepath.Join(dir, "ledger.ndjson"))
+	f, err := os.Open(filepath.Join(dir, ledgerName))
 	if err != nil {
 		return nil, fmt.Errorf("read tray: %w", err)
 	}
@@ -130,7 +130,7 @@ func (f pageFiles) of(r record) string {
 		if i == len(paths)-1 {
 			return path
 		}
-		if sum, err := checksum(path); err == nil && sum == r.sha256 {
+		if sum, err := checksum(os.Open(path)); err == nil && sum == r.sha256 {
 			return path
 		}
 	}

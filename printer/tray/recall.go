@@ -4,7 +4,6 @@ import (
 	"bufio"
 	"errors"
 	"io"
-	"os"
 
 	"printq/printer/device"
 	"printq/queue"
@@ -12,7 +11,7 @@ import (
 
 // recall returns the last page of each job that is asked about. all is false if there are too many.
 func (t *Tray) recall(asked *queue.Recall) (traces []device.Trace, all bool, err error) {
-	f, err := os.Open(t.ledger.path)
+	f, err := t.root.Open(ledgerName)
 	if err != nil {
 		return nil, false, unreachable("read the ledger", err)
 	}

@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 	"net/url"
+	"os"
 	"path/filepath"
 	"strings"
 	"time"
@@ -34,6 +35,6 @@ func Parse(address string, options url.Values, policy *reach.Policy) (*Tray, err
 	if err := policy.CheckTray(dir); err != nil {
 		return nil, err
 	}
-	o.Place = func() (string, error) { return policy.MakeTray(dir) }
+	o.Place = func() (*os.Root, error) { return policy.OpenTray(dir) }
 	return New(dir, o), nil
 }
