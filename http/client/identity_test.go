@@ -2,6 +2,7 @@ package client
 
 import (
 	"errors"
+	"net"
 	"net/http"
 	"net/http/httptest"
 	"strings"
@@ -15,6 +16,8 @@ type guess struct {
 	connect.Identity
 	sure bool
 }
+
+func (guess) CheckPlain(*net.TCPConn) error { return nil }
 
 func (g guess) Token(string) (string, bool) { return "pq1_other", g.sure }
 

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"net"
 	"net/http"
 	"net/http/httptest"
 	"strings"
@@ -41,6 +42,8 @@ func misbehave(w http.ResponseWriter, r *http.Request) {
 
 // A twoUsers is somebody else at the server named other.
 type twoUsers struct{ connect.Identity }
+
+func (twoUsers) CheckPlain(*net.TCPConn) error { return nil }
 
 func (twoUsers) Token(server string) (string, bool) {
 	return fmt.Sprint(strings.Contains(server, "other")), true

@@ -72,7 +72,7 @@ func (s *Settings) Transport() (_ *http.Transport, err error) {
 	}
 	dialer := &net.Dialer{Timeout: 2 * time.Second}
 	return &http.Transport{
-		DialContext: s.sockets.dial(dialer), DialTLSContext: s.dialTLS(dialer), MaxIdleConnsPerHost: 1024, WriteBufferSize: 64 << 10,
+		DialContext: s.dial(dialer), DialTLSContext: s.dialTLS(dialer), MaxIdleConnsPerHost: 1024, WriteBufferSize: 64 << 10,
 		DisableCompression: true,
 	}, nil
 }

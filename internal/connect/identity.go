@@ -17,6 +17,8 @@ type Identity interface {
 	Token(server string) (token string, sure bool)
 	// Check returns an error unless a server's certificates prove that it is the one that the user calls by this host.
 	Check(host string, chain []*x509.Certificate) error
+	// CheckPlain returns an error if a new connection without TLS must not be used.
+	CheckPlain(*net.TCPConn) error
 }
 
 // Verify checks a server's certificates against the roots, or if they are nil, against those of the system.
@@ -52,6 +54,25 @@ func (e *StrangerError) Error() string {
 }
 
 func (e *StrangerError) Unwrap() error { return e.Err }
+
+// dial returns a function that connects to a server without TLS, or to the administrator's socket.
+func (s *Settings) dial(d *net.Dialer) func(ctx context.Context, network, addr string) (net.Conn, error) {
+	return func(ctx context.Context, network, addr string) (net.Conn, error) {
+		host, _, _ := net.SplitHostPort(addr)
+		if path := s.sockets[host]; path != "" {
+			return d.DialContext(ctx, "unix", path)
+		}
+		c, err := d.DialContext(ctx, network, addr)
+		if err != nil {
+			return nil, err
+		}
+		if err := s.Identity.CheckPlain(c.(*net.TCPConn)); err != nil {
+			c.Close()
+			return nil, &net.OpError{Op: "dial", Net: network, Err: err}
+		}
+		return c, nil
+	}
+}
 
 const handshakeTimeout = 5 * time.Second
 

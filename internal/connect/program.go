@@ -7,6 +7,7 @@ import (
 	"encoding/base32"
 	"errors"
 	"fmt"
+	"net"
 	"strings"
 	"unicode"
 )
@@ -40,6 +41,8 @@ func newProgram(s *Settings) (Identity, error) {
 }
 
 func (p program) Token(string) (token string, sure bool) { return p.token, true }
+
+func (program) CheckPlain(*net.TCPConn) error { return nil }
 
 func (p program) Check(host string, chain []*x509.Certificate) error {
 	if hash, ok := AuthorityIn(p.token); ok && p.roots == nil {

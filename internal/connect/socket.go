@@ -1,9 +1,7 @@
 package connect
 
 import (
-	"context"
 	"fmt"
-	"net"
 	"os"
 	"path/filepath"
 	"regexp"
@@ -35,16 +33,6 @@ func (s sockets) add(dir string) string {
 	name := fmt.Sprintf("socket%d.invalid", len(s)+1) // no host has such a name (RFC 6761)
 	s[name] = filepath.Join(dir, Socket)
 	return "http://" + name
-}
-
-func (s sockets) dial(d *net.Dialer) func(ctx context.Context, network, addr string) (net.Conn, error) {
-	return func(ctx context.Context, network, addr string) (net.Conn, error) {
-		host, _, _ := net.SplitHostPort(addr)
-		if path := s[host]; path != "" {
-			return d.DialContext(ctx, "unix", path)
-		}
-		return d.DialContext(ctx, network, addr)
-	}
 }
 
 // IsSocket reports whether a base URL stands for the administrator's socket of a member.

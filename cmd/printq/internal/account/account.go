@@ -31,6 +31,9 @@ func Lookup(name string) (Account, error) {
 // Name returns the user's name, or its number if it has none.
 func (a Account) Name() string { return a.name }
 
+// ID returns the user's number.
+func (a Account) ID() int { return a.uid }
+
 // Usable reports whether this process may act as the account.
 func (a Account) Usable() bool { return os.Geteuid() == 0 || os.Geteuid() == a.uid }
 

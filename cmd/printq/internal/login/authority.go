@@ -4,6 +4,7 @@ import (
 	"crypto/x509"
 	"encoding/hex"
 	"maps"
+	"net"
 	"slices"
 	"strings"
 
@@ -15,6 +16,8 @@ import (
 type anonymous func(host string, chain []*x509.Certificate) error
 
 func (anonymous) Token(string) (string, bool) { return "", true }
+
+func (anonymous) CheckPlain(*net.TCPConn) error { return nil }
 
 func (a anonymous) Check(host string, chain []*x509.Certificate) error { return a(host, chain) }
 

@@ -4,7 +4,7 @@
 //
 //  1. the variable PRINTQ_TOKEN;
 //  2. the token that printq login has kept for the server, or for another member of its cluster;
-//  3. for a server on this machine, the administrator's token, if this user can read the cluster's secret.
+//  3. for a server on this machine, the administrator's token, if this user can read the cluster's secret. See [Identity.CheckPlain].
 //
 // A token leaves this machine only encrypted. The session that a person gets for a directory password is kept and used like a
 // token. The password itself is not kept, and goes only to a verified server: see [Members].
