@@ -169,6 +169,22 @@ func TestRetryWithoutKeyIsHeld(t *testing.T) {
 			p.awaitJobs(2*c.jobs, c.jobs)
 		})
 	}
+	withPairs(t, "reprint", func(t *testing.T, p *pair) {
+		action := func(verb string) string { return strings.Replace(postOf(verb, "", ""), "printers/p", "jobs/1", 1) }
+		c := p.dial(1)
+		c.exchange(t, postOf("jobs", "Idempotency-Key: a\r\n", "label"))
+		c.exchange(t, action("cancel"))
+		streak := p.servers[0].submit.Receipts.Streak()
+		first := p.dial(0)
+		first.dropResponses(t)
+		io.WriteString(first, action("reprint"))
+		p.await("an overdue response", func() bool { return p.servers[0].submit.Receipts.Streak() != streak })
+		first.socket.SetLinger(0)
+		first.socket.Close()
+		c.exchange(t, action("reprint"))
+		c.exchange(t, action("reprint"))
+		p.awaitJobs(3, 1)
+	})
 	withPairs(t, "gives up waiting", func(t *testing.T, p *pair) {
 		streak := p.servers[0].submit.Receipts.Streak()
 		first := p.dial(0)

@@ -11,14 +11,17 @@ import (
 // send many identical jobs at once, and those must not be held. So each Submit has a streak, a random number that the member replaces
 // whenever a response may have been lost. A job cannot be the retry of a job with the same streak.
 
-// awaitDelivery records that the response to a Submit is unseen, and marks the job as a possible duplicate if it may be a retry.
-func (t *transition) awaitDelivery(j *job, m *queuepb.Submit) {
-	if m.UnseenFor == 0 || m.Streak == 0 {
+// awaitDelivery records that the response to a Submit or a Reprint is unseen, and marks the job as a possible duplicate if it may be a retry.
+func (t *transition) awaitDelivery(j *job, unseenFor int64, streak uint64) {
+	if unseenFor == 0 || streak == 0 {
 		return
 	}
 	t.pruneUnseen()
-	u := &unseen{Unseen: queuepb.Unseen{Job: j.Id, Print: j.likeness(), Until: t.time + m.UnseenFor, Index: t.entry.Index, Streak: m.Streak}}
-	if old := t.originalOf(j, u.Print, m.Streak); old != nil {
+	u := &unseen{Unseen: queuepb.Unseen{Job: j.Id, Print: j.likeness(), Until: t.time + unseenFor, Index: t.entry.Index, Streak: streak}}
+	if j.Of != 0 { // its retry asks for the same part of the same job
+		u.Print = append(u.Print, marshal(&Job{Of: j.Of, Start: j.Start, StartPiece: j.StartPiece})...)
+	}
+	if old := t.originalOf(j, u.Print, streak); old != nil {
 		j.DuplicateOf = old.Job
 		old.setWaiter(j)
 		t.touch(old)

@@ -50,7 +50,7 @@ func (t *transition) reprint(m *queuepb.Reprint) (id uint64, repeated bool, err 
 	case m.From > old.Units:
 		return 0, false, refuse("reprint-from", old.Id, old.Units, m.From)
 	}
-	if err := cmp.Or(p.checkOperatorReprint(j), p.checkArrivals(j)); err != nil {
+	if err := cmp.Or(p.checkOperatorReprint(j), p.checkArrivals(j), checkUnseenFor(m.UnseenFor)); err != nil {
 		return 0, false, err
 	}
 	if t.version >= paperVersion {
@@ -64,6 +64,7 @@ func (t *transition) reprint(m *queuepb.Reprint) (id uint64, repeated bool, err 
 	j.Ttl = cmp.Or(j.Ttl, p.Settings.GetTtl())
 	t.add(j, p)
 	j.conform()
+	t.awaitDelivery(j, m.UnseenFor, m.Streak)
 	t.enqueue(j)
 	t.writeSubmit("reprint", j, m.Cause.GetFor(), m.Cause.GetWhy())
 	return j.Id, false, nil

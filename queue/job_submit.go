@@ -43,7 +43,7 @@ func (t *transition) submit(m *queuepb.Submit) (id uint64, repeated bool, err er
 	j.Sender = t.sender()
 	j.DuplicateOf = retry
 	if retry == 0 {
-		t.awaitDelivery(j, m)
+		t.awaitDelivery(j, m.UnseenFor, m.Streak)
 	}
 	t.enqueue(j)
 	t.writeSubmit("submit", j, j.User, "")

@@ -2618,7 +2618,10 @@ type Reprint struct {
 	// The first label to print, as the job's progress counts them. It replaces from; 0: none.
 	FromLabel uint32 `protobuf:"varint,6,opt,name=from_label,json=fromLabel,proto3" json:"from_label,omitempty"`
 	// The caller may not read the document, and reprints it as an operator of the job's printer. The member sets this.
-	AsOperator    bool `protobuf:"varint,340,opt,name=as_operator,json=asOperator,proto3" json:"as_operator,omitempty"`
+	AsOperator bool `protobuf:"varint,340,opt,name=as_operator,json=asOperator,proto3" json:"as_operator,omitempty"`
+	// As in Submit.
+	UnseenFor     int64  `protobuf:"varint,7,opt,name=unseen_for,json=unseenFor,proto3" json:"unseen_for,omitempty"`
+	Streak        uint64 `protobuf:"fixed64,8,opt,name=streak,proto3" json:"streak,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -2700,6 +2703,20 @@ func (x *Reprint) GetAsOperator() bool {
 		return x.AsOperator
 	}
 	return false
+}
+
+func (x *Reprint) GetUnseenFor() int64 {
+	if x != nil {
+		return x.UnseenFor
+	}
+	return 0
+}
+
+func (x *Reprint) GetStreak() uint64 {
+	if x != nil {
+		return x.Streak
+	}
+	return 0
 }
 
 // Resolve says what came out of a job in doubt.
@@ -4257,7 +4274,7 @@ const file_facts_proto_rawDesc = "" +
 	"\n" +
 	"start_over\x18\x05 \x01(\bR\tstartOver\x12\x12\n" +
 	"\x04rest\x18\x06 \x01(\bR\x04rest\x12\x10\n" +
-	"\x03ask\x18\a \x01(\bR\x03ask\"\xca\x01\n" +
+	"\x03ask\x18\a \x01(\bR\x03ask\"\x81\x02\n" +
 	"\aReprint\x12\x10\n" +
 	"\x03job\x18\x01 \x01(\x04R\x03job\x12\x12\n" +
 	"\x04from\x18\x02 \x01(\rR\x04from\x12\x18\n" +
@@ -4267,7 +4284,10 @@ const file_facts_proto_rawDesc = "" +
 	"\n" +
 	"from_label\x18\x06 \x01(\rR\tfromLabel\x12 \n" +
 	"\vas_operator\x18\xd4\x02 \x01(\bR\n" +
-	"asOperator\"\xf7\x01\n" +
+	"asOperator\x12\x1d\n" +
+	"\n" +
+	"unseen_for\x18\a \x01(\x03R\tunseenFor\x12\x16\n" +
+	"\x06streak\x18\b \x01(\x06R\x06streak\"\xf7\x01\n" +
 	"\aResolve\x12\x10\n" +
 	"\x03job\x18\x01 \x01(\x04R\x03job\x12\x1a\n" +
 	"\aprinted\x18\x02 \x01(\rH\x00R\aprinted\x12#\n" +

@@ -65,7 +65,6 @@ func (h *Handler) Routes() []call.Route {
 		{Methods: "POST", Path: "/v1/jobs/{id}/release", Handle: h.release},
 		{Methods: "POST", Path: "/v1/jobs/{id}/priority", Handle: h.setPriority},
 		{Methods: "POST", Path: "/v1/jobs/{id}/move", Handle: h.move},
-		{Methods: "POST", Path: "/v1/jobs/{id}/reprint", Handle: h.reprint},
 		{Methods: "POST", Path: "/v1/jobs/{id}/resolve", Handle: h.resolve},
 		{Methods: "POST", Path: "/v1/jobs/{id}/step-aside", Handle: h.stepAside},
 	}

@@ -8,7 +8,6 @@ import (
 	"printq/http/command"
 	"printq/http/internal/call"
 	"printq/http/internal/view"
-	"printq/node"
 	"printq/queue/queuepb"
 )
 
@@ -18,9 +17,13 @@ type jobCommand func(id uint64, cause *queuepb.Cause) (*queuepb.Command, error)
 // act carries out an action and answers with the changed job. It decodes the request into body, a struct that
 // contains cause.
 func (h *Handler) act(w *call.Response, r *nethttp.Request, body any, cause *api.Cause, command jobCommand) error {
-	answer, err := h.proposeForJob(w, r, body, cause, command)
+	id, cmd, err := h.readAction(w, r, body, cause, command)
 	if err != nil {
 		return err
+	}
+	answer, err := h.ProposeAction(w, r, cmd)
+	if err != nil {
+		return call.AboutJob(id, err)
 	}
 	job, err := h.JobAfter(answer)
 	if err != nil {
@@ -30,25 +33,19 @@ func (h *Handler) act(w *call.Response, r *nethttp.Request, body any, cause *api
 	return w.JSON(nethttp.StatusOK, view.Visible(r, job))
 }
 
-func (h *Handler) proposeForJob(w *call.Response, r *nethttp.Request, body any, cause *api.Cause, command jobCommand) (node.Answer, error) {
+// readAction returns the job that a request names, and the command for it.
+func (h *Handler) readAction(w *call.Response, r *nethttp.Request, body any, cause *api.Cause, command jobCommand) (uint64, *queuepb.Command, error) {
 	id, err := jobID(r)
 	if err != nil {
-		return node.Answer{}, err
+		return 0, nil, err
 	}
 	c, err := h.ReadCause(w, r, body, cause)
 	if err != nil {
-		return node.Answer{}, err
+		return 0, nil, err
 	}
 	access.From(r.Context()).For = c.For
 	cmd, err := command(id, c)
-	if err != nil {
-		return node.Answer{}, err
-	}
-	answer, err := h.ProposeAction(w, r, cmd)
-	if err != nil {
-		return node.Answer{}, call.AboutJob(id, err)
-	}
-	return answer, nil
+	return id, cmd, err
 }
 
 func (h *Handler) cancel(w *call.Response, r *nethttp.Request) error {
@@ -91,11 +88,11 @@ func (h *Handler) move(w *call.Response, r *nethttp.Request) error {
 	})
 }
 
-// reprint answers with the new job that it makes.
-func (h *Handler) reprint(w *call.Response, r *nethttp.Request) error {
+// ReprintCommand returns the command for a request to reprint a job.
+func (h *Handler) ReprintCommand(w *call.Response, r *nethttp.Request) (*queuepb.Command, error) {
 	var body api.Reprint
 	key := r.Header.Get(api.HeaderKey)
-	answer, err := h.proposeForJob(w, r, &body, &body.Cause, func(id uint64, c *queuepb.Cause) (*queuepb.Command, error) {
+	_, cmd, err := h.readAction(w, r, &body, &body.Cause, func(id uint64, c *queuepb.Cause) (*queuepb.Command, error) {
 		if body.From > 1 && body.FromLabel != 0 {
 			return nil, call.Invalid("from and from_label exclude each other")
 		}
@@ -103,10 +100,7 @@ func (h *Handler) reprint(w *call.Response, r *nethttp.Request) error {
 			Reprint: &queuepb.Reprint{Job: id, From: body.From, FromLabel: body.FromLabel, Printer: h.PrinterNamed(body.Printer), Key: key, Cause: c},
 		}}, call.CheckText("printer", body.Printer)
 	})
-	if err != nil {
-		return err
-	}
-	return h.Submitted(w, r, answer, Wait{})
+	return cmd, err
 }
 
 func (h *Handler) resolve(w *call.Response, r *nethttp.Request) error {

@@ -15,9 +15,11 @@ import (
 	"printq/queue/queuepb"
 )
 
-func hasNoKey(cmd *queuepb.Command) bool { return cmd.GetSubmit().Key == "" }
+func hasNoKey(cmd *queuepb.Command) bool {
+	return cmd.GetSubmit().GetKey() == "" && cmd.GetReprint().GetKey() == ""
+}
 
-// commit commits submits, and lets respond write the response. If that response is lost, the queue holds a retry of each job that has no
+// commit commits submits or reprints, and lets respond write the response. If that response is lost, the queue holds a retry of each job that has no
 // idempotency key.
 func (h *Handler) commit(w *call.Response, r *nethttp.Request, cmds []*queuepb.Command, payloads [][]byte, respond func([]node.Answer, []error) error) error {
 	conn := wire.From(r.Context())
@@ -86,7 +88,9 @@ func (h *Handler) watch(request context.Context, conn *wire.Conn, began time.Tim
 func (h *Handler) proposeFollowed(ctx context.Context, cmds []*queuepb.Command, payloads [][]byte) (answers []node.Answer, errs []error, jobs []intake.Receipt) {
 	streak := h.Receipts.Streak()
 	for _, cmd := range cmds {
-		if m := cmd.GetSubmit(); hasNoKey(cmd) {
+		if m := cmd.GetReprint(); m != nil {
+			m.UnseenFor, m.Streak = int64(intake.DuplicateWindow), streak
+		} else if m := cmd.GetSubmit(); hasNoKey(cmd) {
 			m.UnseenFor, m.Streak = int64(intake.DuplicateWindow), streak
 		}
 	}

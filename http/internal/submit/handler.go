@@ -61,5 +61,6 @@ func (h *Handler) Routes() []call.Route {
 		{Methods: "POST", Path: "/v1/printers/{printer}/jobs:batch", Handle: h.submitBatch},
 		{Methods: "POST", Path: "/v1/printers/{printer}/preview", Handle: h.preview},
 		{Methods: "POST", Path: "/v1/printers/{printer}/test", Handle: h.testPrinter},
+		{Methods: "POST", Path: "/v1/jobs/{id}/reprint", Handle: h.reprint},
 	}
 }
