@@ -61,12 +61,12 @@ func TestWorkAfterDoubtIsAReprint(t *testing.T) {
 	w := newWorldAt(t, Version)
 	w.blindPrinter(&queuepb.PrinterSettings{InDoubt: "reprint"}, 1)
 	w.send(document("application/vnd.escpos", 1, 1, 0))
-	if w.Drive(1).Oldest().Reprint {
+	if w.Drive(1).Oldest().NoOwnPulse {
 		t.Error("the first attempt is a reprint")
 	}
 	w.reaches(0, 0)
 	w.losesPower()
-	if !w.Drive(1).Oldest().Reprint {
+	if !w.Drive(1).Oldest().NoOwnPulse {
 		t.Error("the attempt after a doubt is no reprint, so it would open the cash drawer again")
 	}
 }

@@ -166,8 +166,10 @@ type Work struct {
 	Expires time.Time
 	// PulseBy is the deadline for opening the cash drawer that the option cash-drawer names (R38). It is zero if no drawer may open.
 	PulseBy time.Time
-	// Reprint reports that the job is a reprint, or prints again after a doubt, so the pulses in its document must not open a drawer.
-	Reprint bool
+	// OwnPulseBy is the deadline for the pulses in the document. It is zero if there is no deadline.
+	OwnPulseBy time.Time
+	// NoOwnPulse rules those pulses out, because the job is a reprint, prints again after a doubt, or was redirected.
+	NoOwnPulse bool
 
 	// These fields apply to a device without fencing. Intended counts the units that the log has announced, and Sent the units
 	// that the device has received completely, both over all copies. PagesOut counts the printed pages of the unit after

@@ -28,13 +28,12 @@ func (w *Work) Pulse() (drawer int, by time.Time) {
 	return drawer, w.PulseBy
 }
 
-// ShiftDeadlines adds d to Expires and to PulseBy, which converts them to another clock.
+// ShiftDeadlines adds d to the deadlines, which converts them to another clock.
 func (w *Work) ShiftDeadlines(d time.Duration) {
-	if !w.Expires.IsZero() {
-		w.Expires = w.Expires.Add(d)
-	}
-	if !w.PulseBy.IsZero() {
-		w.PulseBy = w.PulseBy.Add(d)
+	for _, deadline := range []*time.Time{&w.Expires, &w.PulseBy, &w.OwnPulseBy} {
+		if !deadline.IsZero() {
+			*deadline = deadline.Add(d)
+		}
 	}
 }
 
@@ -60,12 +59,14 @@ func (s *State) pulseObstacle(d *device) string {
 	return ""
 }
 
-// allowPulse sets w.PulseBy if the device's job asks for a pulse and may still send it. It also sets w.Reprint.
+// allowPulse says until when the device's job may open the drawer, with the option or with a command in its document.
 func (s *State) allowPulse(d *device, w *Work) {
 	j := d.job
-	w.Reprint = j.Of != 0 || slices.ContainsFunc(j.Attempts, func(a *queuepb.Attempt) bool { return a.Outcome == reasonInDoubt })
+	doubted := slices.ContainsFunc(j.Attempts, func(a *queuepb.Attempt) bool { return a.Outcome == reasonInDoubt })
+	w.NoOwnPulse = j.Of != 0 || doubted || j.printer.home() != d.printer
+	w.OwnPulseBy = time.Unix(0, j.Submitted.GetTime()).Add(pulseTime)
 	if j.wantsPulse() && s.pulseObstacle(d) == "" {
-		w.PulseBy = time.Unix(0, j.Submitted.GetTime()).Add(pulseTime)
+		w.PulseBy = w.OwnPulseBy
 	}
 }
 

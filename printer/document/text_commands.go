@@ -22,6 +22,8 @@ const (
 	lastingPCL = `\x1b(?:&l|&f|\*c)(?:[-+\d.]*[a-z])*(?:0*(?:[2-9]|[1-9]\d+)[Xx]|5[Ff])`
 	// escposPulse opens a cash drawer.
 	escposPulse = `\x1bp[\x00\x0101]|\x10\x14\x01`
+	// endOfFile is Ctrl-Z, with which programs from DOS end a text. A Star takes it for a pulse to its second drawer.
+	endOfFile = "\x1a"
 )
 
 var (
@@ -76,8 +78,10 @@ func (d detector) onlyQuotesESCPOS(head []byte) bool {
 // refusesPulses reports whether a document that begins with text, and ends with end, may not open a drawer at all. Browsers declare a
 // till's receipt as text, too.
 func (d detector) refusesPulses(end []byte) bool {
-	return d.declared == Text && !cutAndPulse.Match(end[max(0, len(end)-16):])
+	return d.declared == Text && !endsSale(end)
 }
+
+func endsSale(receipt []byte) bool { return cutAndPulse.Match(receipt[max(0, len(receipt)-16):]) }
 
 // noteBlanks notes the commands that a document will lose because it begins with text. Only its head and its tail are searched.
 func (d detector) noteBlanks(f *Found, head, tail []byte) {
@@ -89,7 +93,10 @@ func (d detector) noteBlanks(f *Found, head, tail []byte) {
 	if !forReceipts {
 		return
 	}
-	loses := func(part []byte, b Blanks) bool { return !bytes.Equal(part, BlankCommands(f.Format, part, b)) }
+	loses := func(part []byte, b Blanks) bool {
+		part = bytes.TrimSuffix(part, []byte(endOfFile))
+		return !bytes.Equal(part, BlankCommands(f.Format, part, b))
+	}
 	f.PulseInText = d.refusesPulses(slices.Concat(head, tail)) && (loses(head, Blanks{Pulses: true}) || loses(tail, Blanks{Pulses: true}))
 	f.CommandInText = !f.PulseInText && isReceipt(f.Format) && loses(head, Blanks{Untrusted: true})
 }
@@ -110,6 +117,7 @@ func BlankCommands(format string, receipt []byte, b Blanks) []byte {
 	if format == ESCPOS {
 		next = escpos.Next
 	}
+	hasEndMark := b.Untrusted && BeginsWithText(receipt) && !endsSale(receipt)
 	var printed, inLine bool
 	var unsure bool     // a byte that looks like a Star's pulse may be the data of an unknown command
 	var pulses [][]byte // those since the last printed content
@@ -122,6 +130,8 @@ func BlankCommands(format string, receipt []byte, b Blanks) []byte {
 		switch {
 		case effect == escpos.Other && b.Untrusted, effect == escpos.Pulses && (b.Pulses && !(unsure && printed) || b.Untrusted && inLine):
 			clear(rest[:size])
+		case hasEndMark && string(rest) == endOfFile:
+			clear(rest)
 		case effect == escpos.Other:
 			unsure = format != ESCPOS
 		case effect == escpos.Pulses && printed:

@@ -69,6 +69,7 @@ func TestLeftOutCommandsAreNoted(t *testing.T) {
 		{"Note: hi\x1bp0AA\n\x1dV\x00", on(ESCPOS), false, true},
 		{"tea \x1bp0AA thanks\n\x1dV\x00", on(ESCPOS), false, true},
 		{"\x1b@tea \x1bp0AA thanks\n", on(ESCPOS).as(Text), false, false},
+		{"tea\r\n\x1a", on(language.StarPRNT).as(Text), false, false},
 		{"tea\n" + pdf417 + "\x1bd3", on(language.StarPRNT), false, false},
 		{"tea\n\x1b\x1d#+00000\n\x00\x1bd3", on(language.StarPRNT), false, true}, // a memory switch
 	} {
