@@ -92,7 +92,7 @@ func (n *Node) keepAuthority(ctx context.Context) {
 	if _, err := n.dir.readAuthority(authorityFile); err != nil && !errors.Is(err, fs.ErrNotExist) {
 		n.logger.Warn("asking the other members for the certificate authority, because this one's cannot be read", "error", err)
 	}
-	wait.Every(ctx, time.Second, func() {
+	wait.NowAndEvery(ctx, time.Second, func() {
 		if a := n.authority.Load(); a != nil && n.isCurrent(a) {
 			return
 		}

@@ -51,6 +51,27 @@ func TestMembersShareTheAuthority(t *testing.T) {
 	})
 }
 
+// A load balancer would count the failed handshakes of a member that already takes jobs.
+func TestRestartedMemberHasTheAuthorityWhenReady(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		c := newCluster(t)
+		c.all()
+		defer c.end()
+		if _, err := c.h.nodes[2].Authority(t.Context()); err != nil {
+			t.Fatal(err)
+		}
+		if err := c.stop[2](); err != nil {
+			t.Fatal(err)
+		}
+		c.start(2)
+		<-c.h.nodes[2].started
+		synctest.Wait()
+		if c.h.nodes[2].authority.Load() == nil {
+			t.Error("the member has started without the authority on its disk")
+		}
+	})
+}
+
 // A new authority reaches all members, also one that is down while it is made.
 func TestAuthorityIsRenewed(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
