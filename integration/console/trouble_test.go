@@ -203,3 +203,23 @@ func TestConsoleBlockedJobs(t *testing.T) {
 	b.choose("Laser")
 	b.reads("Waiting for the printer.")
 }
+
+// A printer that still serves a frozen leader is not called switched off.
+func TestConsoleLostLeader(t *testing.T) {
+	t.Parallel()
+	ctx := harness.Within(t, 90*time.Second)
+	b := openBrowser(ctx, t)
+	h := openHospital(ctx, t)
+	zebra := emulator.NewJetDirect(press.Small(emulator.ZebraZT410, aPage))
+	h.add(ctx, "bands", "Wristbands", "Ward 4", socketOf(t, zebra, "?status=zpl"))
+	h.submitAs(ctx, "bands", "Bands", "Ana", []byte(strings.Repeat("^XA^FDband^FS^XZ", 500)))
+	harness.Until(ctx, t, "the Zebra prints", func() bool { return len(zebra.Pages()) > 0 })
+	leader := h.Leader(ctx)
+	h.hang(ctx, leader)
+	b.run(chromedp.Navigate("http://" + h.Others(leader)[0].Addr))
+	b.signIn(h.password)
+	b.open("#/printers/bands")
+	b.reads("Waiting for a failed server")
+	b.reads("It usually resumes within minutes")
+	b.usableAtAnyWidth("lost-leader")
+}
