@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"cmp"
 	"flag"
+	"fmt"
 	"io"
 	"strings"
 	"testing"
@@ -164,6 +165,14 @@ func TestRewrite(t *testing.T) {
 		} else if err := iotest.TestReader(cmp.Or(got, reader("")), []byte(c[1])); err != nil {
 			t.Errorf("%q: %v", c[0], err)
 		}
+	}
+}
+
+func TestWideGraphicIsNotInflated(t *testing.T) {
+	const width, rows = 9999, 1000
+	doc := fmt.Sprintf("~DGR:CUPS.GRF,%d,%d,", width*rows, width) + strings.Repeat("A5", width) + strings.Repeat(":", rows-1) + draw + remove
+	if got, err := Rewrite(reader(doc), true); err != nil || got != nil {
+		t.Errorf("%d bytes became %d: %v", len(doc), got.Size(), err)
 	}
 }
 

@@ -17,6 +17,8 @@ const (
 	maxShape = 1 << 10
 	// maxParts limits the memory for a rewritten document. A label takes about ten parts.
 	maxParts = 1 << 18
+	// A document that would grow by more than 1/maxGrowth keeps its graphics.
+	maxGrowth = 4
 
 	// graphicName matches a graphic in the printer's RAM, which is the default drive, and captures the name without drive and extension.
 	graphicName = `(?:R:)?([-\w]{1,16})(?:\.GRF)?`
@@ -79,7 +81,10 @@ func (r *rewriter) rewrite(doc *io.SectionReader) (*io.SectionReader, error) {
 	if unfinished := len(r.bitmaps) > 0 || r.shape != nil; err != nil || !ok || unfinished || r.labels == 0 || r.edits == nil {
 		return nil, err
 	}
-	return patch(doc, r.edits), nil
+	if out := patch(doc, r.edits); out.Size() <= doc.Size()+doc.Size()/maxGrowth+maxShape {
+		return out, nil
+	}
+	return nil, nil // each band of a very wide graphic repeats a row
 }
 
 // The methods of a rewriter return false if the document has to stay as it is.
