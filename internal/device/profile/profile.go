@@ -57,6 +57,9 @@ func Device(deviceURI string, s device.State) ticket.Device {
 		if name == ticket.CashDrawer {
 			return format == ticket.Rendered && s.Options.Pulses
 		}
+		if name == ticket.ColorMode && value == "color" && MayPrintColor(deviceURI, d) { // dialogs were told so, and send it by default
+			return true
+		}
 		arranges := s.Drawing.Arranges && ticket.Find(name).Stage != ticket.Printing ||
 			slices.Contains(s.Options.Arrangements, name) || slices.Contains(s.Options.Arrangements, name+"="+value)
 		return arranges || s.Options.Carries != nil && s.Options.Carries(format, name, value)
