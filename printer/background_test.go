@@ -5,6 +5,8 @@ import (
 	"fmt"
 	"image"
 	"image/png"
+	"io"
+	"net"
 	"strings"
 	"testing"
 	"time"
@@ -19,8 +21,7 @@ import (
 
 const keepsBackground = "^XA^FDcustoms^FS^MCN^XZ"
 
-// The jobs of each case follow one that keeps its background. Each result says whether the job's label has that background, and
-// whether the job has the warning.
+// The jobs of each case follow one that keeps its background. Each result says whether the job's label has that background.
 func TestContractInheritedBackground(t *testing.T) {
 	t.Parallel()
 	const plain, clear = "^XA^FDa^FS^XZ", "^XA^MCY^XZ"
@@ -28,10 +29,11 @@ func TestContractInheritedBackground(t *testing.T) {
 		jobs []string
 		want string
 	}{
-		"plain":           {[]string{plain, plain}, "over warned, over warned"},
+		"plain":           {[]string{plain, plain}, "blank, blank"},
 		"variable fields": {[]string{"^XA^FVa^FS^XZ", "^XA^FVb^FS^MCY^XZ", plain}, "over, over, blank"},
 		"clears first":    {[]string{clear + plain, plain}, "blank, blank"},
-		"clears too late": {[]string{"^XA^MCY^FDa^FS^XZ", plain}, "over warned, blank"},
+		"clears too late": {[]string{"^XA^MCY^FDa^FS^XZ", plain}, "blank, blank"},
+		"keeps another":   {[]string{"^XA^FDa^FS^MCN^XZ", plain}, "blank, blank"},
 	} {
 		for when, between := range map[string]func(*route){
 			"at once":    func(*route) {},
@@ -45,7 +47,7 @@ func TestContractInheritedBackground(t *testing.T) {
 				}
 				x.shows("done")
 				labels := x.zebra.Pages()
-				if len(labels) != 1+len(c.jobs) || strings.Contains(x.resultOf(1), queue.WarningBackground) {
+				if len(labels) != 1+len(c.jobs) {
 					x.t.Fatalf("%d labels, and the first job is %s", len(labels), x.resultOf(1))
 				}
 				var got []string
@@ -54,8 +56,8 @@ func TestContractInheritedBackground(t *testing.T) {
 					if bytes.Contains(label.Data, []byte("customs")) {
 						result = "over"
 					}
-					if strings.Contains(x.resultOf(uint64(i+2)), queue.WarningBackground) {
-						result += " warned"
+					if outcome := x.resultOf(uint64(i + 2)); outcome != x.resultOf(1) {
+						result += " " + outcome
 					}
 					got = append(got, result)
 				}
@@ -82,10 +84,16 @@ func TestRenderedLabelsHaveNoBackground(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
+	edition := queue.Edition(queue.Version)
+	other, err := net.Dial("tcp", address) // before the printer was added
+	if err != nil {
+		t.Fatal(err)
+	}
+	io.WriteString(other, keepsBackground)
+	other.Close()
+	await(t, func() string { return fmt.Sprint(len(p.Pages())) }, "1")
 	l := printAs(t, uri, d, Options{Renderer: testrenderer.Borrow(t), Dir: t.TempDir()})
 	x := &route{zebraRig: &zebraRig{fakeLog: l}}
-	edition := queue.Edition(queue.Version)
-	x.submitZPL(keepsBackground)
 	l.submitNew(edition, document.PDF, rendertest.Coded(1, 2), 1, 1, "")
 	x.submitZPL("^XA^FDa^FS^XZ")
 	x.submitZPL(keepsBackground)
@@ -102,11 +110,6 @@ func TestRenderedLabelsHaveNoBackground(t *testing.T) {
 	for i, label := range p.Pages() {
 		if own := i == 0 || i == 4 || i == 7; bytes.Contains(label.Data, []byte("customs")) != own {
 			t.Errorf("label %d is %.60q", i+1, label.Data)
-		}
-	}
-	for job := range uint64(9) {
-		if result := x.resultOf(job + 1); strings.Contains(result, queue.WarningBackground) {
-			t.Errorf("job %d is %s", job+1, result)
 		}
 	}
 }

@@ -193,6 +193,9 @@ func (t *transition) setDevices(p *printer, uris map[address]string) {
 			d := &device{Device: Device{Id: t.nextDevice, Uri: uri, Printer: p.Name}, address: at, printer: p}
 			t.nextDevice++
 			t.addDevice(d)
+			if t.version >= defaultsVersion {
+				t.suspectBackground(d) // another computer may have printed there
+			}
 			t.deviceChanged(d)
 		}
 	}

@@ -46,6 +46,7 @@ func (t *transition) inDoubtNear(d *device, likely, last uint32, why string, val
 	}
 	tries := t.failedTries(j) + 1
 	t.recordDoubt(j, last, why, values...)
+	defer t.noteUnprinted(d, j, t.jobs[d.Unprinted])
 	policy := j.printer.Settings.GetInDoubt()
 	if len(d.Ahead) > 0 || len(j.InDoubt.Together) > 0 { // jobs that shared the printer are held, even if in_doubt has changed
 		policy = policyHold

@@ -150,12 +150,12 @@ type Work struct {
 	Withdrawn bool
 	// CutsGroups reports that a ZPL format of the job may cut or pause after groups of labels.
 	CutsGroups bool
-	// ClearsBackground reports that an interrupted job may have left its background (^MCN) in the printer.
+	// ClearsBackground reports that the printer may have a background (^MCN) that this job's labels must not get.
 	ClearsBackground bool
 	// KeptBackground reports that an earlier job may have told the printer to keep a background. A rendered label must clear it first.
 	KeptBackground bool
-	// Inherits is an earlier job whose background (^MCN) would unintentionally appear on this job's ZPL labels, or 0.
-	Inherits uint64
+	// MadeForDPI is the resolution of the printer to which labels in its own language were submitted, or 0.
+	MadeForDPI int
 	// Returnable reports that the driver may propose Yield to withdraw the attempt from a fenced device that is unreachable (R17).
 	Returnable bool
 	// Holding, if Stopping is set, reports that the job will be held, and will later continue after the units that have printed.
@@ -295,9 +295,9 @@ func (s *State) Drive(id uint64) Drive {
 		w.Reprints = s.reprintsUnattended(j)
 		w.Expires = s.beginBy(d)
 		s.allowPulse(d, w)
-		w.CutsGroups, w.ClearsBackground = j.mayCutGroups(), d.Background && len(d.Ahead) == 0
+		w.CutsGroups, w.ClearsBackground = j.mayCutGroups(), d.clearsBackground()
 		w.KeptBackground = d.BackgroundOf != 0 && len(d.Ahead) == 0 // a job ahead has the same format, so it has cleared the background
-		w.Inherits = d.inheritedBackground()
+		w.MadeForDPI = int(j.MadeForDpi)
 		drive.Work, drive.MayLack = w, int64(d.tornBytes(s.version))
 	}
 	return drive

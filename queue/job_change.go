@@ -29,6 +29,11 @@ func (t *transition) setJob(m *queuepb.SetJob) error {
 	options := j.Options
 	t.applyChange(j, m)
 	j.Options = mergeOptions(options, m.Options)
+	if j.lane != nil && j.lane.demand.media != j.neededMedia() {
+		j.leaveQueue()
+		j.enterQueue()
+		t.reconsider(j.printer)
+	}
 	asked, held := j.dropMoot(m.Options) || !equalOptions(options, j.Options), t.setHold(j, m)
 	if !held && !asked && priority == j.Priority && name == j.Name && copies == j.Copies {
 		return nil

@@ -131,6 +131,7 @@ func (t *transition) setDocument(j, doc *job, unseenFor int64) {
 	j.CutsGroups = doc.CutsGroups
 	j.LongestCommand = doc.LongestCommand
 	j.BackgroundUse = doc.BackgroundUse
+	j.MadeForDpi = doc.MadeForDpi
 	j.DuplicateOf = t.awaitSeen(j, unseenFor)
 	t.stopWaiting(j)
 	t.enqueue(j)

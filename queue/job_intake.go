@@ -26,5 +26,6 @@ func (t *transition) takeIn(j *job, m *queuepb.Intake) error {
 	j.CutsGroups = m.CutsGroups
 	j.LongestCommand = m.LongestCommand
 	j.BackgroundUse = m.BackgroundUse
+	j.MadeForDpi = m.MadeForDpi
 	return cmp.Or(j.checkDocument(), j.checkTicket(j.Edition), checkOptions(m.Moot, j.Edition), checkQuantities(m.Quantities))
 }

@@ -7,13 +7,11 @@ import (
 	"printq/queue/queuepb"
 )
 
-// WarningBackground is the code of the warning that a job's ZPL may print over the background of another job.
-const WarningBackground = "background-inherited"
-
-func warnsOfBackground(w *queuepb.Warning) bool { return w.Code == WarningBackground }
+// warnsOfBackground matches a warning that only jobs from cluster version 16 have.
+func warnsOfBackground(w *queuepb.Warning) bool { return w.Code == "background-inherited" }
 
 // unknownJob is the value of Device.BackgroundOf if the printer may have a background that no record explains. A rendered label clears
-// that background, but other ZPL gets no warning.
+// that background, but a sender's own ZPL stays as it is.
 const unknownJob = math.MaxUint64
 
 // suspectBackground records that a job may have left a background in the printer without a record of it.
@@ -27,7 +25,7 @@ func (t *transition) suspectBackground(d *device) {
 // noteBackground records whether the attempt that is ending may leave a background image (^MCN) in the printer. That image would
 // appear on the labels of the next job.
 // The driver clears the background of an interrupted job (Device.Background) before the next ZPL attempt. Any other background
-// (Device.BackgroundOf) may be a template for later jobs, so the driver clears it only before a rendered label.
+// (Device.BackgroundOf) may be a template for later jobs, so the driver does not clear it before ZPL that relies on it.
 func (t *transition) noteBackground(d *device, a *queuepb.Attempt) {
 	j := d.job
 	switch {
@@ -36,7 +34,7 @@ func (t *transition) noteBackground(d *device, a *queuepb.Attempt) {
 	case j.Layered && j.Printed < j.total():
 		d.Background = true
 	case a.Printed > a.From && (j.Format == formatZPL || j.Planned):
-		if d.Background || j.Planned {
+		if d.Background || j.Planned || t.version >= defaultsVersion && j.avoids(d.BackgroundOf) {
 			d.BackgroundOf = 0
 		}
 		d.Background = false
@@ -62,19 +60,29 @@ func (j *job) backgroundAfter(before uint64, finished bool) uint64 {
 	return before
 }
 
-// inheritedBackground returns the id of another job whose background may appear on the current job's labels (Work.Inherits), or 0.
-func (d *device) inheritedBackground() uint64 {
+// avoids reports whether the job's own ZPL must not print on the background that another job has left. The documents of one job share
+// their background.
+func (j *job) avoids(from uint64) bool {
+	foreign := from != 0 && from != unknownJob && from != j.Id && (j.PartOf == 0 || from < j.PartOf)
+	return foreign && j.Format == formatZPL && j.Edition >= BackgroundEdition && !j.BackgroundUse.GetTolerates()
+}
+
+// clearsBackground returns Work.ClearsBackground for the current job.
+func (d *device) clearsBackground() bool {
 	from := d.BackgroundOf
-	if d.Background { // the driver clears the background before it sends the oldest job
+	if d.Background { // the driver clears it before it sends the oldest job
+		if len(d.ahead) == 0 {
+			return true
+		}
 		from = 0
 	}
 	for _, j := range d.ahead {
+		if j.avoids(from) {
+			from = 0
+		}
 		from = j.backgroundAfter(from, true)
 	}
-	if j := d.job; j.Format != formatZPL || j.BackgroundUse.GetTolerates() || j.Id == from || from == unknownJob {
-		return 0
-	}
-	return from
+	return d.job.avoids(from)
 }
 
 // mayCutGroups reports whether the job may cut after groups of labels. ZPL jobs from before edition 5 have no Job.CutsGroups, so they

@@ -37,7 +37,7 @@ func TestPartialWithABackground(t *testing.T) {
 	}
 }
 
-// Before adoptionVersion, nobody recorded which jobs keep a background. A rendered label clears it, and other ZPL gets no warning.
+// Before adoptionVersion, nobody recorded which jobs keep a background. A rendered label clears it, and other ZPL stays as it is.
 func TestUnknownBackground(t *testing.T) {
 	w := newWorldAt(t, adoptionVersion-1)
 	w.blindPrinter(&queuepb.PrinterSettings{}, 1)
@@ -46,8 +46,8 @@ func TestUnknownBackground(t *testing.T) {
 		doc := document(format, 1, 1, 1)
 		doc.GetSubmit().Intake.Edition = Edition(acceptedIn)
 		id := w.send(doc)
-		if work := w.Drive(1).Work; work.KeptBackground != wantKept || work.Inherits != 0 {
-			t.Errorf("job %d: KeptBackground is %t, and Inherits is %d", id, work.KeptBackground, work.Inherits)
+		if work := w.Drive(1).Work; work.KeptBackground != wantKept || work.ClearsBackground {
+			t.Errorf("job %d: KeptBackground is %t, and ClearsBackground is %t", id, work.KeptBackground, work.ClearsBackground)
 		}
 		w.sends(1, 1)
 		w.done(1, 1, false, "")

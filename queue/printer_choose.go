@@ -163,6 +163,7 @@ func (t *transition) unbind(d *device, outcome string) {
 	d.Job = 0
 	d.Attempt = 0
 	d.Recovering = false
+	d.Unprinted = 0
 	d.Overdue, d.Withdrawn = false, false
 	d.resetFlight(0)
 	if stalled {

@@ -3,10 +3,11 @@ package queue
 import (
 	"fmt"
 	"slices"
+	"strings"
 )
 
 // This file implements rule R30: a pool gives a job only to a device that can print it. The state machine knows only which formats each
-// device accepts. Any other mismatch is discovered only when a driver refuses the job, before anything has printed.
+// device accepts, and the size of the labels in its URI. Any other mismatch is discovered only when a driver refuses the job, before anything has printed.
 
 // deviceFailures are the failures that depend on the kind of device, so that another device of the pool may succeed.
 var deviceFailures = []string{
@@ -23,10 +24,28 @@ func (j *job) neededFormat() string {
 	return j.Format
 }
 
-// suits reports whether the device can print the job, judging by the formats that it lists and by earlier refusals.
+// neededMedia returns the size of the labels that the job asks for, or zero if any device may get it.
+func (j *job) neededMedia() mediaSize {
+	if j.Edition < TextEdition {
+		return mediaSize{}
+	}
+	return sizeOf(OptionValue(j.Options, "media"))
+}
+
+// suits reports whether the device can print the job, judging by the formats that it lists, its labels and earlier refusals.
 func (j *job) suits(d *device) bool {
 	format := j.neededFormat()
-	return !slices.Contains(j.RefusedBy, d.Id) && (format == "" || len(d.Formats) == 0 || d.lists(format))
+	return !slices.Contains(j.RefusedBy, d.Id) && (format == "" || len(d.Formats) == 0 || d.lists(format)) && !j.fitsOnlyOthers(d)
+}
+
+// fitsOnlyOthers reports whether the job asks for labels that another device of the pool has, and d does not.
+func (j *job) fitsOnlyOthers(d *device) bool {
+	size := j.neededMedia()
+	has := func(d *device) bool {
+		_, query, _ := strings.Cut(d.Uri, "?")
+		return size.matches(sizeOf(lastOption(query, "media")))
+	}
+	return size != (mediaSize{}) && !has(d) && slices.ContainsFunc(d.printer.devices, has)
 }
 
 // mayGet reports whether the device may be given the job. A job that suits no device of the pool may go to any device, so that it
@@ -76,13 +95,16 @@ type lane struct {
 }
 
 // A demand is the key of a lane. It has everything about a job that job.suits depends on.
-type demand struct{ format, refusedBy string }
+type demand struct {
+	format, refusedBy string
+	media             mediaSize
+}
 
 func laneSlot(j *job) *int32 { return &j.laneSlot }
 
 // enterQueue adds a job to its printer's queue.
 func (j *job) enterQueue() {
-	p, key := j.printer, demand{format: j.neededFormat()}
+	p, key := j.printer, demand{format: j.neededFormat(), media: j.neededMedia()}
 	if len(j.RefusedBy) > 0 {
 		key.refusedBy = fmt.Sprint(j.RefusedBy)
 	}

@@ -35,6 +35,39 @@ func TestPoolChoosesByFormat(t *testing.T) {
 	}
 }
 
+func TestPoolChoosesByLabels(t *testing.T) {
+	for _, pool := range []string{poolBalanced, poolOrdered, poolStandby} {
+		w := blindWorld(t, &queuepb.PrinterSettings{Pool: pool}, 2)
+		w.must(&queuepb.Command{Body: &queuepb.Command_SetPrinter{SetPrinter: &queuepb.SetPrinter{Name: "p", Settings: &queuepb.PrinterSettings{
+			Pool: pool, Devices: []string{"socket://d1?media=50x25mm", "socket://d2?media=100x150mm"},
+		}}}})
+		media := func(size string) []*queuepb.Option { return []*queuepb.Option{{Name: "media", Value: size}} }
+		submitFor := func(size string) uint64 {
+			c := submit("p", 1, 1)
+			c.GetSubmit().Intake, c.GetSubmit().Options = &queuepb.Intake{Edition: Edition(Version)}, media(size)
+			return w.send(c)
+		}
+		large, next := submitFor("na_index-4x6_4x6in"), submitFor("na_index-4x6_4x6in")
+		w.prints(0, large)
+		w.must(&queuepb.Command{Body: &queuepb.Command_SetJob{SetJob: &queuepb.SetJob{Job: next, Options: media("custom_50x25mm_50x25mm")}}})
+		w.prints(next, large)
+		w.finish(1)
+		w.prints(submitFor("custom_70x70mm_70x70mm"), large) // no device has them
+	}
+}
+
+func TestJobWaitsBetweenStalledAndReservedDevices(t *testing.T) {
+	w := blindWorld(t, &queuepb.PrinterSettings{}, 2)
+	stalled, held, waiting := w.submit("p", 2, 1), w.submit("p", 2, 1), w.submit("p", 2, 1)
+	w.entry(w.tag(&queuepb.Command{Body: &queuepb.Command_Report{Report: &queuepb.Report{Device: 1, Token: w.devices[1].Token, StalledJob: &stalled}}}))
+	w.sends(2, 1)
+	w.done(2, 1, true, "document-damaged")
+	if blocker := w.jobs[waiting].waitsFor(); blocker == nil || blocker.Id != held {
+		t.Errorf("the job waits for %v", blocker)
+	}
+	w.StuckJobs()
+}
+
 func TestJobWaitsForTheDeviceThatReadsIt(t *testing.T) {
 	w := mixedPool(t, poolBalanced)
 	w.entry(w.tag(claim(2)))

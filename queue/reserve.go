@@ -23,6 +23,24 @@ func (d *device) reserve(j *job) {
 	}
 }
 
+// seemsUnprinted reports whether the job is in doubt because its printer or agent has reported that its first sheet is missing.
+func (j *job) seemsUnprinted() bool {
+	return j.inDoubt() && (j.InDoubt.Why == "reported" || j.InDoubt.Why == "cut-off") && j.piecesOut() == 0 && len(j.InDoubt.Together) == 0
+}
+
+// noteUnprinted reserves the device for j if neither j nor the job before it seems to have printed. The next job would probably fail in
+// the same way, as when a stored format is gone. before may be nil.
+func (t *transition) noteUnprinted(d *device, j, before *job) {
+	if t.version < defaultsVersion || !j.seemsUnprinted() {
+		return
+	}
+	d.Unprinted = j.Id
+	repeated := before != nil && before != j && before.inDoubt()
+	if repeated && d.reserved == nil && d.oldest() == nil && j.printer.Settings.GetInDoubt() == policyWait {
+		d.keepFor(j)
+	}
+}
+
 func (d *device) keepFor(j *job) {
 	d.reserved, j.Reserved = j, d.Id
 	j.printer.reservations = append(j.printer.reservations, d)

@@ -272,6 +272,7 @@ var since = map[protoreflect.FullName]uint32{
 
 	"printq.queue.v1.Command.confirm_access": defaultsVersion,
 	"printq.queue.v1.AddToken.unique_name":   defaultsVersion,
+	"printq.queue.v1.Intake.made_for_dpi":    defaultsVersion,
 	"printq.queue.v1.Reprint.unseen_for":     defaultsVersion,
 	"printq.queue.v1.Reprint.streak":         defaultsVersion,
 }

@@ -296,7 +296,7 @@ func (j *job) waitsFor() (blocker *job) {
 		if blocker == nil {
 			blocker = d.blocker()
 		}
-		if d.blocker() == nil && d.canPrint() && d.needed(j) {
+		if d.blocker() == nil && d.canPrint() && !d.down() && d.needed(j) {
 			return nil
 		}
 	}

@@ -5,6 +5,8 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+
+	"printq/queue/queuepb"
 )
 
 // A Wait says why a job does not print at the moment. It is zero for a job that prints without delay, has ended or does not exist.
@@ -245,7 +247,7 @@ func (s *State) doubtSentence(j *job) (sentence, next string) {
 		torn = cmp.Or(torn, x.tornAdvice())
 	}
 	question := cmp.Or(groupQuestion(group), j.question("this job's")) + holdAdvice(j, group)
-	return advise(fmt.Sprintf("in doubt, %s%s: %s", ProgressOf(&j.Job).InDoubt(), why, j.retriesExhaustedText()), torn+"once "+at+" has paper and is idle, "+question, "")
+	return advise(fmt.Sprintf("in doubt, %s%s: %s", ProgressOf(&j.Job).InDoubt(), why, j.retriesExhaustedText()), j.formatAdvice()+torn+"once "+at+" has paper and is idle, "+question, "")
 }
 
 // DistrustWords is part of the description of a device whose counter is distrusted. Unlike the trait CountDistrusted, the description
@@ -431,6 +433,14 @@ func (j *job) blocking() (cause, step, alternative string) {
 		state, step = "may be partly printed", j.question("its")
 	}
 	return fmt.Sprintf("waiting for job %d, which %s", j.Id, state), step, fmt.Sprintf(", or let the others go first with "+runStepAside, j.Id)
+}
+
+// formatAdvice returns what to put before the remedy if the job's stored format may be missing in the printer, or "".
+func (j *job) formatAdvice() string {
+	if !j.seemsUnprinted() || !slices.ContainsFunc(j.Quantities, func(q *queuepb.Quantity) bool { return q.Obstacle == obstacleStored }) {
+		return ""
+	}
+	return "if nothing printed, the stored format (^XF) may be gone, as after a restart, so store it again first; "
 }
 
 // tornAdvice returns a warning to put before the remedy if the printer may have ejected a page in doubt unfinished. Otherwise it

@@ -21,6 +21,10 @@ type Thermal struct {
 	StartDelays [3]time.Duration
 	// NoPhases makes a QL on the network look idle while it prints.
 	NoPhases bool
+	// Continuous says that a Zebra is set to media without gaps or marks.
+	Continuous bool
+	// LostFormats prints nothing for a label that recalls a stored format (^XF), as a Zebra does after a restart.
+	LostFormats bool
 	// Old ignores the newer queries: getvar and setvar, GS ( H, ESC GS ETX, and ESC ! S.
 	Old bool
 	// PrintsQueries prints those queries as text. With Options.NoStatus, it also prints DLE EOT.

@@ -109,7 +109,8 @@ func (z *zplReader) endFormat() {
 	z.text, z.inFormat = nil, false
 	z.noRepeat = (z.noRepeat || bytes.Contains(format.label, []byte("^JZN"))) && !bytes.Contains(format.label, []byte("^JZY"))
 	late := z.p.options.Thermal.DrawsLate
-	if draw := z.memory.drawing(format.label, late); format.prints() {
+	lost := z.p.options.Thermal.LostFormats && bytes.Contains(format.label, []byte("^XF"))
+	if draw := z.memory.drawing(format.label, late); format.prints() && !lost {
 		k := z.printing(slices.Concat(z.background, format.label), format.quantity())
 		k.repeats, k.draw = !z.noRepeat, draw
 		z.parse(k)
@@ -217,6 +218,10 @@ func (z *zplReader) variable(name string) string {
 		return "832"
 	case name == "zpl.label_length":
 		return "1245"
+	case name == "ezpl.media_type" && z.p.options.Thermal.Continuous:
+		return "continuous"
+	case name == "ezpl.media_type":
+		return "gap/notch"
 	}
 	return "?"
 }

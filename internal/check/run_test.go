@@ -381,6 +381,11 @@ func TestChangesNoSetting(t *testing.T) {
 		})
 		sent := strings.ReplaceAll(received.String(), `setvar "device.user_vars.create"`, "")
 		sent = strings.ReplaceAll(sent, `setvar "device.user_vars.printq_due" "0"`, "") // printq's own, and volatile
+		if rest, clears := strings.CutPrefix(sent[max(0, strings.Index(sent, "^XA")):], "^XA^MCY^XZ"); clears {
+			sent = strings.Replace(sent, "^MCY", "", 1)
+		} else if strings.HasPrefix(rest, "^XA") {
+			t.Errorf("%s prints its first label on another job's background", uri)
+		}
 		for _, command := range []string{"DEFAULT", "INITIALIZE", "setvar", "^J", "~J", "^M", "^L", "^PW", "^PR", "~RO", "SIZE", "GAP", "\nSET ", "\x1d(E", "\x1dg"} {
 			if strings.Contains(sent, command) {
 				t.Errorf("%s got %q", uri, command)

@@ -337,6 +337,8 @@ type Intake struct {
 	LongestCommand uint32 `protobuf:"varint,222,opt,name=longest_command,json=longestCommand,proto3" json:"longest_command,omitempty"`
 	// Unset for most documents, and before cluster version 16.
 	BackgroundUse *BackgroundUse `protobuf:"bytes,260,opt,name=background_use,json=backgroundUse,proto3" json:"background_use,omitempty"`
+	// For labels whose sizes are in dots: the resolution of the printer's devices, if they all have the same one.
+	MadeForDpi    uint32 `protobuf:"varint,360,opt,name=made_for_dpi,json=madeForDpi,proto3" json:"made_for_dpi,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -453,6 +455,13 @@ func (x *Intake) GetBackgroundUse() *BackgroundUse {
 		return x.BackgroundUse
 	}
 	return nil
+}
+
+func (x *Intake) GetMadeForDpi() uint32 {
+	if x != nil {
+		return x.MadeForDpi
+	}
+	return 0
 }
 
 // Quantity says how many pieces each of some consecutive units makes. A piece is what a person counts: a label or a receipt.
@@ -4076,7 +4085,7 @@ const file_facts_proto_rawDesc = "" +
 	"unseen_for\x18\x13 \x01(\x03R\tunseenFor\x12\x16\n" +
 	"\x06streak\x18\x14 \x01(\x06R\x06streak\x12!\n" +
 	"\funless_after\x18\x15 \x01(\x04R\vunlessAfter\x12%\n" +
-	"\x0eretried_within\x18\x16 \x01(\x03R\rretriedWithin\"\xec\x03\n" +
+	"\x0eretried_within\x18\x16 \x01(\x03R\rretriedWithin\"\x8f\x04\n" +
 	"\x06Intake\x12\x18\n" +
 	"\aedition\x18\x01 \x01(\rR\aedition\x12\x16\n" +
 	"\x06format\x18\x02 \x01(\tR\x06format\x12\x16\n" +
@@ -4092,7 +4101,9 @@ const file_facts_proto_rawDesc = "" +
 	"\vcuts_groups\x18\xdd\x01 \x01(\bR\n" +
 	"cutsGroups\x12(\n" +
 	"\x0flongest_command\x18\xde\x01 \x01(\rR\x0elongestCommand\x12F\n" +
-	"\x0ebackground_use\x18\x84\x02 \x01(\v2\x1e.printq.queue.v1.BackgroundUseR\rbackgroundUse\"T\n" +
+	"\x0ebackground_use\x18\x84\x02 \x01(\v2\x1e.printq.queue.v1.BackgroundUseR\rbackgroundUse\x12!\n" +
+	"\fmade_for_dpi\x18\xe8\x02 \x01(\rR\n" +
+	"madeForDpi\"T\n" +
 	"\bQuantity\x12\x14\n" +
 	"\x05units\x18\x01 \x01(\rR\x05units\x12\x16\n" +
 	"\x06pieces\x18\x02 \x01(\rR\x06pieces\x12\x1a\n" +

@@ -699,12 +699,14 @@ type Job struct {
 	Reach uint32 `protobuf:"varint,163,opt,name=reach,proto3" json:"reach,omitempty"`
 	// Pieces before the progress that never came out, because an answer or a reprint has left them out.
 	LeftOut uint32 `protobuf:"varint,164,opt,name=left_out,json=leftOut,proto3" json:"left_out,omitempty"`
-	// An answer has left out some of them.
-	Skipped bool `protobuf:"varint,176,opt,name=skipped,proto3" json:"skipped,omitempty"`
 	// Pieces before the progress that were in doubt, and that in_doubt=skip has passed over.
 	Uncertain uint32 `protobuf:"varint,177,opt,name=uncertain,proto3" json:"uncertain,omitempty"`
+	// From the Intake.
+	MadeForDpi uint32 `protobuf:"varint,360,opt,name=made_for_dpi,json=madeForDpi,proto3" json:"made_for_dpi,omitempty"`
 	// What the device of the latest attempt prints on: label or receipt; empty: sheets, or not known.
 	Stock string `protobuf:"bytes,165,opt,name=stock,proto3" json:"stock,omitempty"`
+	// An answer has left out some of the pieces in left_out.
+	Skipped bool `protobuf:"varint,176,opt,name=skipped,proto3" json:"skipped,omitempty"`
 	// Its client has received the answer to its document (LPD, or an open IPP job), so the same request again is no retry.
 	Acknowledged bool `protobuf:"varint,190,opt,name=acknowledged,proto3" json:"acknowledged,omitempty"`
 	// Move.start_over. It counts only while the job is stopping for a move.
@@ -1319,16 +1321,16 @@ func (x *Job) GetLeftOut() uint32 {
 	return 0
 }
 
-func (x *Job) GetSkipped() bool {
-	if x != nil {
-		return x.Skipped
-	}
-	return false
-}
-
 func (x *Job) GetUncertain() uint32 {
 	if x != nil {
 		return x.Uncertain
+	}
+	return 0
+}
+
+func (x *Job) GetMadeForDpi() uint32 {
+	if x != nil {
+		return x.MadeForDpi
 	}
 	return 0
 }
@@ -1338,6 +1340,13 @@ func (x *Job) GetStock() string {
 		return x.Stock
 	}
 	return ""
+}
+
+func (x *Job) GetSkipped() bool {
+	if x != nil {
+		return x.Skipped
+	}
+	return false
 }
 
 func (x *Job) GetAcknowledged() bool {
@@ -2715,6 +2724,8 @@ type Device struct {
 	// The job that has told the printer to keep a background (^MCN), unless it was cleared since. Unset before cluster version 16.
 	// The largest value stands for an unknown job.
 	BackgroundOf uint64 `protobuf:"varint,260,opt,name=background_of,json=backgroundOf,proto3" json:"background_of,omitempty"`
+	// The job whose attempt was the last to end here, if it seems not to have printed. Unset before cluster version 17.
+	Unprinted uint64 `protobuf:"varint,360,opt,name=unprinted,proto3" json:"unprinted,omitempty"`
 	// The highest Printed.reported of the current attempt.
 	Reported uint32 `protobuf:"varint,207,opt,name=reported,proto3" json:"reported,omitempty"`
 	// The jobs whose labels a printer may have dropped because of a cancel, hold or move, while they are bound or in doubt (rule R36).
@@ -3250,6 +3261,13 @@ func (x *Device) GetBackground() bool {
 func (x *Device) GetBackgroundOf() uint64 {
 	if x != nil {
 		return x.BackgroundOf
+	}
+	return 0
+}
+
+func (x *Device) GetUnprinted() uint64 {
+	if x != nil {
+		return x.Unprinted
 	}
 	return 0
 }
@@ -4531,7 +4549,7 @@ const file_records_proto_rawDesc = "" +
 	"\rprinted_piece\x18\v \x01(\rR\fprintedPiece\x12\x14\n" +
 	"\x05sides\x18\f \x01(\rR\x05sides\x12\x1f\n" +
 	"\vlabel_bytes\x18\r \x01(\x04R\n" +
-	"labelBytes\"\xd4\x16\n" +
+	"labelBytes\"\xf7\x16\n" +
 	"\x03Job\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\x04R\x02id\x12\x18\n" +
 	"\aprinter\x18\x02 \x01(\tR\aprinter\x12\x14\n" +
@@ -4626,10 +4644,12 @@ const file_records_proto_rawDesc = "" +
 	"\vstart_piece\x18\xa2\x01 \x01(\rR\n" +
 	"startPiece\x12\x15\n" +
 	"\x05reach\x18\xa3\x01 \x01(\rR\x05reach\x12\x1a\n" +
-	"\bleft_out\x18\xa4\x01 \x01(\rR\aleftOut\x12\x19\n" +
-	"\askipped\x18\xb0\x01 \x01(\bR\askipped\x12\x1d\n" +
-	"\tuncertain\x18\xb1\x01 \x01(\rR\tuncertain\x12\x15\n" +
-	"\x05stock\x18\xa5\x01 \x01(\tR\x05stock\x12#\n" +
+	"\bleft_out\x18\xa4\x01 \x01(\rR\aleftOut\x12\x1d\n" +
+	"\tuncertain\x18\xb1\x01 \x01(\rR\tuncertain\x12!\n" +
+	"\fmade_for_dpi\x18\xe8\x02 \x01(\rR\n" +
+	"madeForDpi\x12\x15\n" +
+	"\x05stock\x18\xa5\x01 \x01(\tR\x05stock\x12\x19\n" +
+	"\askipped\x18\xb0\x01 \x01(\bR\askipped\x12#\n" +
 	"\facknowledged\x18\xbe\x01 \x01(\bR\facknowledged\x12 \n" +
 	"\vstarts_over\x18\xc3\x01 \x01(\bR\n" +
 	"startsOver\x12$\n" +
@@ -4747,7 +4767,7 @@ const file_records_proto_rawDesc = "" +
 	"\aexpires\x18\x05 \x01(\x03R\aexpires\x12\x0e\n" +
 	"\x02by\x18\x06 \x01(\tR\x02by\x12\x12\n" +
 	"\x04made\x18\a \x01(\x03R\x04made\x122\n" +
-	"\x05codes\x18\xb6\x02 \x03(\v2\x1b.printq.queue.v1.SignInCodeR\x05codes\"\xe3\x12\n" +
+	"\x05codes\x18\xb6\x02 \x03(\v2\x1b.printq.queue.v1.SignInCodeR\x05codes\"\x82\x13\n" +
 	"\x06Device\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\x04R\x02id\x12\x10\n" +
 	"\x03uri\x18\x02 \x01(\tR\x03uri\x12\x18\n" +
@@ -4830,7 +4850,8 @@ const file_records_proto_rawDesc = "" +
 	"\n" +
 	"background\x18\xdc\x01 \x01(\bR\n" +
 	"background\x12$\n" +
-	"\rbackground_of\x18\x84\x02 \x01(\x04R\fbackgroundOf\x12\x1b\n" +
+	"\rbackground_of\x18\x84\x02 \x01(\x04R\fbackgroundOf\x12\x1d\n" +
+	"\tunprinted\x18\xe8\x02 \x01(\x04R\tunprinted\x12\x1b\n" +
 	"\breported\x18\xcf\x01 \x01(\rR\breported\x12\x1d\n" +
 	"\tneighbors\x18\xd0\x01 \x03(\x04R\tneighbors\x12\x19\n" +
 	"\acleared\x18\xd1\x01 \x01(\bR\acleared\x12<\n" +

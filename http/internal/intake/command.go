@@ -43,6 +43,7 @@ func (j *Job) intake(options ticket.Options, copies uint32) *queuepb.Intake {
 	m.Layered = j.document.Layered
 	m.CutsGroups = j.document.CutsGroups
 	m.LongestCommand = j.document.LongestCommand
+	m.MadeForDpi = j.madeForDPI()
 	if b := j.document.Background; b.Keeps || b.Clears || b.Tolerates {
 		m.BackgroundUse = &queuepb.BackgroundUse{Keeps: b.Keeps, Clears: b.Clears, Tolerates: b.Tolerates}
 	}

@@ -6,6 +6,7 @@ import (
 
 	"printq/internal/ticket"
 	"printq/printer/document"
+	"printq/queue"
 )
 
 // labelWarnings compares a label in a printer's language with the media of each device that may print it, and warns of a
@@ -25,6 +26,20 @@ func (p *Printer) labelWarnings(r *Request, found document.Found) (warnings []ti
 		}
 	}
 	return warnings
+}
+
+// madeForDPI returns Intake.MadeForDpi. It is 0 for a label that seems to be made for another printer.
+func (j *Job) madeForDPI() uint32 {
+	inDots := j.Format == document.ZPL || j.Format == document.EPL
+	misfit := slices.ContainsFunc(j.Warnings, func(w ticket.Warning) bool { return w.Code == ticket.Flaw+"label-size" })
+	if !inDots || misfit || j.printer.Edition < queue.TextEdition || len(j.printer.Devices) == 0 {
+		return 0
+	}
+	dpi := j.printer.Devices[0].Drawing.DPI
+	if slices.ContainsFunc(j.printer.Devices, func(d Device) bool { return !d.Drawing.Roll() || d.Drawing.DPI != dpi }) {
+		return 0
+	}
+	return uint32(dpi)
 }
 
 // frames reports whether the device gets PJL before each document.

@@ -1,6 +1,7 @@
 package intake
 
 import (
+	"fmt"
 	"io"
 	"strings"
 	"testing"
@@ -24,6 +25,35 @@ func TestDownloadToAPoolWarns(t *testing.T) {
 			if j, err := p.Decide(r, d); err != nil || (len(j.Warnings) == 1) != (stores && devices > 1) {
 				t.Errorf("%q at %d devices: %+v, %v", text, devices, j, err)
 			}
+		}
+	}
+}
+
+func TestIntakeRecordsTheResolution(t *testing.T) {
+	const label, for300 = "^XA^FDa^FS^XZ", "^XA^PW1200^LL1800^FDa^FS^XZ"
+	for _, c := range []struct {
+		doc  string
+		dpis []int
+		want uint32
+	}{{label, []int{203}, 203}, {label, []int{300, 300}, 300}, {label, []int{203, 300}, 0}, {for300, []int{203}, 0}, {"text", []int{203}, 0}} {
+		status := &node.PrinterStatus{Printer: new(queue.Printer), Edition: queue.Edition(queue.Version)}
+		for _, dpi := range c.dpis {
+			status.Devices = append(status.Devices, &queue.Device{Uri: fmt.Sprint("socket://zebra?speaks=zpl&media=4x6in&dpi=", dpi)})
+		}
+		p, r := For(status), new(Request)
+		d, err := p.Receive(r, strings.NewReader(c.doc), func(body io.Reader) (*node.Document, error) {
+			_, err := io.Copy(io.Discard, body)
+			return new(node.Document), err
+		})
+		if err != nil {
+			t.Fatal(err)
+		}
+		j, err := p.Decide(r, d)
+		if err != nil {
+			t.Fatal(err)
+		}
+		if got := j.intake(nil, 1).MadeForDpi; got != c.want {
+			t.Errorf("%q at %v dpi: got %d, want %d", c.doc, c.dpis, got, c.want)
 		}
 	}
 }

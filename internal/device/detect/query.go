@@ -73,6 +73,8 @@ func (f *facts) learn(said dialect.Facts) {
 	}
 	if quirk.IsHeadWidth(said.Width) {
 		f.onlyLength = math.Round(said.Length*10) / 10
+	} else if said.Width > 0 && said.Length == 0 {
+		f.label = fmt.Sprintf("%gmm", math.Round(said.Width*10)/10)
 	} else if said.Width > 0 {
 		f.label = strings.ReplaceAll(fmt.Sprintf("%.1fx%.1fmm", said.Width, said.Length), ".0", "")
 	}

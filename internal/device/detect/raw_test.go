@@ -11,7 +11,7 @@ import (
 
 const (
 	pjlQuery = "\x1b%-12345X@PJL\r\n@PJL INFO ID\r\n@PJL INFO PAGECOUNT\r\n@PJL INFO CONFIG\r\n@PJL DINQUIRE PAPER\r\n@PJL ECHO printq detect\r\n\x1b%-12345X"
-	zplQuery = "~HI\r\n! U1 getvar \"ezpl.print_width\"\r\n! U1 getvar \"zpl.label_length\"\r\n! U1 getvar \"odometer.total_label_count\"\r\n"
+	zplQuery = "~HI\r\n! U1 getvar \"ezpl.print_width\"\r\n! U1 getvar \"zpl.label_length\"\r\n! U1 getvar \"ezpl.media_type\"\r\n! U1 getvar \"odometer.total_label_count\"\r\n"
 )
 
 func withID(o emulator.Options, id string) emulator.Options {
@@ -26,7 +26,8 @@ func zebraWithoutCount() emulator.Options {
 }
 
 func TestEmulators(t *testing.T) {
-	printsAll := emulator.EpsonTMT20
+	printsAll, continuous := emulator.EpsonTMT20, emulator.ZebraZT410
+	continuous.Thermal.Continuous = true
 	for name, c := range map[string]struct {
 		emulator.Options
 		sent, candidates, model, summary string
@@ -51,6 +52,9 @@ func TestEmulators(t *testing.T) {
 		"a word that contains PJL": {withID(printsAll, "MFG:Brother;CMD:HBP,BRPJL;MDL:PJL;"), "", "socket://RAW?pjl=off sent", "Brother PJL", "cannot render"},
 		"Zebra": {
 			emulator.ZebraZT410, zplQuery, "socket://RAW?status=zpl&dpi=203&length=155.8mm&count=on&rewrite=on counted", "Zebra Technologies ZTC ZT410-203dpi ZPL", "",
+		},
+		"Zebra with continuous media": {
+			continuous, zplQuery, "socket://RAW?status=zpl&dpi=203&count=on&rewrite=on counted", "Zebra Technologies ZTC ZT410-203dpi ZPL", "",
 		},
 		"Zebra in EPL mode": {
 			withID(printsAll, "MANUFACTURER:Zebra Technologies ;COMMAND SET:EPL;MODEL:ZTC GC420d (EPL);CLASS:PRINTER;"),

@@ -26,7 +26,7 @@ type Facts struct {
 	Fault           string // why a receipt printer cannot print
 	Languages       []string
 	DPI             int
-	Width, Length   float64 // of labels, in millimeters
+	Width, Length   float64 // of labels, in millimeters; continuous media has no length
 }
 
 // A Condition is a printer-state-reasons keyword (RFC 8011 §5.4.12), and the same in a few words.

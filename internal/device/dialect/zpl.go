@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"io"
 	"regexp"
+	"slices"
 	"strconv"
 	"strings"
 	"time"
@@ -56,10 +57,13 @@ func zplIdentity(said string) (model, firmware string) {
 // zplSettings matches the commands of a rendered label that the printer would keep.
 var zplSettings = regexp.MustCompile(`\^(PW|LL|PO|LH|PM)[^^]*`)
 
-// zplJob changes no setting of the printer.
+// zplJob changes no setting of the printer, but the first label clears a background (^MCN) that would show another job's data.
 func zplJob(j Job) (data string) {
+	if slices.Contains(j.Sheets, 1) {
+		data = "^XA^MCY^XZ\r\n"
+	}
 	if j.Rendered != nil {
-		return zplSettings.ReplaceAllString(j.Rendered[j.Sheets[0]], "")
+		return data + zplSettings.ReplaceAllString(j.Rendered[j.Sheets[0]], "")
 	}
 	sheets, quantity := j.Sheets, ""
 	if j.Copies {
@@ -67,7 +71,7 @@ func zplJob(j Job) (data string) {
 	}
 	set := ""
 	if j.Variables {
-		data, set = sgd.CreateDue, sgd.SetDue(0)
+		data, set = data+sgd.CreateDue, sgd.SetDue(0)
 	}
 	for _, n := range sheets {
 		data += set + fmt.Sprintf("^XA^FO24,24^A0N,32,32^FD%s^FS^FO24,64^A0N,48,48^FDnumber %d^FS%s^XZ\r\n", sheetTitle, n, quantity) + set
@@ -98,6 +102,9 @@ func surveyZPL(to io.Writer, from io.Reader) (f Facts) {
 		if length := millimeters("zpl.label_length"); 3 <= length && length <= 1000 {
 			f.Width, f.Length = width, length
 		}
+	}
+	if f.Length > 0 && getVariable(to, answers, "ezpl.media_type") == "continuous" { // the length is only that of the last label (^LL)
+		f.Length = 0
 	}
 	_, f.Counts = sgd.ParseCount(getVariable(to, answers, sgd.LabelCount))
 	return f
