@@ -117,6 +117,10 @@ func (q *queue) output(t *testing.T) (data []byte) {
 		data = all[q.read:]
 		return !bytes.Contains(data, []byte(`@PJL JOB NAME="printq/`)) || bytes.HasSuffix(data, []byte(endOfPJL))
 	})
+	first := q.read == 0
 	q.read += len(data)
+	if first { // before its first rendered label, a new printer's background is cleared
+		data = bytes.TrimPrefix(data, []byte("^XA^MCY^XZ\n"))
+	}
 	return data
 }
