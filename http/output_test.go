@@ -38,7 +38,7 @@ func TestNewPrinterSaysWhatIsNotKnown(t *testing.T) {
 	s := newServer(t, n, func(o *Options) { o.CheckDevice = func(string) error { return nil } })
 	warns := func(p api.Printer) bool {
 		return slices.ContainsFunc(p.Warnings, func(w api.Warning) bool {
-			return w.Code == "language-unknown" && strings.Contains(w.Message, "speaks=")
+			return w.Code == "language-unknown" && strings.Contains(w.Message, "--kind")
 		})
 	}
 	p := decodeAs[api.Printer](t, ask(s, "PUT", "/v1/printers/q", `{"device":"socket://printer.invalid"}`))

@@ -22,7 +22,8 @@ func TestPatchDeviceSettings(t *testing.T) {
 		{zebra, `"language":"EPL2"`, "socket://a?media=4x6in&dpi=300&speaks=epl"},
 		{zebra, `"language":"zpl"`, "socket://a?media=4x6in&dpi=300&speaks=zpl&poll=off"},
 		{zebra, `"language":"ps","dpi":"600 dpi"`, "socket://a?speaks=ps&dpi=600dpi"},
-		{"socket://a?speaks=zpl&poll=off&unit=job", `"language":"zebra"`, "socket://a?status=zpl&count=on&rewrite=on"},
+		{"socket://a?speaks=zpl&poll=off&unit=job", `"language":"zebra"`, "socket://a?status=zpl"},
+		{zebra, `"language":""`, "socket://a?media=4x6in&dpi=300"},
 		{"socket://a?speaks=escpos&dpi=203", `"language":"epson"`, "socket://a?dpi=203&status=escpos"},
 		{"socket://a?status=escpos", `"language":"ESC/POS"`, "socket://a?status=escpos"},
 		{"socket://a?speaks=PCL6,ps,pdf&pjl=on", `"language":"ps"`, "socket://a?speaks=ps,pclxl,pdf&pjl=on"},
@@ -41,7 +42,7 @@ func TestPatchDeviceSettings(t *testing.T) {
 	}
 	n.SetPrinter("p", &queuepb.PrinterSettings{Devices: []string{"socket://a", other}})
 	for settings, cause := range map[string]string{
-		`"socket://b":{}`: "has no device", `"socket://a":{"size":""}`: "no setting", `"socket://a":{"language":""}`: "language must be",
+		`"socket://b":{}`: "has no device", `"socket://a":{"size":""}`: "no setting", `"socket://a":{"language":"greek"}`: "language must be",
 		`"socket://a":{"address":"b"},"tray:/other":{"dpi":"300"}`: "only for socket:",
 	} {
 		if w := ask(s, "PATCH", "/v1/printers/p", `{"device_settings":{`+settings+`}}`); w.Code != 400 || !strings.Contains(w.Body.String(), cause) {

@@ -1,13 +1,10 @@
 package printer
 
 import (
-	"cmp"
 	"errors"
-	"strings"
 	"time"
 
-	"printq/internal/device/language"
-	"printq/internal/device/uri"
+	"printq/internal/device/field"
 	"printq/printer/device"
 )
 
@@ -20,10 +17,9 @@ const maxHurried = 900
 // allowEarlyRetry allows an early retry after an operation has failed to reach a label or receipt printer. A printer that accepts the
 // connection but does not answer when it is opened keeps the long backoff, because it may print each status query.
 func (c *Core) allowEarlyRetry(now time.Time, op *Operation, err error) {
-	first, _, _ := strings.Cut(cmp.Or(uri.Get(c.drive.URI, "status"), uri.Get(c.drive.URI, "speaks")), ",")
 	off := errors.Is(err, device.ErrUnreachable) && c.options.site == "" || offBehindAgent(err)
 	c.retry.soon = time.Time{}
-	if language.Named(first).Roll() && reasonOf(err) == reasonConnecting && (off || op.Kind != OpenDevice) {
+	if (field.Language(c.drive.URI).Roll() || op.Kind == DetectPrinter) && reasonOf(err) == reasonConnecting && (off || op.Kind != OpenDevice) {
 		c.retry.soon = now.Add(attendedRetry)
 	}
 	c.hurry()

@@ -15,13 +15,15 @@ func (c *Core) idle() bool {
 
 func (c *Core) lane() lane {
 	switch logged := c.drive.Condition; {
-	case c.trouble.reason == queue.Offline || slices.Contains(logged.GetReasons(), queue.Offline):
+	case c.trouble.reason == queue.Offline || isOff(logged):
 		return offLane
 	case queue.Blocking(c.trouble.reason) || queue.Blocked(logged):
 		return stoppedLane
 	}
 	return readyLane
 }
+
+func isOff(c *queue.Condition) bool { return slices.Contains(c.GetReasons(), queue.Offline) }
 
 // recovered clears the blocking reason that a job has left behind, unless the poll's result shows that the device is still blocked. It
 // reports whether it cleared the reason. A poll that could only connect counts if the device was offline, or if its recorded condition

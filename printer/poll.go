@@ -195,7 +195,7 @@ func (l *loop) updatePolling(w *worker) {
 // also makes the next poll due.
 func (l *loop) disprove(w *worker, op *Operation, r Result) {
 	logged := w.core.drive.Condition
-	if r.Err != nil || op.Kind == CountPages || op.Kind == RunCheck || !w.core.current(op) || l.options.Poll == 0 || !queue.Blocked(logged) {
+	if r.Err != nil || op.Kind == CountPages || op.Kind == RunCheck || op.Kind == DetectPrinter || !w.core.current(op) || l.options.Poll == 0 || !queue.Blocked(logged) {
 		return
 	}
 	w.polling.due = time.Now()

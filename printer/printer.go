@@ -26,7 +26,7 @@
 //
 // These files decide:
 //
-//   - The Core: core.go, step.go, operation.go, result.go, session.go, propose.go, attempt.go.
+//   - The Core: core.go, step.go, operation.go, result.go, session.go, propose.go, attempt.go, detect.go.
 //   - Fenced devices and print agents: fenced.go, head_*.go, site_unsent.go.
 //   - Stream devices: stream.go, ahead.go, labels.go, cleared.go, loss.go, restart.go, lost_leader.go.
 //   - Whole-job devices: spool*.go, sets.go.

@@ -30,6 +30,7 @@ const (
 	traits
 	labelsCleared
 	handover
+	detected
 	decisions // the number of kinds
 )
 

@@ -71,7 +71,7 @@ func (d *device) hasRoom() bool {
 	if len(d.Ahead)+1 >= int(d.Room) || !d.available() || !d.canPrint() || d.Stalled || d.Withdrawn || d.Overdue || d.reserved != nil {
 		return false
 	}
-	if len(d.Together)+len(d.Neighbors) > 0 { // the jobs in these lists must be settled first
+	if len(d.Together)+len(d.Neighbors) > 0 || d.awaitsDetection() { // the jobs in the printer must be settled first
 		return false
 	}
 	return d.Sent == 1 && d.job.Printed == 0 && d.job.sharesPrinter() && !d.stopsAJob()

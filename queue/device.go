@@ -100,6 +100,9 @@ const Resetting = "resetting-report"
 // Delivering is the reason of a device that has been sent a job, but has not closed the connection yet.
 const Delivering = "delivering-report"
 
+// KeyChanged is the reason of a printer that presents another TLS key than the one that printq knows. Adoption accepts the new key.
+const KeyChanged = "key-changed"
+
 // LabelWaiting is the reason of a label printer in peel-off mode that continues as soon as somebody takes its label.
 const LabelWaiting = "label-waiting-report"
 
@@ -172,16 +175,17 @@ func (s *State) checkRemoval(p *printer, uris map[address]string) error {
 }
 
 func (t *transition) setDevices(p *printer, uris map[address]string) {
-	for _, d := range slices.Clone(p.devices) {
+	former := slices.Clone(p.devices)
+	for _, d := range former {
 		uri, stays := uris[d.address]
 		switch {
 		case !stays:
 			t.removeDevice(d)
 		case uri != d.Uri:
 			d.Uri = uri
-			d.Learned = ""
-			d.Traits = 0
-			d.Condition = nil
+			if !IsDetected(uri, d.Detection) { // otherwise the leader decides, together with the next detection
+				d.forgetPrinter()
+			}
 			d.withdrawRestart()
 			t.deviceChanged(d)
 		}
@@ -191,6 +195,7 @@ func (t *transition) setDevices(p *printer, uris map[address]string) {
 		at, _ := t.addressOf(uri)
 		if _, isNew := uris[at]; isNew {
 			d := &device{Device: Device{Id: t.nextDevice, Uri: uri, Printer: p.Name}, address: at, printer: p}
+			d.Detection = detectionBefore(uri, former)
 			t.nextDevice++
 			t.addDevice(d)
 			if t.version >= defaultsVersion {

@@ -44,6 +44,8 @@ func (t *transition) observe(m *queuepb.Observe) error {
 	case m.ResetJob != 0:
 		t.noteLateReset(d, m.ResetJob)
 		return nil
+	case m.Detection != nil:
+		return t.recordDetection(d, m)
 	case !withinLimits(m.Condition):
 		return refuse("report-too-long")
 	}

@@ -39,8 +39,7 @@ func (t *transition) warnOfReset(d *device, j *job) {
 // waitsForClose reports whether the device is a network printer without status whose URI enables waiteof. The leader then completes a
 // job only after the printer has closed the connection.
 func (d *device) waitsForClose() bool {
-	_, query, _ := strings.Cut(d.Uri, "?")
-	waitEOF := strings.ToLower(lastOption(query, "waiteof"))
+	waitEOF := strings.ToLower(d.option("waiteof"))
 	return d.isSilentSocket() && (waitEOF == "true" || waitEOF == "on")
 }
 

@@ -12,10 +12,13 @@ import (
 //
 // This type should not grow: a new field or version flag must replace an old one.
 type Drive struct {
-	Device  uint64
-	URI     string
-	Printer string
-	Cluster string
+	Device uint64
+	// URI is that by which the device is driven. Given is the one in the printer's settings, and Detection, which may be nil, relates
+	// the two. Given is empty as long as the cluster version does not allow detections.
+	URI, Given string
+	Detection  *Detection
+	Printer    string
+	Cluster    string
 	// Token is the fencing token of the current claim. It is zero if the device is not claimed in this term.
 	Token Token
 	// Resumed reports that the log has recorded the device's answer to the current claim.
@@ -237,12 +240,15 @@ func (s *State) Drive(id uint64) Drive {
 		return Drive{Device: id, Cluster: s.cluster, Removed: true}
 	}
 	drive := Drive{
-		Device: id, URI: d.Uri, Printer: d.printer.Name, Cluster: s.cluster, Token: d.token(), Resumed: d.Resumed,
+		Device: id, URI: d.drivenURI(), Printer: d.printer.Name, Cluster: s.cluster, Token: d.token(), Resumed: d.Resumed,
 		Identity: d.Identity, Epoch: d.Epoch, Adopt: d.Adopt, Renew: d.Renew, Learned: d.Learned, Closing: d.Closing,
 		Reason: d.Reason, Detail: d.explanation(), Stopped: d.Stopped, Class: d.class(), Others: len(d.printer.devices) > 1,
 	}
 	drive.Condition, drive.OutOfOrder = d.Condition, d.OutOfOrder && d.Recall == nil && !d.Adopt
 	drive.Wanted, drive.Confirms = d.wanted(), Feedback(d.Feedback) == Confirms
+	if s.version >= defaultsVersion {
+		drive.Given, drive.Detection = d.Uri, d.Detection
+	}
 	drive.Stalled = d.Stalled
 	drive.CalledOff = d.CalledOff
 	drive.AwaitsRestart = d.AwaitsRestart != 0

@@ -46,8 +46,7 @@ func (p *printer) mayOpenDrawer(j *job) bool {
 
 // printsReceipts also consults the URI, because a device that has never answered lists no formats.
 func (d *device) printsReceipts() bool {
-	_, query, _ := strings.Cut(d.Uri, "?")
-	options, _ := url.ParseQuery(query)
+	options, _ := url.ParseQuery(queryOf(d.drivenURI()))
 	return d.stock(adoptionVersion) == unitReceipt || namesLanguage(options, []string{"escpos", "star", "starraster", "starprnt"})
 }
 

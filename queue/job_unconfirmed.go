@@ -24,8 +24,7 @@ func (t *transition) leavesUnconfirmed(d *device, j *job) bool {
 	case ReportsState: // the driver waits until pages and labels have printed, but a receipt printer never reports that it is busy
 		return d.stock(t.version) == unitReceipt || isReceiptFormat(j.Format, t.version)
 	case NoFeedback: // an agent reports NoFeedback even if its printer reports its state, so look at the URI
-		_, query, _ := strings.Cut(d.Uri, "?")
-		return !isLabelDialect(strings.ToLower(lastOption(query, "status")))
+		return !isLabelDialect(strings.ToLower(d.option("status")))
 	}
 	return false
 }

@@ -17,8 +17,6 @@ const (
 	formatReceipt  = "application/vnd.escpos"
 	formatStar     = "application/vnd.star.raster"
 	formatStarPRNT = "application/vnd.star.starprnt"
-
-	otherLanguages = "pclxl, ps, pdf, zpl, epl, tspl, escpos" // continues a message that has already named pcl
 )
 
 // isLabelFormat reports whether format is a label language. The argument edition is the job's Job.Edition. Brother QL counts only from

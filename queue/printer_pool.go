@@ -3,7 +3,6 @@ package queue
 import (
 	"fmt"
 	"slices"
-	"strings"
 )
 
 // This file implements rule R30: a pool gives a job only to a device that can print it. The state machine knows only which formats each
@@ -41,10 +40,7 @@ func (j *job) suits(d *device) bool {
 // fitsOnlyOthers reports whether the job asks for labels that another device of the pool has, and d does not.
 func (j *job) fitsOnlyOthers(d *device) bool {
 	size := j.neededMedia()
-	has := func(d *device) bool {
-		_, query, _ := strings.Cut(d.Uri, "?")
-		return size.matches(sizeOf(lastOption(query, "media")))
-	}
+	has := func(d *device) bool { return size.matches(sizeOf(d.option("media"))) }
 	return size != (mediaSize{}) && !has(d) && slices.ContainsFunc(d.printer.devices, has)
 }
 

@@ -88,6 +88,7 @@ const (
 	// Secure release also holds jobs without an owner.
 	// An access token or a group may have the role metrics.
 	// After a restore, tokens and roles wait for ConfirmAccess. AddToken can refuse a name that is in use.
+	// The log records what the leader has detected at a device.
 	defaultsVersion = 17
 )
 
@@ -275,6 +276,8 @@ var since = map[protoreflect.FullName]uint32{
 	"printq.queue.v1.Intake.made_for_dpi":    defaultsVersion,
 	"printq.queue.v1.Reprint.unseen_for":     defaultsVersion,
 	"printq.queue.v1.Reprint.streak":         defaultsVersion,
+	"printq.queue.v1.Observe.detection":      defaultsVersion,
+	"printq.queue.v1.Observe.forget":         defaultsVersion,
 }
 
 // keywords holds the values that each printer setting takes, with the version in which they were added.

@@ -101,7 +101,7 @@ func TestNeeds(t *testing.T) {
 		{"paused halfway", (*world).pauseHalfway, "", "printq printer resume a"},
 		{"a cancel at a device that works", func(w *world) uint64 { w.submit("p", 3, 1); w.sends(1, 2); w.must(cancelJob(1)); return 1 }, "", "stopping"},
 
-		{"failed", func(w *world) uint64 { w.submit("p", 1, 1); w.done(1, 0, true, "language-unknown"); return 1 }, NeedFailed, "speaks="},
+		{"failed", func(w *world) uint64 { w.submit("p", 1, 1); w.done(1, 0, true, "language-unknown"); return 1 }, NeedFailed, "--kind"},
 		{"its target was removed", func(w *world) uint64 {
 			w.submit("p", 3, 1)
 			w.sends(1, 2)

@@ -106,7 +106,7 @@ func TestMessagesNameWhatExists(t *testing.T) {
 		{"configuration key", "", `([a-z]+-[a-z-]+) in (?:the configuration file|site\.toml)`, 2, func(m []string) bool {
 			return hasFlag(find("serve"), m[1]) || hasFlag(find("site run"), m[1])
 		}},
-		{"URI option", `\b(URI|device)\b`, `\b(?:add|set|use|write|try|remove|or) [?&]?([a-z]+)=`, 30, func(m []string) bool { return isURIOption(m[1]) }},
+		{"URI option", `\b(URI|device)\b`, `\b(?:add|set|use|write|try|remove|or) [?&]?([a-z]+)=`, 20, func(m []string) bool { return isURIOption(m[1]) }},
 	} {
 		only, pattern := regexp.MustCompile(rule.only), regexp.MustCompile(rule.pattern)
 		count := 0

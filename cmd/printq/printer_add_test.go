@@ -77,7 +77,7 @@ func TestAddAsksThePerson(t *testing.T) {
 	for typed, want := range map[string]string{
 		"1\n":                  "socket://192.0.2.7?speaks=pcl&pjl=off,",
 		"4\n\n":                "socket://192.0.2.7?speaks=zpl&poll=off,",
-		"2\n100 × 50 mm\n":     "socket://192.0.2.7?status=zpl&count=on&rewrite=on&media=100x50mm,",
+		"2\n100 × 50 mm\n":     "socket://192.0.2.7?status=zpl&media=100x50mm,",
 		"10\n":                 "socket://192.0.2.7?status=escpos&dpi=180,",
 		"99\nTSPL\nbig\n\n":    "socket://192.0.2.7?speaks=tspl,",
 		" 6 \r\n":              "socket://192.0.2.7?speaks=escpos&dpi=180,",
@@ -96,34 +96,6 @@ func TestAddAsksThePerson(t *testing.T) {
 	}
 }
 
-func TestAddWarnsOfQueries(t *testing.T) {
-	s := newSite(t, nil)
-	s.lan.put("192.0.2.7", openPort)
-	s.lan.put("192.0.2.9", `{"found":true,"device":"socket://192.0.2.9?status=zpl"}`)
-	for args, want := range map[string]string{
-		"192.0.2.7 --kind zebra":                   "",
-		"192.0.2.7 --kind epson":                   "",
-		"192.0.2.7 --kind zpl":                     "",
-		"192.0.2.7 --kind office":                  "",
-		"192.0.2.9":                                "",
-		"socket://192.0.2.8":                       "add pjl=off to the URI, and name the printer's language",
-		"socket://192.0.2.8 --kind office":         "",
-		"socket://192.0.2.8?pjl=on --kind office":  "in PJL",
-		"socket://192.0.2.8?pjl=oneway":            "",
-		"socket://192.0.2.8?speaks=ZPL":            "add poll=off",
-		"socket://192.0.2.8?speaks=zpl,epl":        "",
-		"socket://192.0.2.8?speaks=escpos":         "",
-		"socket://192.0.2.8?status=tspl":           "",
-		"socket://192.0.2.8?status=zpl --kind zpl": "",
-		"lpd://192.0.2.8/lp --kind zpl":            "",
-	} {
-		said := s.printq("printer add a --dry-run "+args, "")
-		if !strings.Contains(said, "Dry run") || !strings.Contains(said, want) || strings.Contains(said, "may print") != (want != "") {
-			t.Errorf("%s: want %q, got\n%s", args, want, said)
-		}
-	}
-}
-
 func TestAddLabelPrinter(t *testing.T) {
 	s := newSite(t, nil)
 	s.lan.put("192.0.2.7", openPort)
@@ -131,7 +103,8 @@ func TestAddLabelPrinter(t *testing.T) {
 		{"device":"socket://192.0.2.9?status=zpl","note":"It reports. Add &media=50x25.4mm, for example. It may count."},
 		{"device":"lpd://192.0.2.9/lp?speaks=zpl"},{"device":"ipp://192.0.2.9/ipp/print"}]}`)
 	for _, c := range []struct{ args, want, not string }{
-		{"192.0.2.7 --kind zebra", "203 dpi is assumed", "media=50"},
+		{"192.0.2.7 --kind zpl", "203 dpi is assumed", "media=50"},
+		{"192.0.2.7 --kind zebra", "status=zpl\n", "assumed"},
 		{"socket://192.0.2.7?dpi=300 --kind tspl", "dpi=300", "assumed"},
 		{"192.0.2.9", "25.4 mm long", "assumed"},
 		{"192.0.2.9 --paper 2in", "status=zpl&media=50.8x25.4mm\n", "NOT KNOWN"},

@@ -83,6 +83,8 @@ type Need struct {
 type Device struct {
 	ID  uint64 `json:"id"`
 	URI string `json:"uri"`
+	// EffectiveURI is URI together with the options that printq has detected. It is missing if there are none.
+	EffectiveURI string `json:"effective_uri,omitempty"`
 	// Site is the site that the URI names with site=NAME.
 	Site string `json:"site,omitempty"`
 	// Token is the term and index of the leader's claim on the device, or [0,0] if there is none.

@@ -45,6 +45,8 @@ type Detection struct {
 // A Candidate is a device URI that a [Detection] has found.
 type Candidate struct {
 	Device string `json:"device"`
+	// ShortDevice is Device without the options that printq detects by itself. Store this one, so that a replaced printer is noticed.
+	ShortDevice string `json:"short_device,omitempty"`
 	// Class is the expected device class.
 	Class string `json:"class"`
 	// Promise is a keyword for what printq can promise there, and Note says that and more in sentences.

@@ -21,6 +21,8 @@ type Thermal struct {
 	StartDelays [3]time.Duration
 	// NoPhases makes a QL on the network look idle while it prints.
 	NoPhases bool
+	// DotsPerMM is the resolution that a Zebra reports. The default is 8, which is 203 dpi.
+	DotsPerMM int
 	// Continuous says that a Zebra is set to media without gaps or marks.
 	Continuous bool
 	// LostFormats prints nothing for a label that recalls a stored format (^XF), as a Zebra does after a restart.

@@ -68,7 +68,7 @@ func (z *zplReader) command(from *session, b byte) {
 	case z.cut("~HQES"):
 		from.sayLocked(z.p.errorStatus())
 	case z.cut("~HI"):
-		from.sayLocked("\x02" + cmp.Or(o.ID, "EMULATOR") + ",V75.20.01Z,8,8192KB\x03\r\n")
+		from.sayLocked("\x02" + cmp.Or(o.ID, "EMULATOR") + ",V75.20.01Z," + strconv.Itoa(cmp.Or(o.Thermal.DotsPerMM, 8)) + ",8192KB\x03\r\n")
 	case z.cut("~JX"):
 		z.text, z.inFormat = nil, false
 	case z.cut("~PP"):

@@ -48,31 +48,6 @@ func spoken(options url.Values, known []string) (speaks []string) {
 	return speaks
 }
 
-// QueryWarning says which queries a URI has printq send without a job, and how to avoid them. It is empty if there are none,
-// or if the URI asks for them with the option status: avoiding those queries would give up the printer's reports.
-func QueryWarning(uri string) string {
-	scheme, options, err := parseURI(uri)
-	if err != nil || scheme != "socket" || options.Has("status") {
-		return ""
-	}
-	const risk = ", also without a job. A printer that does not know the query may print it: "
-	speaks, pjl := spoken(options, nil), strings.ToLower(options.Get("pjl"))
-	thermal := len(speaks) > 0 && language.Named(speaks[0]).Roll()
-	nameLanguage := ""
-	if !options.Has("speaks") { // without PJL, printq cannot ask for the language, and would hold PDFs
-		nameLanguage = ", and name the printer's language, as in speaks=pcl"
-	}
-	switch {
-	case pjl == "on", pjl == "auto", pjl == "listed":
-		return "printq asks this printer in PJL" + risk + "to avoid that, use pjl=off" + nameLanguage
-	case pjl == "" && !thermal:
-		return "printq asks this printer in PJL" + risk + "to avoid that, add pjl=off to the URI" + nameLanguage
-	case slices.Equal(speaks, []string{"zpl"}) && !options.Has("poll"):
-		return "printq polls this printer with ~HS" + risk + "to avoid that, add poll=off to the URI"
-	}
-	return ""
-}
-
 // asksQL reports whether the queries are those of a Brother QL. It cannot print them, and needs them to know its roll.
 func asksQL(options url.Values) bool {
 	return strings.EqualFold(options.Get("status"), dialect.QL.Name)
@@ -95,13 +70,16 @@ func (v Verdict) URI(current string) string {
 	if len(v.Options) == 0 || changesStatus && status == "" && uri.Has(current, "tls") { // tls=on needs status
 		return current
 	}
-	wanted := v.changes(current)
+	wanted, counted := v.changes(current), strings.EqualFold(uri.Get(current, "count"), "on")
 	for _, name := range slices.Concat([]string{"status", "speaks", "pjl", "confirm", "count", "snmp", "poll", "class", "jobs"}, uri.Names(current)) {
 		if value, changed := wanted[name]; value != "" {
 			current = uri.With(current, name, value)
 		} else if changed {
 			current = uri.Without(current, name)
 		}
+	}
+	if counted && !uri.Has(current, "count") && uri.Has(current, "status") { // otherwise detection would turn the counter on again
+		current = uri.With(current, "count", "off")
 	}
 	return current
 }

@@ -6,6 +6,7 @@ import (
 	"crypto/tls"
 	"encoding/hex"
 	"errors"
+	"fmt"
 	"net"
 	"net/url"
 	"slices"
@@ -57,6 +58,35 @@ func Find(ctx context.Context, hostPort string, policy *reach.Policy, connect ti
 		return f.find(ctx)
 	}
 	return found, err
+}
+
+// FindTLS returns the URI, without a person's options, by which the printer is best reached. It has TLS if the printer offers that, and
+// then the printer's key unless an authority vouches for it. An ipps: URI gets such a key only if trusts is set. The result is empty if
+// the printer's own URI settles the matter.
+func (p *Printer) FindTLS(ctx context.Context, trusts bool) (string, error) {
+	given := p.address
+	if given.HTTP && !given.TLS || given.CA != "" || given.User != "" { // a password must not go to whoever answers first
+		return "", nil
+	}
+	f := finder{Address{TLS: true, HTTP: given.HTTP, Host: given.Host}, p.policy, p.options}
+	found, err := f.describe(ctx, given.Path)
+	if bad, ok := errors.AsType[*tls.CertificateVerificationError](err); ok && len(bad.UnverifiedCertificates) > 0 {
+		if given.TLS && given.Pin == nil && !trusts {
+			return "", nil
+		}
+		f.at.Pin = pin.Of(bad.UnverifiedCertificates[0])
+		found, err = f.describe(ctx, given.Path)
+	}
+	dial, isNetwork := errors.AsType[*net.OpError](err)
+	switch {
+	case isNetwork && dial.Op == "dial", errors.Is(err, device.ErrUnreachable) && given.TLS:
+		return "", fmt.Errorf("%w: %w", device.ErrUnreachable, err)
+	case err != nil && given.TLS:
+		return "", nil
+	case !given.TLS && (err != nil || found.Queue && found.Pinned): // a print server may get a new key at any time
+		return given.printerURI(), nil
+	}
+	return found.URI, nil
 }
 
 func isUntrusted(err error) bool { return errors.As(err, new(*tls.CertificateVerificationError)) }

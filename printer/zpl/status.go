@@ -8,8 +8,10 @@ package zpl
 
 import (
 	"bufio"
+	"cmp"
 	"fmt"
 	"io"
+	"regexp"
 	"strconv"
 	"strings"
 )
@@ -19,6 +21,20 @@ const HostStatus = "~HS\r\n"
 
 // ErrorStatus is the command that asks for a Status with ErrorsOnly. Older printers ignore it.
 const ErrorStatus = "~HQES\r\n"
+
+// Identify asks for the model, the firmware and the resolution. It is answered only in ZPL mode.
+const Identify = "~HI\r\n"
+
+// identity matches that answer up to its dots per millimeter. The letter tells it from an answer to ~HS.
+var identity = regexp.MustCompile(`^[^,]*, *[A-Za-z][^,]*, *(\d+)`)
+
+// Resolution returns the dpi in an answer to Identify, and 0 for any other line.
+func Resolution(line string) int {
+	if m := identity.FindStringSubmatch(line); m != nil {
+		return map[string]int{"6": 152, "8": 203, "12": 300, "24": 600}[m[1]]
+	}
+	return 0
+}
 
 // CancelPartial is the command that discards a format which has begun and is not complete. Complete ones still print.
 const CancelPartial = "~JX\r\n"
@@ -43,6 +59,8 @@ type Status struct {
 	// Jammed says that a label is stuck. Fault is any other error, such as one of the cutter. With some of these, such as a
 	// dead dot in the print head, the printer may still print.
 	Jammed, Fault bool
+	// DPI is the resolution, if an answer to Identify has come before this one.
+	DPI int
 }
 
 // Idle reports whether the printer has nothing left to print.
@@ -122,6 +140,7 @@ const (
 
 // Next returns the next status. Its error is that of the underlying reader.
 func (r *Reader) Next() (Status, error) {
+	dpi := 0
 	for previous := []int(nil); ; {
 		text, err := r.line()
 		if err != nil {
@@ -132,7 +151,12 @@ func (r *Reader) Next() (Status, error) {
 		}
 		line := numbers(text)
 		if len(previous) == fields1 && len(line) == fields2 {
-			return newStatus(previous, line), nil
+			s := newStatus(previous, line)
+			s.DPI = dpi
+			return s, nil
+		}
+		if line == nil {
+			dpi = cmp.Or(Resolution(text), dpi)
 		}
 		previous = line
 	}

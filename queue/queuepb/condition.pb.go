@@ -183,7 +183,11 @@ type Observe struct {
 	Condition *Condition             `protobuf:"bytes,2,opt,name=condition,proto3" json:"condition,omitempty"`
 	// If set, the condition does not change. Instead, the printer has reset the connection after it received this job.
 	// Any member may propose that, with the current term.
-	ResetJob      uint64 `protobuf:"varint,3,opt,name=reset_job,json=resetJob,proto3" json:"reset_job,omitempty"`
+	ResetJob uint64 `protobuf:"varint,3,opt,name=reset_job,json=resetJob,proto3" json:"reset_job,omitempty"`
+	// If set, the condition does not change. Instead, this replaces the device's detection. Its uri must be the device's.
+	Detection *Detection `protobuf:"bytes,4,opt,name=detection,proto3" json:"detection,omitempty"`
+	// With detection: what was learned by driving the device no longer holds, because the printer or the way to drive it has changed.
+	Forget        bool `protobuf:"varint,5,opt,name=forget,proto3" json:"forget,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -239,6 +243,102 @@ func (x *Observe) GetResetJob() uint64 {
 	return 0
 }
 
+func (x *Observe) GetDetection() *Detection {
+	if x != nil {
+		return x.Detection
+	}
+	return nil
+}
+
+func (x *Observe) GetForget() bool {
+	if x != nil {
+		return x.Forget
+	}
+	return false
+}
+
+// A Detection is what the leader has found out about a printer, and how the device is driven as a result.
+type Detection struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// The device's URI at the time, as a person gave it.
+	Uri string `protobuf:"bytes,1,opt,name=uri,proto3" json:"uri,omitempty"`
+	// The printer's make and model, if it has told them.
+	Model string `protobuf:"bytes,2,opt,name=model,proto3" json:"model,omitempty"`
+	// The URI that describes the printer, without a person's options. Empty if the printer was not identified.
+	Found string `protobuf:"bytes,3,opt,name=found,proto3" json:"found,omitempty"`
+	// The URI by which the device is driven: uri, and of found whatever uri leaves open.
+	Effective string `protobuf:"bytes,4,opt,name=effective,proto3" json:"effective,omitempty"`
+	// The Resume.learned that was taken into account.
+	Learned       string `protobuf:"bytes,5,opt,name=learned,proto3" json:"learned,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *Detection) Reset() {
+	*x = Detection{}
+	mi := &file_condition_proto_msgTypes[3]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Detection) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Detection) ProtoMessage() {}
+
+func (x *Detection) ProtoReflect() protoreflect.Message {
+	mi := &file_condition_proto_msgTypes[3]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use Detection.ProtoReflect.Descriptor instead.
+func (*Detection) Descriptor() ([]byte, []int) {
+	return file_condition_proto_rawDescGZIP(), []int{3}
+}
+
+func (x *Detection) GetUri() string {
+	if x != nil {
+		return x.Uri
+	}
+	return ""
+}
+
+func (x *Detection) GetModel() string {
+	if x != nil {
+		return x.Model
+	}
+	return ""
+}
+
+func (x *Detection) GetFound() string {
+	if x != nil {
+		return x.Found
+	}
+	return ""
+}
+
+func (x *Detection) GetEffective() string {
+	if x != nil {
+		return x.Effective
+	}
+	return ""
+}
+
+func (x *Detection) GetLearned() string {
+	if x != nil {
+		return x.Learned
+	}
+	return ""
+}
+
 // A LateReset is a connection that a printer without status has reset after it received a whole job.
 type LateReset struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
@@ -251,7 +351,7 @@ type LateReset struct {
 
 func (x *LateReset) Reset() {
 	*x = LateReset{}
-	mi := &file_condition_proto_msgTypes[3]
+	mi := &file_condition_proto_msgTypes[4]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -263,7 +363,7 @@ func (x *LateReset) String() string {
 func (*LateReset) ProtoMessage() {}
 
 func (x *LateReset) ProtoReflect() protoreflect.Message {
-	mi := &file_condition_proto_msgTypes[3]
+	mi := &file_condition_proto_msgTypes[4]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -276,7 +376,7 @@ func (x *LateReset) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LateReset.ProtoReflect.Descriptor instead.
 func (*LateReset) Descriptor() ([]byte, []int) {
-	return file_condition_proto_rawDescGZIP(), []int{3}
+	return file_condition_proto_rawDescGZIP(), []int{4}
 }
 
 func (x *LateReset) GetJob() uint64 {
@@ -308,11 +408,19 @@ const file_condition_proto_rawDesc = "" +
 	"\x04name\x18\x01 \x01(\tR\x04name\x12\x12\n" +
 	"\x04type\x18\x02 \x01(\tR\x04type\x12\x14\n" +
 	"\x05color\x18\x03 \x01(\tR\x05color\x12\x14\n" +
-	"\x05level\x18\x04 \x01(\x11R\x05level\"x\n" +
+	"\x05level\x18\x04 \x01(\x11R\x05level\"\xca\x01\n" +
 	"\aObserve\x12\x16\n" +
 	"\x06device\x18\x01 \x01(\x04R\x06device\x128\n" +
 	"\tcondition\x18\x02 \x01(\v2\x1a.printq.queue.v1.ConditionR\tcondition\x12\x1b\n" +
-	"\treset_job\x18\x03 \x01(\x04R\bresetJob\"1\n" +
+	"\treset_job\x18\x03 \x01(\x04R\bresetJob\x128\n" +
+	"\tdetection\x18\x04 \x01(\v2\x1a.printq.queue.v1.DetectionR\tdetection\x12\x16\n" +
+	"\x06forget\x18\x05 \x01(\bR\x06forget\"\x81\x01\n" +
+	"\tDetection\x12\x10\n" +
+	"\x03uri\x18\x01 \x01(\tR\x03uri\x12\x14\n" +
+	"\x05model\x18\x02 \x01(\tR\x05model\x12\x14\n" +
+	"\x05found\x18\x03 \x01(\tR\x05found\x12\x1c\n" +
+	"\teffective\x18\x04 \x01(\tR\teffective\x12\x18\n" +
+	"\alearned\x18\x05 \x01(\tR\alearned\"1\n" +
 	"\tLateReset\x12\x10\n" +
 	"\x03job\x18\x01 \x01(\x04R\x03job\x12\x12\n" +
 	"\x04time\x18\x02 \x01(\x03R\x04timeB\x16Z\x14printq/queue/queuepbb\x06proto3"
@@ -329,21 +437,23 @@ func file_condition_proto_rawDescGZIP() []byte {
 	return file_condition_proto_rawDescData
 }
 
-var file_condition_proto_msgTypes = make([]protoimpl.MessageInfo, 4)
+var file_condition_proto_msgTypes = make([]protoimpl.MessageInfo, 5)
 var file_condition_proto_goTypes = []any{
 	(*Condition)(nil), // 0: printq.queue.v1.Condition
 	(*Supply)(nil),    // 1: printq.queue.v1.Supply
 	(*Observe)(nil),   // 2: printq.queue.v1.Observe
-	(*LateReset)(nil), // 3: printq.queue.v1.LateReset
+	(*Detection)(nil), // 3: printq.queue.v1.Detection
+	(*LateReset)(nil), // 4: printq.queue.v1.LateReset
 }
 var file_condition_proto_depIdxs = []int32{
 	1, // 0: printq.queue.v1.Condition.supplies:type_name -> printq.queue.v1.Supply
 	0, // 1: printq.queue.v1.Observe.condition:type_name -> printq.queue.v1.Condition
-	2, // [2:2] is the sub-list for method output_type
-	2, // [2:2] is the sub-list for method input_type
-	2, // [2:2] is the sub-list for extension type_name
-	2, // [2:2] is the sub-list for extension extendee
-	0, // [0:2] is the sub-list for field type_name
+	3, // 2: printq.queue.v1.Observe.detection:type_name -> printq.queue.v1.Detection
+	3, // [3:3] is the sub-list for method output_type
+	3, // [3:3] is the sub-list for method input_type
+	3, // [3:3] is the sub-list for extension type_name
+	3, // [3:3] is the sub-list for extension extendee
+	0, // [0:3] is the sub-list for field type_name
 }
 
 func init() { file_condition_proto_init() }
@@ -357,7 +467,7 @@ func file_condition_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_condition_proto_rawDesc), len(file_condition_proto_rawDesc)),
 			NumEnums:      0,
-			NumMessages:   4,
+			NumMessages:   5,
 			NumExtensions: 0,
 			NumServices:   0,
 		},

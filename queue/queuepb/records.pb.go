@@ -2726,6 +2726,8 @@ type Device struct {
 	BackgroundOf uint64 `protobuf:"varint,260,opt,name=background_of,json=backgroundOf,proto3" json:"background_of,omitempty"`
 	// The job whose attempt was the last to end here, if it seems not to have printed. Unset before cluster version 17.
 	Unprinted uint64 `protobuf:"varint,360,opt,name=unprinted,proto3" json:"unprinted,omitempty"`
+	// The latest detection. Its uri is another one until the leader has dealt with a change. Unset before cluster version 17.
+	Detection *Detection `protobuf:"bytes,361,opt,name=detection,proto3" json:"detection,omitempty"`
 	// The highest Printed.reported of the current attempt.
 	Reported uint32 `protobuf:"varint,207,opt,name=reported,proto3" json:"reported,omitempty"`
 	// The jobs whose labels a printer may have dropped because of a cancel, hold or move, while they are bound or in doubt (rule R36).
@@ -3270,6 +3272,13 @@ func (x *Device) GetUnprinted() uint64 {
 		return x.Unprinted
 	}
 	return 0
+}
+
+func (x *Device) GetDetection() *Detection {
+	if x != nil {
+		return x.Detection
+	}
+	return nil
 }
 
 func (x *Device) GetReported() uint32 {
@@ -4767,7 +4776,7 @@ const file_records_proto_rawDesc = "" +
 	"\aexpires\x18\x05 \x01(\x03R\aexpires\x12\x0e\n" +
 	"\x02by\x18\x06 \x01(\tR\x02by\x12\x12\n" +
 	"\x04made\x18\a \x01(\x03R\x04made\x122\n" +
-	"\x05codes\x18\xb6\x02 \x03(\v2\x1b.printq.queue.v1.SignInCodeR\x05codes\"\x82\x13\n" +
+	"\x05codes\x18\xb6\x02 \x03(\v2\x1b.printq.queue.v1.SignInCodeR\x05codes\"\xbd\x13\n" +
 	"\x06Device\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\x04R\x02id\x12\x10\n" +
 	"\x03uri\x18\x02 \x01(\tR\x03uri\x12\x18\n" +
@@ -4851,7 +4860,8 @@ const file_records_proto_rawDesc = "" +
 	"background\x18\xdc\x01 \x01(\bR\n" +
 	"background\x12$\n" +
 	"\rbackground_of\x18\x84\x02 \x01(\x04R\fbackgroundOf\x12\x1d\n" +
-	"\tunprinted\x18\xe8\x02 \x01(\x04R\tunprinted\x12\x1b\n" +
+	"\tunprinted\x18\xe8\x02 \x01(\x04R\tunprinted\x129\n" +
+	"\tdetection\x18\xe9\x02 \x01(\v2\x1a.printq.queue.v1.DetectionR\tdetection\x12\x1b\n" +
 	"\breported\x18\xcf\x01 \x01(\rR\breported\x12\x1d\n" +
 	"\tneighbors\x18\xd0\x01 \x03(\x04R\tneighbors\x12\x19\n" +
 	"\acleared\x18\xd1\x01 \x01(\bR\acleared\x12<\n" +
@@ -5032,9 +5042,10 @@ var file_records_proto_goTypes = []any{
 	(*Condition)(nil),          // 41: printq.queue.v1.Condition
 	(*LabelBatch)(nil),         // 42: printq.queue.v1.LabelBatch
 	(*Mark)(nil),               // 43: printq.queue.v1.Mark
-	(*CheckResult)(nil),        // 44: printq.queue.v1.CheckResult
-	(*LateReset)(nil),          // 45: printq.queue.v1.LateReset
-	(*ClockJump)(nil),          // 46: printq.queue.v1.ClockJump
+	(*Detection)(nil),          // 44: printq.queue.v1.Detection
+	(*CheckResult)(nil),        // 45: printq.queue.v1.CheckResult
+	(*LateReset)(nil),          // 46: printq.queue.v1.LateReset
+	(*ClockJump)(nil),          // 47: printq.queue.v1.ClockJump
 }
 var file_records_proto_depIdxs = []int32{
 	3,  // 0: printq.queue.v1.Doubt.earlier:type_name -> printq.queue.v1.PieceRange
@@ -5070,19 +5081,20 @@ var file_records_proto_depIdxs = []int32{
 	43, // 30: printq.queue.v1.Device.reached:type_name -> printq.queue.v1.Mark
 	22, // 31: printq.queue.v1.Device.abandoned:type_name -> printq.queue.v1.AbandonedJob
 	21, // 32: printq.queue.v1.Device.ahead:type_name -> printq.queue.v1.JobAhead
-	44, // 33: printq.queue.v1.Device.last_check:type_name -> printq.queue.v1.CheckResult
-	45, // 34: printq.queue.v1.Device.late_resets:type_name -> printq.queue.v1.LateReset
-	33, // 35: printq.queue.v1.JobAhead.announced:type_name -> printq.queue.v1.Token
-	42, // 36: printq.queue.v1.JobAhead.batch:type_name -> printq.queue.v1.LabelBatch
-	0,  // 37: printq.queue.v1.Upload.chunks:type_name -> printq.queue.v1.Extent
-	28, // 38: printq.queue.v1.Session.answers:type_name -> printq.queue.v1.SessionAnswer
-	24, // 39: printq.queue.v1.Meta.gaps:type_name -> printq.queue.v1.Gap
-	46, // 40: printq.queue.v1.Meta.clock_jump:type_name -> printq.queue.v1.ClockJump
-	41, // [41:41] is the sub-list for method output_type
-	41, // [41:41] is the sub-list for method input_type
-	41, // [41:41] is the sub-list for extension type_name
-	41, // [41:41] is the sub-list for extension extendee
-	0,  // [0:41] is the sub-list for field type_name
+	44, // 33: printq.queue.v1.Device.detection:type_name -> printq.queue.v1.Detection
+	45, // 34: printq.queue.v1.Device.last_check:type_name -> printq.queue.v1.CheckResult
+	46, // 35: printq.queue.v1.Device.late_resets:type_name -> printq.queue.v1.LateReset
+	33, // 36: printq.queue.v1.JobAhead.announced:type_name -> printq.queue.v1.Token
+	42, // 37: printq.queue.v1.JobAhead.batch:type_name -> printq.queue.v1.LabelBatch
+	0,  // 38: printq.queue.v1.Upload.chunks:type_name -> printq.queue.v1.Extent
+	28, // 39: printq.queue.v1.Session.answers:type_name -> printq.queue.v1.SessionAnswer
+	24, // 40: printq.queue.v1.Meta.gaps:type_name -> printq.queue.v1.Gap
+	47, // 41: printq.queue.v1.Meta.clock_jump:type_name -> printq.queue.v1.ClockJump
+	42, // [42:42] is the sub-list for method output_type
+	42, // [42:42] is the sub-list for method input_type
+	42, // [42:42] is the sub-list for extension type_name
+	42, // [42:42] is the sub-list for extension extendee
+	0,  // [0:42] is the sub-list for field type_name
 }
 
 func init() { file_records_proto_init() }

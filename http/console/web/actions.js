@@ -218,6 +218,7 @@ export const resume = translated((p) => attempt("changed", () => change(p, "resu
 export const strangeness = (p) => ({
   restored: "The cluster was restored from a backup. Make sure that the old servers are off for good. Its held jobs stay held.",
   "identity-changed": "A different printer is now at this address. If you adopt it, the waiting jobs print there.",
+  "key-changed": "It has a new key. Adopt it if it was reset or replaced.",
   "history-lost": "It has printed pages that the cluster has no record of. Compare its jobs with the paper first, and cancel those that are there: they would print again.",
 })[p.only_holds && p.to_adopt ? "restored" : p.reason];
 

@@ -18,7 +18,7 @@ import { useWhoMayPrint } from "./who-may-print.js";
 import { sentence } from "./words.js";
 
 /** @typedef {{name: string, info: string, location: string, address: string, site: string}} Draft */
-/** @typedef {{device: string, promise: string, note: string}} Candidate */
+/** @typedef {{device: string, short_device?: string, promise: string, note: string}} Candidate */
 /**
  * @typedef {object} Detection
  * @property {string} summary
@@ -101,10 +101,13 @@ function LabelSize() {
  */
 function Found({ found }) {
   const { candidates = [] } = found;
-  const [device, setDevice] = useState(found.device ?? "");
-  const chosen = candidates.find((c) => c.device === device);
   /** @param {Candidate} c */
-  const option = (c) => html`<option value=${c.device} selected=${c === chosen}>${protocols[c.device.split(":")[0]] ?? "Other"}: ${c.device}</option>`;
+  const stored = (c) => c.short_device ?? c.device;
+  const [chosen, choose] = useState(candidates.find((c) => c.device === found.device));
+  /** @param {string} uri */
+  const setDevice = (uri) => choose(candidates.find((c) => stored(c) === uri));
+  /** @param {Candidate} c */
+  const option = (c) => html`<option value=${stored(c)} selected=${c === chosen}>${protocols[c.device.split(":")[0]] ?? "Other"}: ${stored(c)}</option>`;
   const facts = [
     ["Model", found.model || "Not known"],
     ["Language", found.languages?.map((language) => titles[language] ?? language.toUpperCase()).join(", ")],
@@ -117,7 +120,7 @@ function Found({ found }) {
     <label class="field"><span>Connection</span><select name="device" required onChange=${typing(setDevice)}>
       ${!found.device && html`<option value="">Choose one</option>`}${candidates.map(option)}</select>
       ${found.device && candidates.length > 1 && !found.languages?.includes("ql") && html`<small>The first has the strongest guarantee.</small>`}</label>
-    ${lacksSize(device) && html`<${LabelSize}/>`}`;
+    ${chosen && lacksSize(chosen.device) && html`<${LabelSize}/>`}`;
 }
 
 /**
@@ -138,7 +141,7 @@ function Unknown({ found, address }) {
   const host = /^[^[]*:.*:/.test(address) ? `[${address}]` : address;
   const socket = found.port ?? found.candidates?.[0]?.device.split("?")[0] ?? `socket://${host}`;
   const choices = socketKinds.map(({ title, query }) => [title, `${socket}?${query}`]);
-  if (!found.ask && !found.port) choices.unshift(["Office printer (IPP, AirPrint)", `ipp://${host}/ipp/print`]);
+  if (!found.ask && !found.port) choices.unshift(["Detect it when it is switched on", socket], ["Office printer (IPP, AirPrint)", `ipp://${host}/ipp/print`]);
   const [device, setDevice] = useState("");
   const labels = lacksSize(device);
   return html`${!found.ask && found.tried && html`<${Facts} facts=${found.tried.map(({ what, result }) => [what, result])}/>`}
@@ -146,7 +149,7 @@ function Unknown({ found, address }) {
       <option value="">Choose one</option>${choices.map(([text, uri]) => html`<option value=${uri}>${text}</option>`)}</select>
       <small>See the printer’s manual or configuration page. The wrong choice gives garbled output.</small></label>
     ${labels && html`<${LabelSize}/>`}
-    ${labels && html`<p>203 dpi is assumed. If the printer has 300 dpi, change Resolution in its settings, or labels come out too small.</p>`}`;
+    ${labels && !device.includes("status=zpl") && html`<p>203 dpi is assumed. If the printer has 300 dpi, change Resolution in its settings, or labels come out too small.</p>`}`;
 }
 
 /**
@@ -190,7 +193,8 @@ function agree(found, address, add) {
     done: "added",
     work: (/** @type {FormData} */ form) => {
       const paper = `${form.get("paper") ?? ""}`.replace(/\s/g, "").replace("×", "x").replaceAll(",", ".");
-      return add(`${form.get("device")}${paper && `&media=${encodeURIComponent(paper)}`}`);
+      const device = `${form.get("device")}`;
+      return add(paper ? `${device}${device.includes("?") ? "&" : "?"}media=${encodeURIComponent(paper)}` : device);
     },
   });
 }

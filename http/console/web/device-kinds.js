@@ -26,11 +26,11 @@ export const kinds = [
 ];
 
 /**
- * What follows the address in a URI of a kind. A device that is stored without the kind's resolution or rewriting stays without it.
+ * What follows the address in a URI of a kind. A device that is stored without the kind's resolution stays without it.
  * @param {string[]} kind
  * @param {string} stored
  */
 export function endOf([, , end], stored) {
-  const bare = end.replace(/&dpi=\d+|&rewrite=on/, "");
+  const bare = end.replace(/&dpi=\d+/, "");
   return stored.endsWith(bare) ? bare : end;
 }

@@ -1,4 +1,4 @@
-// The settings that are part of a device's URI. The page reads them from the URI, and the member changes them.
+// The settings that are part of a device's URI. The page reads them from the URI and from what was detected, and the member changes them.
 
 import { protocols } from "./device-kinds.js";
 import { placeAndSite, siteOf } from "./devices.js";
@@ -21,24 +21,27 @@ import { isolate } from "./text.js";
  * @property {string[][]} [choices] Values and their titles. Without them, the value is typed.
  */
 
+/** @type {Record<string, string>} The kinds of printer that answer status queries, by language. */
+const withStatus = { zpl: "zebra", escpos: "epson" };
+
 /**
  * @param {string} uri
  * @param {Settings} settings
  */
 function read(uri, { status }) {
-  const [base, query] = uri.split("?");
-  const options = Object.fromEntries(new URLSearchParams(query));
+  const device = status.find((/** @type {{uri: string}} */ d) => d.uri === uri);
+  const options = Object.fromEntries(new URLSearchParams((device?.effective_uri ?? uri).split("?")[1]));
   const typed = (options.speaks ?? options.status ?? "").toLowerCase().replace(/,.*|[ _/-]/g, "");
   const speaks = languages.find((l) => l.keyword === (synonyms[typed] ?? typed));
-  const formats = status.find((/** @type {{uri: string}} */ d) => d.uri === uri)?.formats ?? [];
+  const formats = device?.formats ?? [];
   return {
     uri,
     title: speaks?.title,
     paper: speaks?.paper ?? "sheets",
     needsSize: speaks?.needsSize,
     detected: languages.filter((l) => formats.includes(l.format)).map((l) => l.title),
-    address: base.replace(/^\w+:(\/\/([^/]*@)?)?/, ""),
-    language: speaks?.keyword === "zpl" && options.status ? "zebra" : (speaks?.keyword ?? ""),
+    address: uri.split("?")[0].replace(/^\w+:(\/\/([^/]*@)?)?/, ""),
+    language: (options.status && withStatus[speaks?.keyword ?? ""]) || (speaks?.keyword ?? ""),
     media: options.media ?? "",
     dpi: options.dpi?.replace(/dpi$/i, "") ?? "",
   };
@@ -53,7 +56,11 @@ const address = {
 };
 
 /** @type {Record<string, string>} */
-const languageTitles = { ...Object.fromEntries(languages.map((l) => [l.keyword, l.title])), zebra: "ZPL with Zebra status" };
+const languageTitles = {
+  ...Object.fromEntries(languages.map((l) => [l.keyword, l.title])),
+  zebra: "ZPL with Zebra status",
+  epson: "ESC/POS with Epson status",
+};
 
 /** @type {Field} */
 const language = {
@@ -97,7 +104,7 @@ function change(settings, devices, { name, title, help, choices }) {
   /** @param {string} now */
   const control = (now) =>
     choices
-      ? html`<select name=${name}>${!now && html`<option value="">Not set</option>`}
+      ? html`<select name=${name}><option value="">As the printer reports</option>
           ${choices.map(([value, text]) => html`<option value=${value} selected=${value === now}>${text}</option>`)}</select>`
       : html`<input name=${name} defaultValue=${now} required=${name === "address"} spellcheck="false" autocapitalize="off"/>`;
   const pool = settings.devices.length > 1;
@@ -133,7 +140,7 @@ export function deviceRows(settings) {
     return { title: field.title, value, change: () => change(settings, devices, field) };
   };
   if (!editable.length) return [row(address, all), ...reportedRows(all[0])];
-  const unknown = { note: "PDFs and images are held until it is set.", change: () => askLanguage(settings.name) };
+  const unknown = { note: "PDFs, images and text can be held until it is set.", change: () => askLanguage(settings.name) };
   const media = settings.defaults?.media;
   return [
     row(address, all),

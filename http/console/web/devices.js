@@ -12,6 +12,8 @@ const withoutSite = (uri) => uri.replace(/(?<=[?&])site=[^&]*&?/g, "").replace(/
 /** Puts a device at a site, unless its URI names one. */
 export const atSite = (uri, site) => (site && !siteOf(uri) ? `${uri}${uri.includes("?") ? "&" : "?"}site=${site}` : uri);
 
+const sizeOf = (uri) => /[?&](media=[^&]*)/.exec(uri)?.[1];
+
 /** Returns the kind of a device, and its address. Its site is in neither. */
 function partsOf(whole) {
   const uri = withoutSite(whole);
@@ -28,12 +30,20 @@ export const kindOf = (uri) => kinds.slice(0, -1).find((kind) => kind === partsO
 /** Whether what was typed is a whole URI. HOST:PORT and an IPv6 address are not. */
 export const isURI = (typed) => /^[a-z]+:(?![\da-f:]+$)/.test(typed);
 
-/** The URIs that were filled in. A whole URI is taken as it is, whatever its kind. One that was not changed stays as it was spelled. */
+/** Returns a device of another kind at the same host. A label printer keeps its label size. */
+function withKind(uri, [, begin, end]) {
+  const labels = (text) => /=(zpl|epl|tspl)\b/.test(text), keepsSize = sizeOf(uri) && labels(end) && (labels(uri) || !/speaks=|status=/.test(uri));
+  const host = uri.replace(/^\w+:\/\/|[/?].*/g, "");
+  return begin + (uri.startsWith(begin) ? host : host.replace(/:\d+$/, "")) + end + (keepsSize ? `&${sizeOf(uri)}` : "");
+}
+
+/** The URIs that were filled in. A whole URI is taken as it is, unless its type was changed. One that was not changed stays as it was spelled. */
 export function urisOf(form) {
   const chosen = form.getAll("kind"), sites = form.getAll("site"), old = form.getAll("uri");
   return form.getAll("address").map((typed, i) => {
     const address = typed.trim(), kind = kinds[chosen[i]];
-    const uri = isURI(address) ? address : kind[1] + address + endOf(kind, withoutSite(old[i]));
+    const retyped = kind[1] && old[i] && kind !== partsOf(old[i])[0] && address === withoutSite(old[i]) && address.includes("://");
+    const uri = retyped ? withKind(address, kind) : isURI(address) ? address : kind[1] + address + endOf(kind, withoutSite(old[i]));
     return uri === withoutSite(old[i]) && sites[i] === siteOf(old[i]) ? old[i] : atSite(uri, sites[i]);
   });
 }

@@ -35,7 +35,7 @@ export const synonyms = {
 /** What a person can say about a printer, and the query of its socket: URI. */
 export const socketKinds = [
   { title: "Office printer (PCL)", query: "speaks=pcl&pjl=off" },
-  { title: "Zebra label printer (ZPL)", query: "status=zpl&count=on&rewrite=on" },
+  { title: "Zebra label printer (ZPL)", query: "status=zpl" },
   { title: "Other label printer, with TSPL", query: "speaks=tspl" },
   { title: "Other label printer, with ZPL", query: "speaks=zpl&poll=off" },
   { title: "Older label printer (EPL)", query: "speaks=epl" },

@@ -135,6 +135,7 @@ const troubles = {
   "history-lost": ["admin", "history"],
   restored: ["admin", "restored"],
   "identity-changed": ["admin", "identity"],
+  "key-changed": ["admin", "identity"],
 };
 
 /** What to do about a site, by its state. */

@@ -7,6 +7,7 @@ import (
 	"printq/http/api"
 	"printq/http/internal/call"
 	"printq/internal/check"
+	"printq/internal/device/profile"
 	"printq/internal/device/uri"
 	"printq/node"
 	"printq/queue"
@@ -70,8 +71,8 @@ func deviceOf(p *node.PrinterStatus, device string) (id uint64, err error) {
 	case len(found) != 1:
 		return 0, call.Invalid("say which device of printer %s to check (--device): %s", p.Name, strings.Join(all, ", "))
 	}
-	if err := check.Supports(found[0].Uri); err != nil {
-		if advice := instead(found[0].Uri); advice != "" {
+	if err := check.Supports(profile.URI(found[0])); err != nil {
+		if advice := instead(profile.URI(found[0])); advice != "" {
 			return 0, call.Impossible("printer %s cannot be checked, because %s", p.Name, advice)
 		}
 		return 0, call.Impossible("%v", err)

@@ -36,7 +36,7 @@ func (j *Job) madeForDPI() uint32 {
 		return 0
 	}
 	dpi := j.printer.Devices[0].Drawing.DPI
-	if slices.ContainsFunc(j.printer.Devices, func(d Device) bool { return !d.Drawing.Roll() || d.Drawing.DPI != dpi }) {
+	if slices.ContainsFunc(j.printer.Devices, func(d Device) bool { return !d.Drawing.Roll() || d.guessesDPI || d.Drawing.DPI != dpi }) {
 		return 0
 	}
 	return uint32(dpi)

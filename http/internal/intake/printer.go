@@ -10,6 +10,7 @@ import (
 	"strings"
 
 	"printq/internal/device/profile"
+	"printq/internal/device/uri"
 	"printq/internal/ticket"
 	"printq/node"
 	"printq/printer/device"
@@ -39,7 +40,9 @@ type Device struct {
 	MayPrintColor bool
 	// unheard says that it has yet to tell what it can do.
 	unheard bool
-	pjl     bool
+	// guessesDPI says that the printer may still report another resolution.
+	guessesDPI bool
+	pjl        bool
 }
 
 // For returns the Printer with that status.
@@ -53,8 +56,9 @@ func For(status *node.PrinterStatus) *Printer {
 	p.pool = len(status.Devices) > 1 && !status.Route.Redirected
 	for _, record := range status.Devices {
 		state := profile.State(record)
-		d := Device{Device: profile.Device(record.Uri, state), Drawing: state.Drawing, pjl: state.Options.PJL}
-		d.MayPrintColor = profile.MayPrintColor(record.Uri, d.Device)
+		d := Device{Device: profile.Device(profile.URI(record), state), Drawing: state.Drawing, pjl: state.Options.PJL}
+		d.MayPrintColor = profile.MayPrintColor(profile.URI(record), d.Device)
+		d.guessesDPI = !record.Known && !uri.Has(record.Uri, "dpi")
 		d.unheard = !d.Stores && len(d.Reads) == 0 && (state.Options.Carries == nil || state.Options.PJL && !record.Known)
 		p.Devices, p.speaks = append(p.Devices, d), append(p.speaks, d.Reads...)
 	}

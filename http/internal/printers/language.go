@@ -1,11 +1,8 @@
 package printers
 
 import (
-	"strings"
-
 	"printq/http/api"
 	"printq/http/internal/intake"
-	"printq/internal/device/language"
 	"printq/node"
 )
 
@@ -13,9 +10,8 @@ import (
 func languageWarnings(p *node.PrinterStatus) (warnings []api.Warning) {
 	for i, d := range intake.For(p).Devices {
 		if d.LanguageUnknown() {
-			warnings = append(warnings, api.Warning{Code: "language-unknown", Message: "the language of " + p.Devices[i].Uri +
-				" is not known, so PDFs, images and text with accents will be held: add speaks=pcl to the printer's device URI, " +
-				"or " + strings.Join(language.Keywords()[1:], ", ")})
+			warnings = append(warnings, api.Warning{Code: "language-unknown", Message: "the printer at " + p.Devices[i].Uri +
+				" does not say what it is, so PDFs, images and text may be held: name its kind with printq printer edit " + p.Name + " --kind"})
 		}
 	}
 	return warnings

@@ -12,6 +12,7 @@ import (
 	"printq/http/api"
 	"printq/http/internal/jobkey"
 	"printq/internal/check"
+	"printq/internal/device/profile"
 	"printq/internal/device/promise"
 	"printq/internal/printersetting"
 	"printq/node"
@@ -226,6 +227,12 @@ func deviceOf(d *queue.Device) api.Device {
 		Reason: d.Reason, Detail: d.Detail, Stopped: d.Stopped, About: d.About, Formats: d.Formats, Remote: d.Remote, WaitsFor: d.WaitsFor,
 	}
 	device.Model, device.Condition = modelOf(d.About), deviceConditionOf(d.Condition)
+	if effective := profile.URI(d); effective != d.Uri {
+		device.EffectiveURI = effective
+	}
+	if queue.IsDetected(d.Uri, d.Detection) {
+		device.Model = cmp.Or(device.Model, d.Detection.Model)
+	}
 	if d.Known {
 		p := promise.At(d)
 		device.Class = queue.Class(d.Class).String()
@@ -254,7 +261,7 @@ func lastCheckOf(d *queue.Device) *api.LastCheck {
 	switch c := d.LastCheck; {
 	case c != nil:
 		return &api.LastCheck{Result: c.Result, Time: time.Unix(0, c.Time).UTC(), Problems: c.Problems, Promise: c.Promise}
-	case check.Supports(d.Uri) == nil:
+	case check.Supports(profile.URI(d)) == nil:
 		return &api.LastCheck{Result: "never"}
 	}
 	return nil

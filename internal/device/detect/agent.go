@@ -4,6 +4,8 @@ import (
 	"encoding/json"
 	"fmt"
 	"net/http"
+
+	"printq/internal/device/profile"
 )
 
 // AgentPath is where the agent of a site takes a siteQuestion by POST.
@@ -21,6 +23,8 @@ type siteQuestion struct {
 	Address string `json:"address"`
 	// Devices are those of this site, as SCHEME://HOST[:PORT]. The agent names one of them as UsedBy.
 	Devices []string `json:"devices,omitempty"`
+	// Inquiry is set if the address is that of a device of the cluster. An agent of 0.16 ignores it, and examines the address.
+	Inquiry *profile.Inquiry `json:"inquiry,omitempty"`
 	// Version is the cluster's. Without it, an agent of 0.16 would propose only the URIs of the first release.
 	Version uint32 `json:"version,omitempty"`
 }
@@ -38,6 +42,10 @@ func (d *Detector) AgentHandler() http.Handler {
 		case running <- struct{}{}:
 			defer func() { <-running }()
 		case <-r.Context().Done():
+			return
+		}
+		if q.Inquiry != nil {
+			_ = json.NewEncoder(w).Encode(answerOf(d.inquire(r.Context(), *q.Inquiry)))
 			return
 		}
 		devices := map[string]string{}

@@ -5,7 +5,7 @@
 // ZPL is asked in ZPL. Only a printer that sends Star's status unasked gets a query of Star's.
 // An Epson TM or an unknown printer gets an empty ePOS-Print request on its web ports. A recent Epson TM is asked for its count of cuts,
 // but on the raw port only if Secure Printing is known to be off. The TLS port gets nothing without TLS.
-// A device that the cluster drives is not contacted at all.
+// A device that the cluster drives is contacted only by its own driver, between jobs (see [Service.Inquire]).
 //
 // The URIs that it proposes keep to the same rule: each names the printer's language, and none leads to a PJL query at a printer that is not
 // known to speak PJL.
@@ -26,6 +26,7 @@ import (
 
 	"printq/http/api"
 	"printq/internal/device/hostaddr"
+	"printq/internal/device/profile"
 	"printq/printer/reach"
 	"printq/queue"
 )
@@ -66,6 +67,11 @@ func (r refusal) Unwrap() error { return queue.ErrInvalid }
 // Detect examines HOST or HOST:PORT. The error is a queue.ErrInvalid if the address is mistyped or out of reach. A host that is off, or
 // has no printer, is no error. devices has the URIs of the cluster's devices in this network, each with the name of its printer.
 func (d *Detector) Detect(ctx context.Context, address string, devices map[string]string) (api.Detection, error) {
+	return d.examine(ctx, address, devices, nil)
+}
+
+// examine is Detect. If the address is that of a device, inquiry is set.
+func (d *Detector) examine(ctx context.Context, address string, devices map[string]string, inquiry *profile.Inquiry) (api.Detection, error) {
 	host, port, err := hostaddr.Parse(address)
 	if err != nil {
 		return api.Detection{}, refusal(err.Error())
@@ -84,6 +90,10 @@ func (d *Detector) Detect(ctx context.Context, address string, devices map[strin
 		result.InUse, result.UsedBy = true, printer
 		return result, nil
 	}
+	if inquiry != nil {
+		return s.answer(ctx, *inquiry, d.Ports), nil
+	}
+	s.describe(ctx)
 	s.run(ctx)
 	if s.forbidden != nil && !s.contacted {
 		return api.Detection{}, refusal(s.forbidden.Error())

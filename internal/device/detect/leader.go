@@ -8,6 +8,7 @@ import (
 
 	"printq/http/api"
 	"printq/node"
+	"printq/printer/device"
 	"printq/printer/reach"
 	"printq/queue"
 )
@@ -45,16 +46,23 @@ func answerOf(d api.Detection, err error) answer {
 
 // A Service has addresses examined by the leader, which is the member that will have to reach the printer, or by the agent that it asks.
 type Service struct {
-	node        Node
-	agents      Agents
-	checkDevice func(uri string) error
-	running     chan struct{}
+	node     Node
+	agents   Agents
+	detector *Detector
+	devices  Devices
+	running  chan struct{}
 }
 
-// NewService also lets the node examine addresses under a policy whenever it leads. checkDevice validates the URIs that agents propose.
-func NewService(n Node, policy *reach.Policy, agents Agents, checkDevice func(uri string) error) *Service {
-	s := &Service{n, agents, checkDevice, make(chan struct{}, maxRunning)}
+// Devices validates and opens device URIs, as printer.Opener does.
+type Devices interface {
+	Check(uri string) error
+	Open(uri string) (device.Device, error)
+}
+
+// NewService also lets the node examine addresses under a policy whenever it leads.
+func NewService(n Node, policy *reach.Policy, agents Agents, devices Devices) *Service {
 	d := &Detector{Policy: policy, Ports: Standard}
+	s := &Service{n, agents, d, devices, make(chan struct{}, maxRunning)}
 	n.Answer(subject, func(ctx context.Context, address []byte) ([]byte, error) {
 		devices, err := s.devicesAt("")
 		if err != nil {
@@ -67,7 +75,7 @@ func NewService(n Node, policy *reach.Policy, agents Agents, checkDevice func(ur
 		if err := json.Unmarshal(question, &at); err != nil {
 			return nil, err
 		}
-		a, err := s.askAgent(ctx, at)
+		a, err := s.askAgent(ctx, at, nil)
 		if err != nil {
 			return nil, err
 		}
@@ -123,6 +131,9 @@ func (s *Service) ask(ctx context.Context, subject string, question []byte) (api
 		return api.Detection{}, a.Refusal
 	} else if a.Absence != "" {
 		return api.Detection{}, a.Absence
+	}
+	if s.node.Cluster().Version == queue.Version { // during an upgrade, the log cannot record detections yet
+		shorten(&a.Detection)
 	}
 	return a.Detection, nil
 }

@@ -22,6 +22,7 @@ func (s *survey) query(ctx context.Context, conn net.Conn) {
 	defer cancel()
 	defer context.AfterFunc(ctx, func() { _ = conn.Close() })()
 	switch {
+	case s.unasked:
 	case s.id.isZebraWithZPL():
 		s.ask(dialect.ZPL, conn)
 	case s.id.lists("PJL") && (len(s.queues) == 0 || s.id.languages() != nil): // an inkjet is driven by IPP in any case

@@ -13,6 +13,7 @@ import (
 	"slices"
 	"time"
 
+	"printq/internal/device/profile"
 	"printq/internal/site/tunnel"
 	"printq/queue"
 )
@@ -32,7 +33,7 @@ type siteAddress struct {
 }
 
 // askAgent has an address examined by the agent of its site. The leader neither looks it up nor dials it.
-func (s *Service) askAgent(ctx context.Context, at siteAddress) (answer, error) {
+func (s *Service) askAgent(ctx context.Context, at siteAddress, inquiry *profile.Inquiry) (answer, error) {
 	sites, _ := s.node.Sites()
 	switch site := sites.ByName(at.Site); {
 	case site == nil:
@@ -40,12 +41,15 @@ func (s *Service) askAgent(ctx context.Context, at siteAddress) (answer, error) 
 	case site.Key == nil:
 		return answer{Absence: absence(fmt.Sprintf("site %s has not joined yet: run printq site join there first, or give the device's URI", at.Site))}, nil
 	}
-	devices, err := s.devicesAt(at.Site)
-	if err != nil {
-		return answer{}, err
+	var hosts map[string]string
+	if inquiry == nil {
+		devices, err := s.devicesAt(at.Site)
+		if err != nil {
+			return answer{}, err
+		}
+		hosts = hostsOf(devices)
 	}
-	hosts := hostsOf(devices)
-	a, err := s.exchange(ctx, at.Site, siteQuestion{at.Address, slices.Sorted(maps.Keys(hosts)), s.node.Cluster().Version})
+	a, err := s.exchange(ctx, at.Site, siteQuestion{at.Address, slices.Sorted(maps.Keys(hosts)), inquiry, s.node.Cluster().Version})
 	if err == nil && a.Refusal != "" {
 		return answer{Refusal: refusal(fmt.Sprintf("at site %s: %s", at.Site, clean(string(a.Refusal), maxSentences)))}, nil
 	}

@@ -48,7 +48,7 @@ func newLeader(t *testing.T, agent http.Handler) *leader {
 		}
 	}
 	policy, _ := reach.New(reach.Options{})
-	l.Service = NewService(l, policy, l, printer.Opener{Policy: policy}.Check)
+	l.Service = NewService(l, policy, l, printer.Opener{Policy: policy})
 	return l
 }
 

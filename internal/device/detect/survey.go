@@ -29,6 +29,7 @@ type survey struct {
 	host    string
 	ports   Ports
 	named   bool // the address has a port
+	unasked bool // a person has ruled out queries
 
 	tried     []api.Probe
 	forbidden error // why the policy has refused a port
@@ -59,8 +60,8 @@ type facts struct {
 	said         dialect.Facts // on the raw port
 }
 
+// run follows describe, and tries the ports for printing.
 func (s *survey) run(ctx context.Context) {
-	s.describe(ctx)
 	s.askQL(ctx)
 	var raw, lpd net.Conn
 	var rawErr, lpdErr error
@@ -80,7 +81,7 @@ func (s *survey) run(ctx context.Context) {
 		_ = raw.Close() // all answers were read
 	}
 	s.findSecurePort(ctx)
-	if s.raw && s.secure == secureOff && s.mayAskCuts() {
+	if s.raw && !s.unasked && s.secure == secureOff && s.mayAskCuts() {
 		s.askCutsInPlain(ctx)
 	}
 }

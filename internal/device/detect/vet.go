@@ -47,7 +47,7 @@ func (s *Service) vet(said api.Detection, at siteAddress, hosts map[string]strin
 			d.Media = clean(uri.Get(c.Device, "media"), maxText)
 		}
 		device := uri.With(c.Device, "site", at.Site)
-		if !fits(c, at.Address) || queue.SiteOf(device) != at.Site || s.checkDevice(device) != nil {
+		if !fits(c, at.Address) || queue.SiteOf(device) != at.Site || s.devices.Check(device) != nil {
 			return api.Detection{}, fmt.Errorf("its agent proposes %.100q, which is no valid device at that address: give the device's URI", c.Device)
 		}
 		if best {

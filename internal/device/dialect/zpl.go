@@ -18,7 +18,7 @@ import (
 var ZPL = &Dialect{
 	Name: "zpl", Printers: "a label printer by Zebra, or one that says ZPL", Paper: labels, Maker: "ZEBRA",
 	AskState: zpl.HostStatus, Query: "~HS", Read: readZPL, Job: zplJob, Copies: true,
-	Greeting: zplIdentify, Identity: zplIdentity, Survey: surveyZPL, AskWhy: zpl.ErrorStatus, Cancel: "~JA\r\n", Pause: "~PP\r\n",
+	Greeting: zpl.Identify, Identity: zplIdentity, Survey: surveyZPL, AskWhy: zpl.ErrorStatus, Cancel: "~JA\r\n", Pause: "~PP\r\n",
 	AskCount: sgd.Get(sgd.LabelCount), AskUptime: sgd.Get(sgd.Uptime), AskBootID: sgd.Get(sgd.BootID), CreateBootID: sgd.CreateBootID,
 	RealTime:   regexp.MustCompile(`^\s*~PS\s*$`),                                              // ends a pause
 	Confirming: map[string]string{"count": "on", "window": "", "unit": ""}, IdleConfirms: true, // count=on has a window of its own
@@ -41,11 +41,8 @@ func readZPL(from io.Reader, say func(Report) bool) error {
 	})
 }
 
-// zplIdentify is answered only in ZPL mode.
-const zplIdentify = "~HI\r\n"
-
-// zplID matches the answer: model, firmware and dots per millimeter. The letter tells it from an answer to ~HS.
-var zplID = regexp.MustCompile("\x02([^,\x02\x03]*), *([A-Za-z][^,\x02\x03]*), *([0-9]*)")
+// zplID matches the answer: model and firmware. The letter tells it from an answer to ~HS.
+var zplID = regexp.MustCompile("\x02([^,\x02\x03]*), *([A-Za-z][^,\x02\x03]*),")
 
 func zplIdentity(said string) (model, firmware string) {
 	if id := zplID.FindStringSubmatch(said); id != nil {
@@ -82,14 +79,13 @@ func zplJob(j Job) (data string) {
 // surveyZPL reads the resolution, the size of the labels, and whether there is a label count.
 // Variables are asked for only once the printer has shown that it is in ZPL mode.
 func surveyZPL(to io.Writer, from io.Reader) (f Facts) {
-	if _, err := io.WriteString(to, zplIdentify); err != nil {
+	if _, err := io.WriteString(to, zpl.Identify); err != nil {
 		return f
 	}
 	answers := bufio.NewReader(from)
 	line, err := answers.ReadString('\x03')
 	if id := zplID.FindStringSubmatch(line); err == nil && id != nil {
-		dots, _ := strconv.Atoi(id[3])
-		f.Answers, f.DPI = true, map[int]int{6: 152, 8: 203, 12: 300, 24: 600}[dots]
+		f.Answers, f.DPI = true, zpl.Resolution(line)
 	}
 	if f.DPI == 0 {
 		return f

@@ -15,7 +15,10 @@ import (
 // names lists the settings in the order in which they are applied, because a new language can reset the later ones.
 var names = []string{"address", "language", "media", "dpi"}
 
-// Change applies settings to a device URI. An empty media or dpi restores the default.
+// ofLanguage lists the options that belong to one language.
+var ofLanguage = []string{"speaks", "status", "count", "rewrite", "confirm", "window", "unit", "start", "color", "images", "jpeg", "streams", "model", "red"}
+
+// Change applies settings to a device URI. An empty language, media or dpi is left to detection.
 func Change(device string, settings map[string]string) (_ string, err error) {
 	for _, name := range slices.Sorted(maps.Keys(settings)) {
 		if !slices.Contains(names, name) {
@@ -30,6 +33,8 @@ func Change(device string, settings map[string]string) (_ string, err error) {
 			device, err = WithAddress(device, value)
 		case !HasOptions(device):
 			err = fmt.Errorf("%s can be set only for socket:, lpd: and file: devices", name)
+		case name == "language" && value == "":
+			device = uri.Without(uri.Without(device, ofLanguage...), "pjl", "poll")
 		case name == "language":
 			device, err = withLanguage(device, value)
 		case value == "":
@@ -71,7 +76,7 @@ func withLanguage(device, name string) (string, error) {
 	case old.Paper != "" && old.Paper != wanted.Paper, wanted.Format == language.QL:
 		device = uri.Without(device, "media", "length", "dpi")
 	}
-	device = uri.Without(device, "speaks", "status", "count", "rewrite", "confirm", "window", "unit", "start", "color", "images", "jpeg", "streams", "model", "red")
+	device = uri.Without(device, ofLanguage...)
 	if !strings.EqualFold(uri.Get(device, "pjl"), "off") {
 		device = uri.Without(device, "pjl")
 	}

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"printq/internal/device/language"
+	"printq/internal/device/quirk"
 	"printq/internal/device/uri"
 )
 
@@ -15,22 +16,28 @@ func HasOptions(device string) bool {
 	return slices.Contains([]string{"socket", "lpd", "file"}, uri.Scheme(device))
 }
 
-// Dropped names the settings that the old URI has, and that its replacement lacks.
-func Dropped(old, replacement string) (dropped []string) {
-	if !HasOptions(replacement) {
-		return nil
+// Language returns the first language that a URI names, or the zero Language.
+func Language(device string) language.Language {
+	first, _, _ := strings.Cut(cmp.Or(uri.Get(device, "speaks"), uri.Get(device, "status")), ",")
+	return language.Named(first)
+}
+
+// LeavesLanguageOpen reports whether a URI is that of a raw TCP printer, and says nothing about what may be sent there.
+func LeavesLanguageOpen(device string) bool {
+	return uri.Scheme(device) == "socket" && Language(device).Keyword == "" && !uri.Has(device, "pjl")
+}
+
+// WithoutSize returns a URI without the options for the size of the paper.
+func WithoutSize(device string) string { return uri.Without(device, "media", "length") }
+
+// LearnedResolution returns the device.State.Learned of a Zebra that has reported its resolution.
+func LearnedResolution(dpi int) string { return quirk.Learned + strconv.Itoa(dpi) + "dpi" }
+
+// Resolution returns the number in a result of LearnedResolution, and "" for any other text.
+func Resolution(learned string) string {
+	dpi, _ := strconv.Atoi(strings.TrimSuffix(strings.TrimPrefix(learned, quirk.Learned), "dpi"))
+	if learned != LearnedResolution(dpi) {
+		return ""
 	}
-	first, _, _ := strings.Cut(cmp.Or(uri.Get(replacement, "speaks"), uri.Get(replacement, "status")), ",")
-	if l := language.Named(first); l.Dialect == "star" && uri.Get(old, "dpi") == strconv.Itoa(l.DPI) { // the default for every model
-		old = uri.Without(old, "dpi")
-	}
-	for _, setting := range [][]string{{"language", "speaks", "status"}, {"paper or label size", "media", "length"}, {"resolution", "dpi"}} {
-		has := func(device string) bool {
-			return slices.ContainsFunc(setting[1:], func(option string) bool { return uri.Has(device, option) })
-		}
-		if has(old) && !has(replacement) {
-			dropped = append(dropped, setting[0])
-		}
-	}
-	return dropped
+	return strconv.Itoa(dpi)
 }

@@ -54,7 +54,7 @@ type Kind struct {
 	Title, Words string   // for a menu, and for a sentence
 	Language     string   // a keyword
 	Asked        bool     // all such printers answer status queries
-	Extra        []string // URI options that build on those queries; the driver does without a feature that a model lacks
+	Extra        []string // URI options for a port, which build on those queries; the driver does without a feature that a model lacks
 	Quiet        string   // the URI option that is set to off, so that a socket gets no query that it might print
 }
 
@@ -72,6 +72,8 @@ func (k Kind) Options(scheme string) []string {
 	switch dialect := Named(k.Language).Dialect; {
 	case asked && dialect != k.Language:
 		return []string{"speaks=" + k.Language, "status=" + dialect}
+	case asked && scheme == "socket": // detection adds the rest
+		return []string{"status=" + dialect}
 	case asked:
 		return append([]string{"status=" + dialect}, k.Extra...)
 	case k.Quiet != "" && scheme == "socket":

@@ -41,7 +41,7 @@ var ErrOtherKey = errors.New("not the pinned one")
 // Verify is for tls.Config.VerifyConnection. A nil Pin accepts every key.
 func (p Pin) Verify(s tls.ConnectionState) error {
 	if seen := Of(s.PeerCertificates[0]); p != nil && !bytes.Equal(seen, p) {
-		return fmt.Errorf("the printer's key is %s, which is %w; if the printer has a new key, set pin=%[1]s in its device URI", seen, ErrOtherKey)
+		return fmt.Errorf("the printer's key is %s, which is %w; if the printer was replaced, reset or has a new certificate, accept its key with printq printer adopt", seen, ErrOtherKey)
 	}
 	return nil
 }

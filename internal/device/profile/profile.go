@@ -20,29 +20,37 @@ import (
 // State returns the Formats, Drawing and Options that opening the device would give. They are empty as far as neither its URI
 // nor an earlier answer tells.
 func State(d *queue.Device) device.State {
-	u, _ := uri.Parse(d.Uri) // it was checked when the printer was set
+	state, _ := describe(URI(d), d) // the URI was checked when the printer was set
+	return state
+}
+
+// describe returns an error if the URI is that of a socket, a file or an LPD queue, and its options contradict each other.
+func describe(deviceURI string, d *queue.Device) (state device.State, err error) {
+	u, _ := uri.Parse(deviceURI)
 	for _, name := range []string{"member", "site", "render", "poll", "jobs", "rewrite", "snmp"} {
 		u.Options.Del(name)
 	}
+	var s *stream.Device
 	switch u.Scheme {
 	case "ipp", "ipps", "http", "https":
-		return ipp.Describe(d.Capabilities)
+		return ipp.Describe(d.Capabilities), nil
 	case "lpd":
-		if q, err := lpd.Parse(u.Address, u.Options, reach.Unlimited()); err == nil {
-			return q.Describe()
+		q, err := lpd.Parse(u.Address, u.Options, reach.Unlimited())
+		if err != nil {
+			return state, err
 		}
+		return q.Describe(), nil
 	case "head":
-		return head.Describe(d.Learned)
+		return head.Describe(d.Learned), nil
 	case "socket":
-		if s, err := stream.Socket(u.Address, u.Options, reach.Unlimited()); err == nil {
-			return s.Describe(d.Formats, d.Learned)
-		}
+		s, err = stream.Socket(u.Address, u.Options, reach.Unlimited())
 	case "file":
-		if s, err := stream.RemoteFile(u.Address, u.Options); err == nil {
-			return s.Describe(d.Formats, d.Learned)
-		}
+		s, err = stream.RemoteFile(u.Address, u.Options)
 	}
-	return device.State{}
+	if s == nil {
+		return state, err
+	}
+	return s.Describe(d.Formats, d.Learned), nil
 }
 
 // Device returns a device's capabilities for ticket.Assign.

@@ -52,10 +52,8 @@ func (l *List) resolveAddresses(current map[string]*api.Printer, detect Detector
 		case r.rawSocket:
 			if stored := known(w.address(w.places[0]), w.site, own, byHost); stored != "" {
 				r.Cells[deviceColumn] = stored
-				l.placeDevices(r, own)
-			} else {
-				wishes = append(wishes, w)
 			}
+			l.placeDevices(r, own)
 		default:
 			for i, place := range w.places {
 				if address := w.address(place); address != "" {

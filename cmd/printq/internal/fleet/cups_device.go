@@ -65,10 +65,10 @@ func (l *List) deviceOf(q *cupsQueue) (string, error) {
 	if o.encrypted || strings.HasSuffix(host, ":443") { // CUPS always uses TLS on that port (cups/http.c)
 		scheme = strings.TrimSuffix(scheme, "s") + "s"
 	}
-	if usesTLS(scheme + ":") {
+	user, _, hasPassword := strings.Cut(userinfo, ":")
+	if usesTLS(scheme+":") && user != "" {
 		l.warn(q.Place, "CUPS accepts a self-signed certificate, and printq does not: jobs then wait until the device has the pin= that printq printer show names")
 	}
-	user, _, hasPassword := strings.Cut(userinfo, ":")
 	if hasPassword {
 		l.warn(q.Place, "the password in its URI is not imported: put it into the file of printq serve --device-secrets")
 	}

@@ -124,16 +124,16 @@ func TestDriverDefaults(t *testing.T) {
 func TestWhatIsLeftOutIsNamed(t *testing.T) {
 	const socket = "DeviceURI socket://h\n"
 	for lines, want := range map[string]string{
-		"DeviceURI ipps://h/p":                   "pin=",
-		"DeviceURI ipp://h/p?encryption=always":  "pin=",
-		"DeviceURI lpd://h/q":                    "reserve=any",
-		"DeviceURI lpd://h/q?reserve=none":       "",
-		"DeviceURI lpd://root@h/q?reserve=any":   "the user",
-		"DeviceURI socket://h?encryption=always": "encryption",
-		socket + "Shared No":                     "does not share",
-		socket + "OpPolicy authenticated":        "authentication",
-		socket + "ErrorPolicy abort-job":         "abort-job",
-		socket + "PortMonitor tbcp":              "portmonitor",
+		"DeviceURI ipps://u@h/p":                  "pin=",
+		"DeviceURI ipp://u@h/p?encryption=always": "pin=",
+		"DeviceURI lpd://h/q":                     "reserve=any",
+		"DeviceURI lpd://h/q?reserve=none":        "",
+		"DeviceURI lpd://root@h/q?reserve=any":    "the user",
+		"DeviceURI socket://h?encryption=always":  "encryption",
+		socket + "Shared No":                      "does not share",
+		socket + "OpPolicy authenticated":         "authentication",
+		socket + "ErrorPolicy abort-job":          "abort-job",
+		socket + "PortMonitor tbcp":               "portmonitor",
 
 		socket + "Shared Yes\nOpPolicy default\nAuthInfoRequired none\nErrorPolicy retry-job": "",
 	} {

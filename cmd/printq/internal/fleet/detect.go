@@ -32,7 +32,7 @@ func (f Finding) device() (uri, cause string) {
 	case d == nil:
 		return "", "its address was not asked"
 	case d.Device != "":
-		return d.Device, ""
+		return DeviceOf(d), ""
 	case d.InUse:
 		return "", cmp.Or(d.UsedBy, "another printer") + " prints at its address already"
 	case d.Ask != "":
@@ -41,6 +41,14 @@ func (f Finding) device() (uri, cause string) {
 		return "", strings.TrimSuffix(d.Summary, ".")
 	}
 	return "", "no printer answers at its address"
+}
+
+// DeviceOf returns the URI to store for the printer that was detected, or "".
+func DeviceOf(d *api.Detection) string {
+	if i := slices.IndexFunc(d.Candidates, func(c api.Candidate) bool { return c.Device == d.Device }); i >= 0 {
+		return cmp.Or(d.Candidates[i].ShortDevice, d.Device)
+	}
+	return d.Device
 }
 
 // A wish is a row whose devices are not all known yet. Each of its places is a URI or a bare address.
@@ -110,8 +118,6 @@ func (l *List) grantOne(w wish, findings map[siteHost]Finding) {
 			uri = l.withModel(w.Row, uri, cmp.Or(found.Detection.Languages...))
 		case kind != nil && AsksPerson(found.Detection):
 			uri = l.ofKind(found.Detection, *kind)
-		case w.rawSocket:
-			uri = l.withoutQueries(w.Row, place, cause)
 		case !isBare(place):
 			uri = l.withDriver(w.Row, place)
 		case w.guess == "" && found.Detection != nil && found.Detection.InUse:
@@ -130,7 +136,7 @@ func (l *List) grantOne(w wish, findings map[siteHost]Finding) {
 			uri = l.withDriver(w.Row, "socket://"+place)
 			l.warn(w.Place, "%s, so %s", cause, w.guess)
 		}
-		if !hasAutoWindow(place) && hasAutoWindow(uri) {
+		if !hasAutoWindow(place) && found.Detection != nil && hasAutoWindow(found.Detection.Device) {
 			l.note(w.Row, promise.AutoWindow)
 		}
 		uris = append(uris, uri)

@@ -52,14 +52,6 @@ func (l *List) ofKind(d *api.Detection, k language.Kind) string {
 	return device
 }
 
-// withoutQueries returns the device of a raw queue that was not detected. Its printer might print a PJL query, which CUPS never sent.
-// The warning names no printer and no address, so that equal warnings are shown once.
-func (l *List) withoutQueries(r *Row, device, cause string) string {
-	l.warn(r.Place, "%s, so this raw queue gets pjl=off: it passes raw jobs on, but holds PDFs and shows no status. "+
-		"For a Zebra, run printq printer edit NAME --kind zebra. For an Epson TM, use --kind epson, and for a PCL printer --kind office", cause)
-	return uri.With(device, "pjl", "off")
-}
-
 // withFinding adds status options to the device of a CUPS queue: those that detection has found for its socket, or else those of its kind.
 func (l *List) withFinding(r *Row, device string, d *api.Detection) string {
 	if d != nil && d.Device != "" {

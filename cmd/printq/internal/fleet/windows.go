@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 
+	"printq/internal/device/field"
 	"printq/internal/device/language"
 	"printq/internal/device/quirk"
 	"printq/internal/device/uri"
@@ -127,7 +128,8 @@ func (l *List) withModel(r *Row, device, speaks string) string {
 	if r.Cells[driverColumn] == "" || !language.Named(speaks).Roll() || speaks == "ql" {
 		return device
 	}
-	if device = l.withQuirks(r, device, r.Cells[driverColumn], speaks); !uri.Has(device, "dpi") && r.Cells[dpiColumn] == "" {
+	reportsDPI := uri.Get(device, "status") == "zpl" || field.LeavesLanguageOpen(device)
+	if device = l.withQuirks(r, device, r.Cells[driverColumn], speaks); !uri.Has(device, "dpi") && r.Cells[dpiColumn] == "" && !reportsDPI {
 		l.warn(r.Place, "its driver names no resolution: unless the printer has %d dpi, set it with printq printer edit NAME --dpi", language.Named(speaks).DPI)
 	}
 	return device

@@ -20,6 +20,7 @@ import (
 	"printq/http/ipp"
 	"printq/http/lpd"
 	"printq/http/raw"
+	"printq/internal/device/detect"
 	"printq/internal/notify"
 	"printq/internal/notify/expiry"
 	"printq/internal/sitehub"
@@ -41,6 +42,7 @@ type Member struct {
 	shared    *sharedaddr.Holder // holds Config.SharedAddress while this member leads
 	sites     *sitehub.Hub       // has the tunnels to the agents of sites
 	opener    printer.Opener     // opens devices, as far as the flags allow
+	detection *detect.Service    // finds out what is at an address
 	driver    *printer.Driver    // drives the printers while this member leads
 
 	notifier *notify.Notifier // sends webhooks and mail while this member leads

@@ -12,6 +12,7 @@ import (
 	"printq/cmd/printq/internal/proxy"
 	"printq/cmd/printq/internal/sharedaddr"
 	"printq/internal/device/checksession"
+	"printq/internal/device/detect"
 	"printq/internal/sitehub"
 	"printq/internal/wait"
 	"printq/node"
@@ -61,10 +62,11 @@ func (m *Member) newDriver() error {
 	}
 	checks := checksession.NewLeader()
 	m.node.Answer(checksession.Subject, checks.Answer)
+	m.detection = detect.NewService(m.node, m.opener.Policy, m.sites, m.opener)
 	m.driver = printer.New(driverLog{m.node}, printer.Options{
 		Member: m.ID, Open: deviceOpener(m.opener), Renderer: m.renderer, Dir: pages, Logger: m.logger,
 		Unwritable: m.node.SetPagesUnwritable, NoRenderer: m.node.SetNoRenderer,
-		Poll: m.Poll, Check: checks.Run, Sites: m.sites,
+		Poll: m.Poll, Check: checks.Run, Detect: m.detection.Inquire, Sites: m.sites,
 		LostLeader:  func() uint64 { return m.node.Cluster().LostLeader },
 		RecordReset: func(device, job uint64) { go m.recordReset(device, job) },
 	})

@@ -20,7 +20,6 @@ import (
 	"printq/http/ipp"
 	"printq/http/lpd"
 	"printq/http/raw"
-	"printq/internal/device/detect"
 	"printq/node"
 )
 
@@ -54,12 +53,11 @@ func (m *Member) newHTTPServer() error {
 	if err != nil {
 		return err
 	}
-	detection := detect.NewService(m.node, m.opener.Policy, m.sites, m.opener.Check)
 	m.http, err = http.New(http.Options{
 		Node: servedNode{watchedNode{m.node, m.opener, new(deviceAlarmCache)}, m}, Access: m.access, Limiter: m.limiter, IPP: m.ipp, Choices: ipp.Choices, PPD: ipp.PPD,
 		Pictures: m.pictures, Backups: m.node, Preview: m.preview, TempDir: m.pagesDir(), Member: m.ID, CheckDevice: m.opener.Check,
 		MaxDocument: m.MaxDocument, AllowedHosts: m.hostNames(), AllowedOrigins: m.Origins, TLS: m.clientTLS(),
-		Detect: detection.Detect, DetectAtSite: detection.DetectAtSite, SiteConnections: m.sites.Connections, IPPPort: m.ports.forQueues(),
+		Detect: m.detection.Detect, DetectAtSite: m.detection.DetectAtSite, SiteConnections: m.sites.Connections, IPPPort: m.ports.forQueues(),
 		SessionEndsWithBrowser: m.SessionEndsWithBrowser,
 		Insecure:               m.Insecure, Collectors: []prometheus.Collector{driverMetrics{m.driver}, conditionMetrics{m.node.Conditions}, rawMetrics{m.rawRefusals}, targetMetrics{m.notifier}, tunnelMetric(m.sites), droppedMessagesMetric(m.DroppedMessages), &m.expiries},
 		Tunnels: m.sites, Notifier: m.notifier, OpenID: openID, Version: m.Version, Logger: m.logger,

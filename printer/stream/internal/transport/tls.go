@@ -17,6 +17,7 @@ import (
 	"printq/internal/device/pin"
 	"printq/internal/wait"
 	"printq/printer/device"
+	"printq/queue"
 )
 
 const (
@@ -46,9 +47,8 @@ func (e *Endpoint) secure(ctx context.Context, conn Raw) (Raw, error) {
 	_ = conn.Close() // only the handshake was sent
 	switch {
 	case errors.Is(err, pin.ErrOtherKey):
-		return nil, &device.Trouble{Reason: "other", Detail: fmt.Sprintf("the key of %s is not the pinned one, so printq sends it nothing. "+
-			"If the printer was replaced or reset, or has renewed its certificate, set pin=%s in its device URI. "+
-			"If it renews its certificate automatically, turn that off, or set pin=any to accept every key", e.Name, pin.Of(s.ConnectionState().PeerCertificates[0]))}
+		return nil, &device.Trouble{Reason: queue.KeyChanged, Detail: fmt.Sprintf("%s: %v. "+
+			"If it renews its certificate automatically, turn that off, or set pin=any to accept every key", e.Name, err)}
 	case ctx.Err() != nil:
 		return nil, e.Unreachable(ctx.Err())
 	case limited.Err() != nil:

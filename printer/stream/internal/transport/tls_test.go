@@ -143,7 +143,7 @@ func TestTLSHandshakeErrors(t *testing.T) {
 		is    error
 		says  string
 	}{
-		"other key": {func(c *net.TCPConn) { io.Copy(io.Discard, key.Server(c)) }, device.ErrUnreachable, "set pin=" + key.Pin()},
+		"other key": {func(c *net.TCPConn) { io.Copy(io.Discard, key.Server(c)) }, device.ErrUnreachable, key.Pin() + ", which is not the pinned one"},
 		"no TLS":    {func(c *net.TCPConn) { io.WriteString(c, "@PJL USTATUS DEVICE\r\n") }, device.ErrUnreachable, "does not speak TLS"},
 		"closes":    {func(c *net.TCPConn) { c.Close() }, device.ErrUsed, "closes connections at once"},
 		"silent":    {func(*net.TCPConn) {}, device.ErrUsed, "does not answer the TLS handshake"},

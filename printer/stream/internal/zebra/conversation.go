@@ -30,6 +30,7 @@ type labelPrinter struct {
 	port    *labels.PortWatch
 
 	answers         chan zpl.Status
+	identified      bool // ~HI was sent
 	asked, answered int
 	lastAsked       time.Time
 	interval        time.Duration // time to wait before the next query

@@ -9,6 +9,7 @@ import (
 	"os"
 	"time"
 
+	"printq/internal/device/field"
 	"printq/printer/device"
 	"printq/printer/internal/motion"
 	"printq/printer/stream/internal/labels"
@@ -48,9 +49,15 @@ func (l *labelPrinter) probe(ctx context.Context) (zpl.Status, error) {
 		if d.drain.batch != nil && question == zpl.HostStatus {
 			return l.queryInherited(ctx, limit)
 		}
+		if !l.identified { // on each connection, because a printer can be replaced at any time
+			l.identified, question = true, zpl.Identify+question
+		}
 		return l.query(ctx, question, limit)
 	}
 	status, err := hostStatus(d.Probe, ask, transport.ErrNoAnswer)
+	if status.DPI > 0 {
+		d.learned = field.LearnedResolution(status.DPI)
+	}
 	switch {
 	case status.ErrorsOnly && status.Stopped():
 		return status, send.Trouble(d.Name, status)

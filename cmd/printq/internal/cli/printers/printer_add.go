@@ -16,7 +16,6 @@ import (
 	"printq/cmd/printq/internal/fleet"
 	"printq/http/api"
 	"printq/http/client"
-	"printq/internal/check"
 	"printq/internal/device/language"
 	"printq/internal/device/promise"
 	"printq/internal/device/uri"
@@ -46,8 +45,8 @@ func newPrinterAddCmd(a *cli.App) *cobra.Command {
 optional port. The command never changes an existing printer.
 
 The leader queries the printer over IPP and SNMP, and checks for open ports. Detection prints
-nothing. The command shows the model, the printer language, what printq can guarantee on this
-printer, and the chosen device URI.
+nothing. The command shows the model, the printer language, and what printq can guarantee on this
+printer. If the printer is replaced later, printq detects the new one by itself.
 
 If the printer does not report its language, the command asks you for the kind of printer. You can
 also set --kind:
@@ -58,10 +57,8 @@ The kinds zebra, epson, star, starprnt and ql use status queries, which other br
 text. For any other kind, run printq printer check to test whether the printer supports queries, and
 to get a URI with stronger guarantees.
 
-If nothing responds at ADDRESS, no printer is added. To add a printer that is turned off or has no
-network address, give a device URI instead. Even without the option status, some URIs make printq
-send queries that the wrong printer may print as text. The command warns you about that, even with
---dry-run.
+If nothing responds at ADDRESS, no printer is added. To add a printer that is turned off, give
+socket://ADDRESS or another device URI instead. printq detects the printer before its first job.
 
 ` + deviceURIs + `
 
@@ -133,7 +130,7 @@ func addPrinter(ctx context.Context, a *cli.App, name, address string, patch api
 		if added.Detection, err = detectPrinter(ctx, a, c, api.Detect{Address: address, Printer: name, Site: f.site}, f.kind); err != nil {
 			return err
 		}
-		uri = added.Detection.Device
+		uri = fleet.DeviceOf(added.Detection)
 	} else if uri, err = fleet.AtSite(uri, f.site); err != nil {
 		return cli.Usage("%v", err)
 	}
@@ -146,7 +143,7 @@ func addPrinter(ctx context.Context, a *cli.App, name, address string, patch api
 	}
 	a.Warn("printer "+name, added.Warnings)
 	warnSameHost(ctx, a, c, name, []string{uri})
-	if warning := cmp.Or(check.QueryWarning(uri), webAddressWarning(name, uri)); warning != "" && (added.Detection == nil || fleet.AsksPerson(added.Detection)) {
+	if warning := webAddressWarning(name, uri); warning != "" {
 		a.Warn("printer "+name, []api.Warning{{Message: warning}})
 	} else if isPortWithoutLanguage(uri) && isWindowsSite(ctx, c, f.site) {
 		a.Hint("printq cannot detect a printer on a port, so it does not know this printer's language. "+
@@ -261,7 +258,7 @@ func createPrinter(ctx context.Context, c *client.Client, change api.PrinterChan
 
 // unknownPaper says what follows if the size of the labels is not known, and how to set it. It is empty if no size is needed.
 func (added addition) unknownPaper() string {
-	d, device := added.Detection, added.Devices[0]
+	d, device := added.Detection, cmp.Or(added.Detection.Device, added.Devices[0])
 	const coversSeveral = "NOT KNOWN: a page that is larger than a label would cover several. "
 	risk := fmt.Sprintf("%g mm long, WIDTH ", d.LabelLength)
 	size := fmt.Sprintf("WIDTHx%gmm", d.LabelLength)
@@ -315,7 +312,7 @@ func (added addition) write(w io.Writer) {
 			if strings.HasPrefix(c.Note, promise.Forwarded.Sentence()) { // it has no keyword of its own
 				p = promise.Forwarded
 			}
-			cli.Fact(w, "also possible", c.Device+": "+p.SummaryAt(c.Device))
+			cli.Fact(w, "also possible", cmp.Or(c.ShortDevice, c.Device)+": "+p.SummaryAt(c.Device))
 		}
 	}
 }

@@ -95,24 +95,3 @@ func deviceAt(p *api.Printer, address string) (int, error) {
 	}
 	return 0, cli.Usage("say which device of printer %s to change: use --address OLD=NEW, where OLD is %s", p.Name, strings.Join(all, " or "))
 }
-
-// warnDropped warns of each new device that lacks the language, paper size or resolution of the device that it replaces.
-func warnDropped(a *cli.App, old *api.Printer, devices []string) {
-	without := func(list, others []string) []string {
-		return slices.DeleteFunc(slices.Clone(list), func(device string) bool { return slices.Contains(others, device) })
-	}
-	removed := without(old.Devices, devices)
-	if len(removed) == 0 {
-		return
-	}
-	for n, device := range without(devices, old.Devices) {
-		i := slices.IndexFunc(removed, func(former string) bool { return uri.Base(former) == uri.Base(device) })
-		if i < 0 {
-			i = min(n, len(removed)-1)
-		}
-		if dropped := field.Dropped(removed[i], device); dropped != nil {
-			a.Warn("printer "+old.Name, []api.Warning{{Message: fmt.Sprintf("%s has no %s, so jobs may print wrongly or not at all. The device was %s. "+
-				"To change only the address, restore that URI and use printq printer edit --address", device, strings.Join(dropped, " and no "), cli.ShellWord(removed[i]))}})
-		}
-	}
-}

@@ -27,7 +27,8 @@ after you restored a backup. printq status lists the printers that must be adopt
 that it is the right device, and that no other cluster still prints on it.
 
 Adopting also makes printq try a page, label or receipt counter again that it had stopped trusting.
-First make sure that no other computer prints there.
+First make sure that no other computer prints there. It also makes printq detect the printer again,
+and accept a new TLS key.
 
 --all adopts only the printers that are waiting for adoption, and tries their counters again too.
 To try the counter of any other printer again, name that printer.`,
@@ -100,7 +101,7 @@ func explainAdoption(a *cli.App, before, adopted []api.Printer, all bool) {
 		case awaitsAdoption(&p):
 			continue
 		case isAdopted:
-			note = "it was not waiting for adoption, and had no distrusted label or receipt counter"
+			note = "it is detected again, and a new TLS key is accepted; it had no distrusted counter"
 		case all && distrusted:
 			note = "--all skips its distrusted counter; once nothing else prints there, run printq printer adopt " + cli.ShellWord(p.Name)
 		default:

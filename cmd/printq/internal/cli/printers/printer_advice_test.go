@@ -13,7 +13,8 @@ import (
 
 func TestCountAdvice(t *testing.T) {
 	for _, c := range []struct{ uri, about, want string }{
-		{"socket://a?status=zpl&window=auto", "", "printq printer edit p --device 'socket://a?status=zpl&window=auto&count=on'"},
+		{"file:/a?status=zpl&window=auto", "", "printq printer edit p --device 'file:/a?status=zpl&window=auto&count=on'"},
+		{"socket://a?status=zpl", "", ""},
 		{"socket://a?status=zpl&count=on", "", ""},
 		{"socket://a?status=zpl&count=off", "", ""},
 		{"socket://a?status=zpl&unit=job", "", ""},

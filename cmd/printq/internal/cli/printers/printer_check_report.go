@@ -93,6 +93,9 @@ func saveRecord(file *os.File, raw []byte) error {
 // editCommand returns the command that replaces one device. It names all, because --device replaces the whole list.
 func editCommand(p *api.Printer, old, proposed string) string {
 	command := "printq printer edit " + cli.ShellWord(p.Name)
+	if i := slices.IndexFunc(p.Status, func(d api.Device) bool { return d.EffectiveURI == old }); i >= 0 {
+		old = p.Status[i].URI
+	}
 	devices := p.Devices
 	if !slices.Contains(devices, old) {
 		devices = []string{old}

@@ -134,11 +134,7 @@ func editPrinter(ctx context.Context, a *cli.App, cl *client.Client, c *cobra.Co
 		r.Header, r.Repeatable = http.Header{"If-Match": {`"` + strings.Trim(f.etag, `"`) + `"`}}, false
 	}
 	settings := slices.Collect(maps.Keys(patch))
-	if err := changePrinter(ctx, a, cl, r, withCause(patch, f.cause), settings...); err != nil {
-		return err
-	}
-	warnDropped(a, &old, devices)
-	return nil
+	return changePrinter(ctx, a, cl, r, withCause(patch, f.cause), settings...)
 }
 
 // changedDevices returns a printer's devices after --address, --kind, --paper and --dpi.

@@ -53,7 +53,7 @@ func completeDevice(ctx context.Context, a *cli.App, device string, d *api.Detec
 			}
 		}
 		d.Languages = []string{k.Language}
-	case k != nil && k.Name == "zebra" && d != nil && uri.Has(device, "tls") && uri.Get(device, "status") == "zpl": // it has the kind's options
+	case k != nil && k.Name == "zebra" && d != nil && uri.Has(d.Device, "tls") && uri.Get(d.Device, "status") == "zpl": // it has the kind's options
 		k = nil
 	case k != nil && d != nil:
 		fmt.Fprintln(a.Stderr, "printq: warning: --kind is not used, because the printer has told what it is")
@@ -82,7 +82,7 @@ func completeDevice(ctx context.Context, a *cli.App, device string, d *api.Detec
 		}
 		var notes []string
 		device, notes = quirk.Apply(uri.WithAll(device, options...), cmp.Or(d, new(api.Detection)).Model, k.Language)
-		if l := language.Named(k.Language); l.NeedsLabelSize() && !uri.Has(device, "dpi") {
+		if l := language.Named(k.Language); l.NeedsLabelSize() && !uri.Has(device, "dpi") && uri.Get(device, "status") != "zpl" { // a Zebra reports it
 			notes = append(notes, fmt.Sprintf("Its resolution is not known, so %d dpi is assumed: if it has 300 dpi, labels come out too small until you set --dpi 300 with printq printer edit.", l.DPI))
 		}
 		for _, note := range notes {
@@ -126,6 +126,9 @@ func changeDetection(d *api.Detection, option string, with func(device string) s
 		if c := &d.Candidates[i]; field.HasOptions(c.Device) {
 			sentences := slices.DeleteFunc(strings.SplitAfter(c.Note, ". "), func(s string) bool { return strings.Contains(s, " &"+option+"=") })
 			c.Device, c.Note = with(c.Device), strings.TrimSpace(strings.Join(sentences, ""))
+			if c.ShortDevice != "" {
+				c.ShortDevice = with(c.ShortDevice)
+			}
 		}
 	}
 }

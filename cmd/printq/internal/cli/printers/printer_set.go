@@ -93,7 +93,6 @@ func setPrinter(ctx context.Context, a *cli.App, c *client.Client, name string, 
 	a.Warn("printer "+now.Name, now.Warnings)
 	warnSameHost(ctx, a, c, now.Name, now.Devices)
 	warnLeftSite(a, &old, now.Devices)
-	warnDropped(a, &old, now.Devices)
 	reset := slices.DeleteFunc((&fleet.Step{Old: &old, New: &now}).Diff(), func(d fleet.Difference) bool {
 		return !slices.ContainsFunc(printersetting.Stored, func(s *printersetting.Setting) bool {
 			_, given := named[s.Name]

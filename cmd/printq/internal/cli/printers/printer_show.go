@@ -99,6 +99,7 @@ func settingLines(w io.Writer, s *printersetting.Setting, p *api.Printer) {
 
 func deviceFacts(w io.Writer, d *api.Device) {
 	cli.Fact(w, "device", d.URI)
+	cli.Fact(w, "driven as", d.EffectiveURI)
 	if d.Reason != "" {
 		source := "reported by the printer"
 		if d.Reason == queue.Drawing {
@@ -152,13 +153,13 @@ func confirms(keyword string) bool {
 	return promise.Compare(promise.Promise(keyword), promise.Confirmed) <= 0
 }
 
-// countAdvice recommends count=on for a ZPL printer, or for an ESC/POS printer that confirms receipts.
-// It is empty for any other device, and if the URI has count= or unit=.
+// countAdvice recommends count=on where printq cannot find out whether a printer has a counter. It is empty for any other device.
 func countAdvice(p *api.Printer, d *api.Device) string {
 	const gain = "If this is a Zebra with a label count, count=on confirms its jobs, and far fewer are in doubt after a failure: "
-	switch {
-	case uri.Has(d.URI, "count"), uri.Has(d.URI, "unit"):
-	case strings.EqualFold(uri.Get(d.URI, "status"), "zpl"):
+	switch effective := cmp.Or(d.EffectiveURI, d.URI); {
+	case uri.Has(effective, "count"), uri.Has(effective, "unit"):
+		return ""
+	case uri.Scheme(d.URI) == "file" && strings.EqualFold(uri.Get(d.URI, "status"), "zpl"):
 		return gain + editCommand(p, d.URI, uri.With(d.URI, "count", "on"))
 	case uri.Scheme(d.URI) == "head" && strings.HasSuffix(d.About, promise.UncountedLabels):
 		// Without adoption, the leader keeps what it has learned of the device from before the agent's restart.

@@ -1,0 +1,141 @@
+package profile
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+
+	"printq/internal/device/field"
+	"printq/internal/device/language"
+	"printq/internal/device/uri"
+	"printq/queue"
+)
+
+// This file combines what the leader has found out about a printer with the options that a person has given, which take precedence.
+
+// URI returns the URI by which a device's next job is driven.
+func URI(d *queue.Device) string {
+	switch {
+	case !queue.IsDetected(d.Uri, d.Detection):
+		return d.Uri
+	case d.Detection.Uri == d.Uri:
+		return d.Detection.Effective
+	}
+	return Settle(d.Uri, d.Detection, Finding{}).Effective
+}
+
+// An Inquiry asks what printer a device is.
+type Inquiry struct {
+	// URI is the device's, as a person gave it.
+	URI string `json:"uri"`
+	// Learned is the device's device.State.Learned. It may show that the printer knows a query.
+	Learned string `json:"learned,omitempty"`
+	// Model, if set, ends the inquiry as soon as the printer turns out to be this model.
+	Model string `json:"model,omitempty"`
+	// Trusts allows to remember the key of an ipps: printer that no authority vouches for.
+	Trusts bool `json:"-"`
+}
+
+// A Finding is what one contact with a printer has shown.
+type Finding struct {
+	// Model is the printer's make and model, and URI describes the printer. Both are empty if the contact has shown nothing new.
+	Model, URI string
+	// Learned is the device's device.State.Learned, if that was the reason for the contact or has guided it.
+	Learned string
+	// NewKey accepts another TLS key than the one that was found before.
+	NewKey bool
+}
+
+// Settle returns the detection of a device that follows from a finding. earlier may be nil, or be that of another address.
+func Settle(given string, earlier *queue.Detection, f Finding) *queue.Detection {
+	found := f.URI
+	next := &queue.Detection{Uri: given, Model: f.Model, Learned: f.Learned}
+	if queue.IsDetected(given, earlier) {
+		if found == "" {
+			found, next.Model, next.Learned = earlier.Found, earlier.Model, cmp.Or(f.Learned, earlier.Learned)
+		} else if uri.Has(earlier.Found, "pin") && !f.NewKey {
+			found = withKey(found, earlier.Found)
+		}
+	}
+	if dpi := field.Resolution(f.Learned); dpi != "" && (f.URI == "" || !uri.Has(found, "dpi")) {
+		found = uri.With(cmp.Or(found, uri.Base(given)+"?speaks=zpl"), "dpi", dpi)
+	}
+	if media := uri.Get(earlier.GetFound(), "media"); media != "" && !uri.Has(found, "media") && bothForLabels(found, earlier.Found) {
+		found = uri.With(uri.Without(found, "length"), "media", media) // a replacement gets the same labels
+	}
+	own := given
+	for _, name := range []string{"dpi", "pin"} {
+		if uri.Has(found, name) && (followsPrinter(given, earlier, name) || name == "pin" && f.NewKey && uri.Get(given, name) != "any") {
+			own = uri.Without(own, name)
+		}
+	}
+	next.Found, next.Effective = found, complete(own, found)
+	if _, err := describe(next.Effective, new(queue.Device)); err != nil { // the person's options contradict the printer
+		next.Effective = given
+	}
+	return next
+}
+
+func bothForLabels(a, b string) bool {
+	return field.Language(a).NeedsLabelSize() && field.Language(b).NeedsLabelSize()
+}
+
+// followsPrinter reports whether an option of a person has only repeated what the printer said. It then changes with the printer.
+func followsPrinter(given string, earlier *queue.Detection, name string) bool {
+	return earlier != nil && uri.Get(given, name) == uri.Get(earlier.Uri, name) && uri.Get(earlier.Effective, name) == uri.Get(earlier.Found, name)
+}
+
+// withKey returns a URI with the scheme, port and key of an encrypted one.
+func withKey(device, secure string) string {
+	device = uri.Base(secure) + strings.TrimPrefix(device, uri.Base(device))
+	for _, name := range []string{"tls", "pin"} {
+		if uri.Has(secure, name) {
+			device = uri.With(device, name, uri.Get(secure, name))
+		}
+	}
+	return device
+}
+
+// complete adds to own what it leaves open.
+func complete(own, found string) string {
+	said, is := field.Language(own), field.Language(found)
+	switch {
+	case uri.IsIPP(uri.Scheme(own)) && (found == "" || uri.Has(own, "pin") || uri.Has(own, "ca")):
+		return own
+	case uri.IsIPP(uri.Scheme(own)):
+		return withKey(own, found)
+	case found == "" && field.LeavesLanguageOpen(own):
+		return uri.With(own, "pjl", "off") // an unknown printer might print the query
+	case said.Paper != "" && said.Paper != is.Paper:
+		return own
+	}
+	has := func(name string) bool { return uri.Has(own, name) }
+	settled := []string{"tls", "pin"}
+	counting := []string{"count", "confirm", "window"}
+	sameQueries := said.Paper == "" || strings.EqualFold(uri.Get(own, "status"), uri.Get(found, "status"))
+	if said.Paper != "" {
+		settled = append(settled, "speaks", "status", "poll")
+	}
+	if said.Paper == language.Receipts { // the driver follows the model by itself
+		settled = append(settled, "dpi", "media", "images")
+	}
+	if !sameQueries {
+		settled = append(settled, "rewrite")
+	}
+	if !sameQueries || has("count") || has("confirm") || has("unit") || has("window") && !strings.EqualFold(uri.Get(own, "window"), "auto") {
+		settled = append(settled, counting...)
+	}
+	if has("media") || has("length") {
+		settled = append(settled, "media", "length")
+	}
+	effective := own
+	if sameQueries && uri.Has(found, "tls") && !has("pin") {
+		effective = withKey(own, found)
+	}
+	for _, name := range uri.Names(found) {
+		if !has(name) && !slices.Contains(settled, name) {
+			effective = uri.With(effective, name, uri.Get(found, name))
+		}
+	}
+	return effective
+}

@@ -1,0 +1,201 @@
+package printer
+
+import (
+	"errors"
+	"slices"
+
+	"google.golang.org/protobuf/proto"
+
+	"printq/internal/device/field"
+	"printq/internal/device/language"
+	"printq/internal/device/profile"
+	"printq/internal/device/uri"
+	"printq/internal/ticket"
+	"printq/printer/device"
+	"printq/printer/document"
+	"printq/printer/stream"
+	"printq/queue"
+	"printq/queue/queuepb"
+)
+
+// Whatever a device's URI leaves open, the leader finds out before the first job, and records in the log. It asks again whenever the
+// printer may have been replaced. It asks only between jobs, so that no query lands inside a document.
+
+// A detection is the state of finding out what printer a device is.
+type detection struct {
+	pending    *queuepb.Observe // a result that the log does not show yet
+	wasOff     bool             // the printer has been unreachable since it was last asked
+	doubted    bool             // somebody has adopted the printer, or has changed what may be asked
+	unanswered bool             // the last inquiry got no answer, and no other operation has tried since
+	attempt    uint64           // the last attempt before which the printer was asked
+}
+
+// noteChange notes the changes of a device's state that call for a new inquiry. The core still has the previous state.
+func (c *Core) noteChange(next queue.Drive) {
+	before, state := &c.drive, &c.detection
+	differs := func(name string) bool { return uri.Get(before.Given, name) != uri.Get(next.Given, name) }
+	if next.Adopt && !before.Adopt || before.Given != "" && slices.ContainsFunc([]string{"speaks", "status", "pjl", "snmp", "tls", "ca"}, differs) {
+		state.doubted, state.unanswered = true, false
+	}
+	state.wasOff = state.wasOff || isOff(next.Condition) && !isOff(before.Condition)
+}
+
+// inquiryBefore returns the operation that has to find out about the printer before op may start, or nil.
+func (c *Core) inquiryBefore(op *Operation) *Operation {
+	d, state := &c.drive, &c.detection
+	if !c.detects || d.Given == "" || state.unanswered {
+		return nil
+	}
+	needsKey := op.Opening.Adopt && uri.Has(d.URI, "pin") // without it, not even an interrupted job can be settled
+	if !needsKey && !c.betweenJobs(op) {
+		return nil
+	}
+	inquiry := profile.Inquiry{URI: d.Given, Learned: c.telling(), Trusts: d.Adopt || d.About == ""}
+	switch scheme := uri.Scheme(d.Given); {
+	case c.knowsBetter(inquiry.Learned):
+	case scheme != "socket" && scheme != "lpd" && !uri.IsIPP(scheme):
+		return nil
+	case !queue.IsDetected(d.Given, d.Detection), state.doubted:
+	case state.wasOff && (d.Detection.Model != "" || c.unidentified()):
+		inquiry.Model = d.Detection.Model
+	default:
+		return nil
+	}
+	return &Operation{Kind: DetectPrinter, Work: op.Work, inquiry: inquiry, drivenAs: d.URI}
+}
+
+// betweenJobs reports whether op is the first contact of a claim or a job, and the printer has nothing unfinished.
+func (c *Core) betweenJobs(op *Operation) bool {
+	d, w := &c.drive, c.drive.Work
+	if len(d.Ahead()) > 0 || d.Closing != 0 || d.TornBytes > 0 || c.forced || c.abandoned != nil || d.Recall != nil {
+		return false
+	}
+	switch op.Kind {
+	case OpenDevice:
+		return w == nil && d.Unfinished == 0 || w != nil && d.Class != queue.Fenced && !c.begun(w)
+	case CountPages, ReadyDevice, CreateJob, PrintUnit, RunCheck:
+		return w != nil && !c.begun(w)
+	}
+	return false
+}
+
+// begun reports whether the printer may have received a part of the current attempt.
+func (c *Core) begun(w *queue.Work) bool {
+	s := &c.session
+	return max(w.Intended, c.unitsOut()) > w.Start || w.Remote != "" || s.offered == w.Attempt || s.created.attempt == w.Attempt
+}
+
+// telling returns what the device has learned, if that shows which queries the printer answers. Otherwise it returns "".
+func (c *Core) telling() string {
+	learned := c.drive.Learned
+	if c.session.token == c.drive.Token && !c.session.broken {
+		learned = c.session.state.Learned
+	}
+	if field.Resolution(learned) == "" && learned != stream.AnswersPJL && learned != stream.IgnoresPJL {
+		return ""
+	}
+	return learned
+}
+
+// knowsBetter reports whether the printer has answered a query in a way that the detection does not reflect.
+func (c *Core) knowsBetter(learned string) bool {
+	found := c.drive.Detection.GetFound()
+	switch dpi := field.Resolution(learned); {
+	case learned == c.drive.Detection.GetLearned():
+		return false
+	case dpi != "":
+		return dpi != uri.Get(found, "dpi")
+	}
+	return learned == stream.AnswersPJL && uri.Scheme(c.drive.Given) == "socket" && uri.Get(found, "pjl") != "on"
+}
+
+// unidentified reports whether neither the printer nor a person has said what the printer is.
+func (c *Core) unidentified() bool {
+	d := &c.drive
+	return queue.IsDetected(d.Given, d.Detection) && d.Detection.Found == "" && field.LeavesLanguageOpen(d.Given)
+}
+
+// identified reports whether a job can go on. At an unidentified printer, a document in a printer language is sent as it is, and one
+// for an office printer allows PJL. For any other, the printer is asked once more, and then the job is held.
+func (p *planner) identified(w *queue.Work) bool {
+	if !p.unidentified() || p.stops(w) || p.begun(w) || len(p.drive.Ahead()) > 0 || ticket.Options(w.Options).Asks(ticket.Raw) {
+		return true
+	}
+	format := document.Canonical(w.Format)
+	needsLanguage := slices.Contains(ticket.Renderable, format) && !(format == document.Text && uri.Has(p.drive.Given, "lines"))
+	switch {
+	case needsLanguage && p.detection.attempt != w.Attempt:
+		p.begin(&Operation{Kind: DetectPrinter, Work: w, inquiry: profile.Inquiry{URI: p.drive.Given}, drivenAs: p.drive.URI})
+		return false
+	case needsLanguage:
+		p.session.failed = failedAttempt{attempt: w.Attempt, reason: failureLanguage}
+	case language.Of(format).Paper == language.Sheets:
+		p.settle(profile.Finding{URI: uri.With(uri.Base(p.drive.Given), "pjl", "auto")})
+		return p.detectionRecorded()
+	}
+	return true
+}
+
+// noteDetection takes note of the result of any operation, and reports whether that has dealt with the result.
+func (c *Core) noteDetection(op *Operation, r Result) bool {
+	state := &c.detection
+	if op.Kind != DetectPrinter {
+		state.unanswered = state.unanswered && op.Kind == CountPages
+		state.wasOff = state.wasOff || errors.Is(r.Err, device.ErrUnreachable) || offBehindAgent(r.Err)
+		return false
+	}
+	if r.Err != nil {
+		return false
+	}
+	if c.session.ready = (readiness{}); op.Work != nil {
+		state.attempt = op.Work.Attempt
+	}
+	if state.unanswered = r.found == nil; !state.unanswered && op.inquiry.URI == c.drive.Given {
+		state.wasOff, state.doubted = false, false
+		r.found.Learned, r.found.NewKey = op.inquiry.Learned, c.drive.Adopt
+		c.settle(*r.found)
+	}
+	return true
+}
+
+// settle prepares the entry that records a finding.
+func (c *Core) settle(f profile.Finding) {
+	d := &c.drive
+	next := profile.Settle(d.Given, d.Detection, f)
+	forget := false
+	if queue.IsDetected(d.Given, d.Detection) {
+		replaced := next.Model != d.Detection.Model || uri.Get(next.Found, "dpi") != uri.Get(d.Detection.Found, "dpi")
+		forget = replaced && field.Language(d.Detection.Found).Keyword != "" || !c.onlyResized()
+	}
+	if forget && !c.onlyResized() { // the person may have named another kind of printer
+		next.Learned = ""
+	}
+	c.detection.pending = &queuepb.Observe{Device: d.Device, Detection: next, Forget: forget}
+}
+
+// onlyResized reports whether the device's URI is that of its detection, apart from the size of the paper.
+func (c *Core) onlyResized() bool {
+	return field.WithoutSize(c.drive.Given) == field.WithoutSize(c.drive.Detection.Uri)
+}
+
+// detectionRecorded reports whether the log has the latest detection, and proposes it if not. A person's change of the URI takes effect
+// at once, because it may be the cure for a job that is stuck. Only a new size waits for the end of the current job.
+func (p *planner) detectionRecorded() bool {
+	d, state := &p.drive, &p.detection
+	if state.pending != nil && state.pending.Detection.Uri != d.Given {
+		state.pending, state.doubted = nil, true
+	}
+	if state.pending == nil && queue.IsDetected(d.Given, d.Detection) && d.Detection.Uri != d.Given {
+		w := d.Work
+		busy := len(d.Ahead()) > 0 || w != nil && (p.begun(w) || p.op != nil && p.op.Kind == PrintUnit)
+		if !busy || !p.onlyResized() {
+			p.settle(profile.Finding{})
+		}
+	}
+	if !p.leads || d.Removed || state.pending == nil || proto.Equal(state.pending.Detection, d.Detection) {
+		state.pending, p.proposals[detected] = nil, proposal{}
+		return true
+	}
+	p.propose(detected, &queuepb.Command{Body: &queuepb.Command_Observe{Observe: state.pending}})
+	return false
+}
