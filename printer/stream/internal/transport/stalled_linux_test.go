@@ -69,7 +69,8 @@ func TestResetInsteadOfAClose(t *testing.T) {
 		"immediate":          {windows: true, doubt: true},
 		"habitual":           {windows: true, alwaysResets: true},
 		"Linux with waiteof": {waitEOF: true, delay: 3 * transport.Linger, doubt: true},
-		"Linux":              {},
+		"Linux":              {doubt: true},
+		"Linux, late":        {delay: 3 * transport.Linger},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -218,7 +219,6 @@ func TestResetAfterACompletedJobIsReported(t *testing.T) {
 		resets, always, never, warns bool
 		busy                         bool // it does not read the first connection in time, as after a failover
 	}{
-		"immediate":        {resets: true, warns: true},
 		"late":             {resets: true, warns: true, delay: 2 * transport.Linger},
 		"after a failover": {resets: true, warns: true, busy: true, delay: 2 * transport.Linger},
 		"after a refusal":  {resets: true, warns: true, always: true, delay: 2 * transport.Linger},
@@ -419,7 +419,7 @@ func TestHabitualResetHidesARestart(t *testing.T) {
 		Must(t, err)
 		_, err = d.Ready(ctx, w.Job)
 		Must(t, err)
-		if sent, _ := d.Send(ctx, w); sent.Unclear != windows || reported == windows {
+		if sent, _ := d.Send(ctx, w); !sent.Unclear || reported {
 			t.Errorf("Windows: %t; got %+v, and reported is %t", windows, sent, reported)
 		}
 	}

@@ -1,0 +1,79 @@
+package transport_test
+
+import (
+	"io"
+	"net"
+	"net/url"
+	"testing"
+	"time"
+
+	"printq/printer/device"
+	"printq/printer/document"
+	"printq/printer/internal/witness"
+	. "printq/printer/stream/internal/streamtest"
+	"printq/printer/stream/internal/transport"
+)
+
+// Each letter of want is a job: ? is in doubt, c is completed, and s is completed after printq has delayed its close.
+func TestPromptResetUnderDefaults(t *testing.T) {
+	t.Parallel()
+	drops := func(printer *net.TCPConn) bool {
+		n, _ := io.CopyN(io.Discard, printer, 10)
+		time.Sleep(transport.SettleTime / 10)
+		return n > 0
+	}
+	reads := func(printer *net.TCPConn) bool {
+		n, _ := io.Copy(io.Discard, printer)
+		return n > 0
+	}
+	for name, c := range map[string]struct {
+		resets        func(*net.TCPConn) bool
+		waitEOF, want string
+	}{
+		"drops jobs":                {resets: drops, want: "???"},
+		"drops jobs, always resets": {resets: func(p *net.TCPConn) bool { return drops(p) || true }, want: "???"},
+		"resets after each job":     {resets: reads, want: "?scc"},
+		"always resets":             {resets: func(p *net.TCPConn) bool { return reads(p) || true }, want: "scc"},
+		"closes":                    {resets: func(p *net.TCPConn) bool { return reads(p) && false }, want: "cc"},
+		"waiteof=false":             {resets: drops, waitEOF: "false", want: "cc"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			options := url.Values{"speaks": {"zpl"}, "snmp": {"off"}}
+			if c.waitEOF != "" {
+				options.Set("waiteof", c.waitEOF)
+			}
+			d := ServedSocket(t, options, func(printer *net.TCPConn) {
+				if c.resets(printer) {
+					printer.SetLinger(0)
+				}
+			})
+			ctx := witness.With(t.Context(), witness.Recorder{LateReset: func(uint64) { t.Error("a job got a warning") }})
+			got := ""
+			for i := range len(c.want) {
+				if i == 0 || got[i-1] == '?' { // a doubt ends the claim
+					_, err := d.Open(ctx, device.Opening{})
+					Must(t, err)
+				}
+				w, completed := DocumentWindow(document.ZPL, "^XA^FDlabel^FS^XZ"), false
+				w.Job.Attempt += uint64(i)
+				w.Progress = func(s device.Sent) { completed = completed || s.Out > 0 }
+				_, err := d.Ready(ctx, w.Job)
+				Must(t, err)
+				begun := time.Now()
+				sent, _ := d.Send(ctx, w)
+				switch w.Progress(sent); {
+				case !completed && sent.Unclear:
+					got += "?"
+				case time.Since(begun) >= transport.SettleTime:
+					got += "s"
+				default:
+					got += "c"
+				}
+			}
+			if got != c.want {
+				t.Errorf("got %s, want %s", got, c.want)
+			}
+		})
+	}
+}
