@@ -2,6 +2,7 @@ package printer
 
 import (
 	"context"
+	"slices"
 	"testing"
 	"time"
 
@@ -47,4 +48,38 @@ func TestSecondNameWaitsForAJobInDoubt(t *testing.T) {
 			t.Errorf("the second name still waits: %s", x.shown())
 		}
 	})
+}
+
+// A device that sends each job before the previous one has printed must let its printer run empty for a device that waits.
+func TestRunOfJobsLetsASecondNameIn(t *testing.T) {
+	for _, name := range []string{"count", "laser"} {
+		x, model := new(route), contractPrinters[name]
+		x.options = model.options
+		driveWith(t, 0, func(_ *fakeLog, o *Options) {
+			o.Open = func(uri string) (device.Device, error) {
+				return atOneAddress{stream.New(uri, x.dial, model.options)}, nil
+			}
+		}, func(l *fakeLog, _ []*fakeDevice) {
+			x.zebraRig = l.plugIn(model.model)
+			defer x.zebra.Close()
+			x.printer("p", routeURI)
+			x.printer("q", spareURI)
+			time.Sleep(time.Minute)
+			x.delay.Store(int64(100 * time.Millisecond))
+			for n := 1; n <= 40; n++ {
+				x.submitSheets(n, n, 0)
+			}
+			x.awaitSheets(5)
+			x.lastAhead()
+			format, data := document.Text, "sheet41\f"
+			if model.options.HostStatus {
+				format, data = document.ZPL, "^XA^FDsheet41^FS^XZ"
+			}
+			x.submitDocument(&queuepb.Submit{Printer: "q", Format: format, Pages: 1, Units: 1, Copies: 1}, data)
+			time.Sleep(10 * time.Minute)
+			if got := x.sheets(); len(got) != 41 || slices.Index(got, 41) > 25 {
+				t.Errorf("%s: got the sheets %v: %s", name, got, x.shown())
+			}
+		})
+	}
 }

@@ -142,7 +142,6 @@ func addPrinter(ctx context.Context, a *cli.App, name, address string, patch api
 		return withValidName(err, name)
 	}
 	a.Warn("printer "+name, added.Warnings)
-	warnSameHost(ctx, a, c, name, []string{uri})
 	if warning := webAddressWarning(name, uri); warning != "" {
 		a.Warn("printer "+name, []api.Warning{{Message: warning}})
 	} else if isPortWithoutLanguage(uri) && isWindowsSite(ctx, c, f.site) {

@@ -91,7 +91,6 @@ func setPrinter(ctx context.Context, a *cli.App, c *client.Client, name string, 
 		return withValidName(err, name)
 	}
 	a.Warn("printer "+now.Name, now.Warnings)
-	warnSameHost(ctx, a, c, now.Name, now.Devices)
 	warnLeftSite(a, &old, now.Devices)
 	reset := slices.DeleteFunc((&fleet.Step{Old: &old, New: &now}).Diff(), func(d fleet.Difference) bool {
 		return !slices.ContainsFunc(printersetting.Stored, func(s *printersetting.Setting) bool {
