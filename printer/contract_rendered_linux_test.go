@@ -46,6 +46,26 @@ func (s *station) submitCoded(first, pages int) {
 	s.submitNew(queue.Edition(queue.Version), document.PDF, rendertest.Coded(numbers...), 1, 1, options)
 }
 
+func TestContractRenderedSpeedEndsWithItsJob(t *testing.T) {
+	t.Parallel()
+	p := defaultPrinters[0]
+	p.uri, p.rendered = p.uri+"&media=2x1in", true
+	for _, way := range []string{direct, atShop} {
+		atStation(t, p, way, 1, func(s *station) {
+			s.submitNew(queue.Edition(queue.Version), document.PDF, rendertest.Coded(1), 1, 1, "print-speed=7620")
+			s.submitNew(queue.Edition(queue.Version), document.PDF, rendertest.Coded(2), 1, 1, "")
+			time.Sleep(time.Minute)
+			var got []string
+			for _, label := range s.zebra.Pages() {
+				got = append(got, label.Speed)
+			}
+			if want := "[3.0 6.0]"; fmt.Sprint(got) != want {
+				s.t.Errorf("%s: speeds %v, want %s", way, got, want)
+			}
+		})
+	}
+}
+
 // drawerOf returns the cash drawer that a job opens. Neighbors differ, so that a second pulse cannot stand in for a missing one.
 func drawerOf(job uint64) int { return 1 + int(job%2) }
 

@@ -37,8 +37,8 @@ func (p *planner) printUnit(w *queue.Work, n int) {
 	if w.Sheets != nil {
 		sides = w.Sheets.Sides
 	}
-	var options string
-	if p.drawing(w) == nil { // rendered pages contain their commands
+	options := setting.EncodeRendered(w.Options)
+	if p.drawing(w) == nil {
 		options = setting.Encode(w.Format, w.Options, p.wouldShareSheet(w))
 	}
 	var expires time.Time

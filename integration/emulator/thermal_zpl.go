@@ -24,6 +24,7 @@ type zplReader struct {
 	keeps        bool              // ^MCN
 	background   []byte            // the fixed texts that earlier labels have left; they precede the format in Page.Data
 	vars         map[string]string // below device.user_vars
+	speed        string            // from ^PR or media.speed; empty: the printer's own
 	memory       zplMemory
 }
 
@@ -108,11 +109,15 @@ func (z *zplReader) endFormat() {
 	format := zplSplitter{label: z.text}
 	z.text, z.inFormat = nil, false
 	z.noRepeat = (z.noRepeat || bytes.Contains(format.label, []byte("^JZN"))) && !bytes.Contains(format.label, []byte("^JZY"))
+	for _, m := range zplSpeed.FindAllSubmatch(format.label, -1) {
+		z.speed = string(m[1]) + ".0"
+	}
 	late := z.p.options.Thermal.DrawsLate
 	lost := z.p.options.Thermal.LostFormats && bytes.Contains(format.label, []byte("^XF"))
 	if draw := z.memory.drawing(format.label, late); format.prints() && !lost {
 		k := z.printing(slices.Concat(z.background, format.label), format.quantity())
-		k.repeats, k.draw = !z.noRepeat, draw
+		speed := z.variable("media.speed")
+		k.repeats, k.draw = !z.noRepeat, func(p *Page) { p.Speed = speed; draw(p) }
 		z.parse(k)
 	} else if late && len(z.tasks)+len(z.parsing) > 0 {
 		z.parse(&task{command: func() { draw(new(Page)) }})
@@ -121,6 +126,8 @@ func (z *zplReader) endFormat() {
 	}
 	z.keepImage(format.label)
 }
+
+var zplSpeed = regexp.MustCompile(`\^PR(\d+)`)
 
 var zplFixedText = regexp.MustCompile(`\^FD[^^]*`)
 
@@ -182,6 +189,8 @@ func (z *zplReader) setGetDo(from *session, verb, name, value string) {
 		z.answer(from, `"`+z.variable(name)+"\"\r\n")
 	case verb == "getvar":
 		z.answer(from, `"`+z.variable(name)+`"`)
+	case name == "media.speed":
+		z.speed = value
 	case !isUserVar || o.NoUserVars:
 	case short == "create":
 		z.create(value)
@@ -214,6 +223,8 @@ func (z *zplReader) variable(name string) string {
 	case name == "device.uptime" && !o.NoUptime:
 		s := int(time.Since(z.p.started).Seconds())
 		return fmt.Sprintf("%02d days %02d hours %02d mins %02d secs", s/86400, s/3600%24, s/60%60, s%60)
+	case name == "media.speed":
+		return cmp.Or(z.speed, "6.0")
 	case name == "ezpl.print_width":
 		return "832"
 	case name == "zpl.label_length":

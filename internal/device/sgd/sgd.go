@@ -21,9 +21,14 @@ const (
 	BootID = "device.user_vars." + bootName
 	// Due is the variable that CreateDue makes. It is volatile, too.
 	Due = "device.user_vars." + dueName
+	// Speed is the print speed in inches per second, such as "4.0".
+	Speed = "media.speed"
+	// OwnSpeed is the volatile variable that SaveSpeed makes.
+	OwnSpeed = "device.user_vars." + speedName
 
-	bootName = "printq_boot"
-	dueName  = "printq_due"
+	bootName  = "printq_boot"
+	dueName   = "printq_due"
+	speedName = "printq_speed"
 )
 
 // Unknown is the answer for a variable that the printer does not have.
@@ -57,6 +62,16 @@ const Suspect = "c"
 func SetSuspectDue(count uint64) string {
 	return fmt.Sprintf("! U1 setvar %q \"%d%s\"\r\n", Due, count, Suspect)
 }
+
+// SaveSpeed returns the commands that store a value of Speed in OwnSpeed. They have no answer.
+func SaveSpeed(speed string) string {
+	return set("device.user_vars.create", speedName+":STRING:0-20:none") + set(OwnSpeed, speed)
+}
+
+// RestoreSpeed returns the commands that set Speed and clear OwnSpeed. They have no answer.
+func RestoreSpeed(speed string) string { return set(Speed, speed) + set(OwnSpeed, "none") }
+
+func set(name, value string) string { return fmt.Sprintf("! U1 setvar %q %q\r\n", name, value) }
 
 // ParseCount parses the value of LabelCount.
 func ParseCount(value string) (count uint64, ok bool) {

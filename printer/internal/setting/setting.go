@@ -22,6 +22,23 @@ type Printer struct {
 // Raw reports whether nothing may be added to the data of a job.
 func Raw(options map[string]string) bool { return options[ticket.Raw] == "true" }
 
+// renderedSpeed is a key in device.Unit.Options. It says that a rendered unit has a command for print-speed.
+const renderedSpeed = "rendered-speed"
+
+// SetsSpeed reports whether printq changes a label printer's speed for a job with these options.
+func SetsSpeed(options map[string]string) bool {
+	speed := options[ticket.Speed]
+	return speed != "" && speed != "0" && !Raw(options) || options[renderedSpeed] != ""
+}
+
+// EncodeRendered is like Encode for rendered pages, which contain their commands already.
+func EncodeRendered(options map[string]string) string {
+	if SetsSpeed(options) {
+		return renderedSpeed + "=true"
+	}
+	return ""
+}
+
 // Around returns the commands before and after a document that is passed through. The sides and the size are left to PJL where
 // it has them. The tray is set in both ways, because many printers have no PJL variable for it.
 func (p Printer) Around(format string, options map[string]string) (before, after []byte) {

@@ -74,7 +74,6 @@ var languages = map[string]struct {
 	createLister func(Setup) (lister, error) // replaces create if the language takes display lists
 	color        bool                        // it knows RGB
 	cuts         bool                        // it can cut paper from a roll
-	settings     func(Setup) string          // the commands that go before a document in the language
 }{
 	document.PWG:        {create: newPWG, color: true},
 	document.URF:        {create: newApple, color: true},
@@ -84,7 +83,7 @@ var languages = map[string]struct {
 	known.QL:            {create: newQL},
 	document.ZPL:        {create: newZPL},
 	document.EPL:        {create: newEPL, cuts: true},
-	document.TSPL:       {create: newTSPL, cuts: true, settings: Setup.tsplSettings},
+	document.TSPL:       {create: newTSPL, cuts: true},
 	document.ESCPOS:     {create: newESCPOS, cuts: true},
 	known.Star:          {create: newStar, cuts: true},
 	known.StarPRNT:      {create: newStarPRNT, cuts: true},

@@ -41,9 +41,9 @@ func (tspl) header() []byte { return nil }
 
 func (l tspl) footer() []byte {
 	if l.Cut {
-		return []byte("CUT\r\n")
+		return append([]byte("CUT\r\n"), l.tsplUndo()...)
 	}
-	return nil
+	return l.tsplUndo()
 }
 
 func (l tspl) page(w *bufio.Writer, p *picture, _ bool) {
@@ -55,6 +55,14 @@ func (l tspl) page(w *bufio.Writer, p *picture, _ bool) {
 
 func (s Setup) tsplSettings() string {
 	return s.densityCommand("DENSITY %d\r\n", 8) + s.speedCommand("SPEED %d\r\n", 14)
+}
+
+// tsplUndo returns to the default darkness, which print-darkness is relative to. The default speed depends on the model.
+func (s Setup) tsplUndo() []byte {
+	if s.Darkness == 0 {
+		return nil
+	}
+	return []byte("\r\nDENSITY 8\r\n")
 }
 
 // whiteBits writes a picture with a bit for each pixel: 1 is white.

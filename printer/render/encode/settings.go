@@ -15,10 +15,9 @@ func (s Setup) Roll() bool { return known.Of(s.Format).Roll() }
 // undo them afterwards, as far as the language can. Commands in the document take precedence. For plain text they are in PCL.
 // Settings for which there is no command are left out.
 func (s Setup) Around() (before, after []byte) {
-	if settings := languages[s.Format].settings; settings != nil {
-		return []byte(settings(s)), nil
-	}
 	switch s.Format {
+	case document.TSPL:
+		return []byte(s.tsplSettings()), s.tsplUndo()
 	case document.EPL:
 		if set := s.eplSettings(); set != "" {
 			return []byte("\n" + set), nil
@@ -44,7 +43,7 @@ func (s Setup) Around() (before, after []byte) {
 }
 
 // zplSettings returns commands for the inside of a format, and a format that prints nothing and restores the darkness. ^MD is
-// relative to the printer's own setting. The speed has no such command, and lasts until the printer is turned off.
+// relative to the printer's own setting. The speed has no such command, so the driver has to read and restore it.
 func (s Setup) zplSettings() (set, undo string) {
 	if s.Darkness != 0 {
 		set, undo = fmt.Sprintf("^MD%d", share(s.Darkness, 30)), "^XA^MD0^XZ\n"

@@ -1,0 +1,48 @@
+package zebra
+
+import (
+	"context"
+	"strconv"
+
+	"printq/internal/device/sgd"
+	"printq/printer/device"
+	"printq/printer/internal/setting"
+	"printq/printer/stream/internal/send"
+)
+
+// A Zebra keeps the speed that ^PR sets for the job option print-speed. So printq reads the printer's own speed before such a job, and
+// restores it when the connection ends. Meanwhile a copy is kept in the printer (sgd.OwnSpeed), in case the connection is lost.
+
+// saveSpeed reads the printer's own speed if the job is going to change it.
+func (l *labelCounter) saveSpeed(ctx context.Context, j device.Job) error {
+	if l.setsSpeed = setting.SetsSpeed(j.Options); !l.setsSpeed {
+		return nil
+	}
+	if err := l.readSpeed(ctx, sgd.OwnSpeed, sgd.Speed); err != nil || l.ownSpeed == "" {
+		return err
+	}
+	return l.write(ctx, []byte(sgd.SaveSpeed(l.ownSpeed)))
+}
+
+// readSpeed sets l.ownSpeed from the first of the variables that holds a number.
+func (l *labelCounter) readSpeed(ctx context.Context, variables ...string) error {
+	for _, name := range variables {
+		value, err := l.get(ctx, name)
+		if err != nil {
+			return err
+		}
+		if _, err := strconv.ParseFloat(value, 64); err == nil {
+			l.ownSpeed = value
+			break
+		}
+	}
+	return nil
+}
+
+// Close restores the printer's own speed, unless labels that would set their speed again are still in the printer.
+func (l *labelCounter) Close(send.Closing) []byte {
+	if l.ownSpeed == "" || hasLabels(l.status) {
+		return nil
+	}
+	return []byte(sgd.RestoreSpeed(l.ownSpeed))
+}
