@@ -90,6 +90,7 @@ func (s *shift) zebraMishaps() []mishap {
 	return []mishap{
 		{"pause", "printer", s.zebra.Offline, s.zebra.Online},
 		{"roll ends between labels", "printer", func() { s.zebra.LoadRoll(1) }, s.zebra.PaperIn},
+		{"roll ends and cancel", "printer", func() { s.zebra.LoadRoll(1); time.Sleep(10 * time.Second); s.callOff(1, false) }, s.zebra.PaperIn},
 	}
 }
 

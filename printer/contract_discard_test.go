@@ -92,6 +92,36 @@ func TestContractNeighborsOfACanceledLabel(t *testing.T) {
 	}
 }
 
+// The roll ends between two labels, so the last label is out and counted.
+func TestContractCancelAfterACountedLabel(t *testing.T) {
+	t.Parallel()
+	for printer, want := range map[string]string{"count,answers": "sent"} {
+		for _, last := range []int{3, 8, 9} {
+			for _, hold := range []bool{false, true} {
+				onZebras(t, fmt.Sprint("label ", last, ", hold ", hold), printer, func(x *route) {
+					x.zebra.LoadRoll(last)
+					x.submitJobs()
+					x.awaitSheets(last)
+					time.Sleep(5 * time.Second)
+					job := uint64(last + 2)
+					if hold {
+						x.fact(&queuepb.Command{Body: &queuepb.Command_Hold{Hold: &queuepb.Hold{Job: job}}})
+					} else {
+						x.callOff(job, false)
+					}
+					time.Sleep(20 * time.Second)
+					x.zebra.PaperIn()
+					if doubts := x.auditRun(); len(doubts) > 0 || len(x.sheets()) != runOfJobs-1 {
+						x.t.Errorf("labels %v, and %v were in doubt", x.sheets(), doubts)
+					}
+					x.wantResult(uint64(last), want)
+					x.wantResult(uint64(last+1), "confirmed")
+				})
+			}
+		}
+	}
+}
+
 // A label that did not come out prints before all later labels, however late the answer comes.
 func TestContractOrderAfterAnAnswer(t *testing.T) {
 	t.Parallel()
