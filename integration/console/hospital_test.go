@@ -86,7 +86,7 @@ func socketOf(t *testing.T, p *emulator.JetDirect, options string) string {
 		t.Fatal(err)
 	}
 	t.Cleanup(func() { p.Close() })
-	return "socket://" + addr + options
+	return press.Identified("socket://" + addr + options)
 }
 
 func (h *hospital) add(ctx context.Context, name, info, location, device string) {

@@ -112,7 +112,7 @@ func TestLPDDeviceAtPrintq(t *testing.T) {
 	far.Start(far.Members...)
 	far.Ready(ctx, far.Members...)
 	paper := emulator.NewJetDirect(emulator.Options{})
-	setDevice(ctx, far, "q", "socket://"+start(t, paper))
+	setDevice(ctx, far, "q", "socket://"+start(t, paper)+"?pjl=auto")
 	lossy := serveTCP(t, func(conn *net.TCPConn) {
 		if server, err := net.Dial("tcp", port); err == nil {
 			defer server.Close()

@@ -12,6 +12,7 @@ import (
 
 	"printq/http/api"
 	"printq/integration/emulator"
+	"printq/integration/internal/press"
 	"printq/integration/paper"
 )
 
@@ -85,7 +86,7 @@ func (t *target) open(ctx context.Context, c *cluster, s scale) error {
 	if err != nil {
 		return err
 	}
-	return c.call(ctx, http.MethodPut, "/v1/printers/"+t.name, api.PrinterSettings{Device: "socket://" + addr + query}, nil)
+	return c.call(ctx, http.MethodPut, "/v1/printers/"+t.name, api.PrinterSettings{Device: press.Identified("socket://" + addr + query)}, nil)
 }
 
 func (t *target) submit(ctx context.Context, c *cluster, e experiment) error {

@@ -50,13 +50,15 @@ func TestEuropeanPrintersAreAddedByAddress(t *testing.T) {
 
 	startTestPrinter(ctx, t, program, "eu-zebra", "127.0.91.1")
 	says("does not wait for the paper", "printer", "add", "labels", "127.0.91.1", "--dry-run") // of its IPP service
-	says("socket://127.0.91.1:9143?tls=on&pin=", "printer", "add", "labels", "127.0.91.1")
+	says("socket://127.0.91.1\n", "printer", "add", "labels", "127.0.91.1")
 	says("confirmed", "submit", label, "-p", "labels", "--wait")
+	says("socket://127.0.91.1:9143?tls=on&pin=", "printer", "show", "labels")
 	harness.WantFailure(t, printq("printer", "add", "again", "127.0.91.1:9100"), 5, "prints there already")
 
 	startTestPrinter(ctx, t, program, "eu-epson-tls", "127.0.91.2")
-	says("socket://127.0.91.2:9143?tls=on&pin=", "printer", "add", "till", "127.0.91.2")
+	says("socket://127.0.91.2\n", "printer", "add", "till", "127.0.91.2")
 	says("confirmed", "submit", receipt, "-p", "till", "--wait")
+	says("socket://127.0.91.2:9143?tls=on&pin=", "printer", "show", "till")
 
 	startTestPrinter(ctx, t, program, "eu-epson", "127.0.91.3")
 	refuses(1, "Turn off Secure Printing", "printer", "add", "mute", "127.0.91.3", "--kind", "receipt")

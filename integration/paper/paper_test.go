@@ -1,6 +1,7 @@
 package paper
 
 import (
+	"slices"
 	"testing"
 
 	"printq/integration/emulator"
@@ -16,7 +17,7 @@ func TestCount(t *testing.T) {
 		return pages
 	}
 	all := sheets(b, 1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12)
-	whole := append(sheets(a, 1, 2, 3), all...)
+	whole := slices.Clip(append(sheets(a, 1, 2, 3), all...)) // several cases append to it
 	cut := append(sheets(a, 1, 2), emulator.Page{Data: []byte(a.Page(3)[:20])})
 	torn := append(sheets(a, 1, 2, 3), emulator.Page{Data: []byte(a.Page(3)), Torn: true})
 	for name, c := range map[string]struct {

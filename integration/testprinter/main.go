@@ -36,12 +36,12 @@ type kind struct {
 }
 
 var kinds = map[string]kind{
-	"label":    {"labels", "?status=zpl&count=on&rewrite=on&media=100x50mm", emulator.ZebraZT410, readLabel},
+	"label":    {"labels", "?status=zpl&media=100x50mm", emulator.ZebraZT410, readLabel},
 	"receipt":  {"receipts", "?status=escpos", emulator.EpsonTMT88V, readReceipt},
 	"star":     {"receipts", "?status=star", emulator.StarTSP143, readStar},
 	"starprnt": {"receipts", "?status=star&speaks=starprnt", emulator.StarMCPrint3, readStar},
 	"ql":       {"shelves", "?status=ql", emulator.BrotherQL820NWB, readQL},
-	"laser":    {"office", "", emulator.Options{ID: "Test laser", Languages: []string{"PCL", "PCLXL"}}, readPage},
+	"laser":    {"office", "?pjl=on", emulator.Options{ID: "Test laser", Languages: []string{"PCL", "PCLXL"}}, readPage},
 
 	// These have no query, since they are added by their address.
 	"eu-zebra":     {"labels", "", emulator.ZebraZT410, readLabel},

@@ -102,7 +102,7 @@ func TestURI(t *testing.T) {
 		{verdict("zpl"), "socket://h?status=zpl&count=on&window=3", "socket://h?status=zpl&count=on&window=3"},
 		{verdict("zpl"), "socket://h?pjl=off&speaks=ZPL%20II", "socket://h?pjl=off&speaks=ZPL%20II&status=zpl&count=on"},
 		{verdict("zpl"), "socket://h?pjl=auto&count=off&status=zpl&count=off", "socket://h?count=on&status=zpl"},
-		{verdict("zpl-counts-feeds"), "socket://h?status=zpl&count=on", "socket://h?status=zpl"},
+		{verdict("zpl-counts-feeds"), "socket://h?status=zpl&count=on", "socket://h?status=zpl&count=off"},
 		{verdict("escpos"), "file:/dev/ttyS0?baud=9600&status=escpos&confirm=off", "file:/dev/ttyS0?baud=9600&status=escpos"},
 		{verdict("escpos-prints-all-queries"), "socket://h?status=escpos&media=58mm", "socket://h?media=58mm&speaks=escpos"},
 		{uselessZPL, "socket://h?status=zpl", "socket://h?speaks=zpl&poll=off"},

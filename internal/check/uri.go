@@ -70,16 +70,17 @@ func (v Verdict) URI(current string) string {
 	if len(v.Options) == 0 || changesStatus && status == "" && uri.Has(current, "tls") { // tls=on needs status
 		return current
 	}
-	wanted, counted := v.changes(current), strings.EqualFold(uri.Get(current, "count"), "on")
+	wanted := v.changes(current)
+	asks := status != "" || !changesStatus && uri.Has(current, "status")
+	if count, judged := wanted["count"]; judged && count == "" && asks && uri.Has(current, "count") {
+		wanted["count"] = "off" // without the option, detection would turn the counter on again
+	}
 	for _, name := range slices.Concat([]string{"status", "speaks", "pjl", "confirm", "count", "snmp", "poll", "class", "jobs"}, uri.Names(current)) {
 		if value, changed := wanted[name]; value != "" {
 			current = uri.With(current, name, value)
 		} else if changed {
 			current = uri.Without(current, name)
 		}
-	}
-	if counted && !uri.Has(current, "count") && uri.Has(current, "status") { // otherwise detection would turn the counter on again
-		current = uri.With(current, "count", "off")
 	}
 	return current
 }

@@ -62,7 +62,7 @@ func TestStatusOptions(t *testing.T) {
 	for query, want := range map[string]string{
 		"status=star&confirm=off": "", "status=star&speaks=escpos": "contradict",
 		"status=escpos": "", "status=ESCPOS&confirm=off": "", "status=tspl&pjl=off": "", "status=zpl&count=on": "",
-		"status=epl": "must be one of escpos, ql, star, tspl, zpl", "confirm=off": "", "count=off": "", "confirm=on": "needs status=escpos", "status=tspl&confirm=on": "needs status=escpos",
+		"status=epl": "must be one of escpos, ql, star, tspl, zpl", "confirm=on": "needs status=escpos", "status=tspl&confirm=on": "needs status=escpos",
 		"status=escpos&count=on": "", "status=star&count=on": "needs status=zpl or status=escpos", "status=escpos&count=on&confirm=off": "contradict",
 		"status=escpos&pjl=on": "contradict", "status=escpos&speaks=zpl": "contradict",
 	} {
@@ -71,6 +71,9 @@ func TestStatusOptions(t *testing.T) {
 		if want == "" && (err != nil || o.PJL != Off || o.Speaks[0] != o.dialect().Name) || want != "" && (err == nil || !strings.Contains(err.Error(), want)) {
 			t.Errorf("%s: %+v, %v", query, o, err)
 		}
+	}
+	if _, err := parseOptions(url.Values{"count": {"off"}, "confirm": {"off"}}, Auto); err != nil {
+		t.Errorf("an option that opts out of detection needs no status: %v", err)
 	}
 }
 

@@ -111,9 +111,9 @@ export function question(job) {
 
 const labels = (p) => /label|band/i.test(`${p.name} ${p.info}`);
 
-const away = ["away"];
+const away = ["away"], swapped = ["admin", "identity"];
 
-// By the beginning of IPP's printer-state-reasons: the variant of the message "trouble", and that of "remedy" if it is another.
+// By prefix of printer-state-reasons: the variants of "trouble" and "remedy".
 const troubles = {
   "media-empty": ["paper"],
   "media-needed": ["otherPaper"],
@@ -134,8 +134,7 @@ const troubles = {
   "reserved-for-job": ["reserved"],
   "history-lost": ["admin", "history"],
   restored: ["admin", "restored"],
-  "identity-changed": ["admin", "identity"],
-  "key-changed": ["admin", "identity"],
+  "identity-changed": swapped, "key-changed": swapped,
 };
 
 /** What to do about a site, by its state. */

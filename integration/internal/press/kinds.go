@@ -12,6 +12,8 @@ import (
 
 	"printq/integration/emulator"
 	"printq/integration/internal/harness"
+	"printq/internal/device/field"
+	"printq/internal/device/uri"
 )
 
 // accidentsOf are those of a printer whose buffers may be lost, or those of one where nobody would know.
@@ -68,6 +70,14 @@ func JetDirect(t *testing.T, name, options string, o emulator.Options, counted b
 		p.Accidents["reset"] = func(func()) { jet.Reset() }
 	}
 	return p, jet
+}
+
+// Identified allows PJL at a socket whose URI names no language. Without SNMP, printq cannot tell that an emulator is a laser printer.
+func Identified(device string) string {
+	if field.LeavesLanguageOpen(device) {
+		return uri.With(device, "pjl", "auto")
+	}
+	return device
 }
 
 // servesAll reports that a printer has served every connection made before this moment, also those that it had not accepted yet: it

@@ -54,7 +54,7 @@ type Emulated interface {
 // Make creates a printer with this device in the cluster.
 func (p *Press) Make(ctx context.Context, c *harness.Cluster) {
 	c.T.Helper()
-	if err := c.Call(ctx, http.MethodPut, "/v1/printers/"+p.Name, api.PrinterSettings{Device: p.URI}, nil); err != nil {
+	if err := c.Call(ctx, http.MethodPut, "/v1/printers/"+p.Name, api.PrinterSettings{Device: Identified(p.URI)}, nil); err != nil {
 		c.T.Fatalf("make printer %s: %v", p.Name, err)
 	}
 }

@@ -11,7 +11,7 @@ import (
 // Types are the types of lines, sorted. A test in integration/docs compares them with the reference and with package queue.
 var Types = strings.Fields(`
 	access-confirmed attach authority-renewed backup-begun backup-saved cancel check checked checkpoint claim
-	clock-confirmed clock-known clock-set-back clock-unknown close closed condition create default-set
+	clock-confirmed clock-known clock-set-back clock-unknown close closed condition create default-set detected
 	document-read done doubt expire group-role-given group-role-taken hold intent job-reordered job-restored job-set late-reset leader-pinned
 	leader-unpinned log-set member-invited member-joined member-left member-promoted member-removed member-set move network-allowed
 	network-ended new-jobs-held new-jobs-released part parts-set person-added person-blocked person-changed person-disabled
