@@ -2,9 +2,11 @@ package compat
 
 import (
 	"context"
+	"net/http"
 	"testing"
 	"time"
 
+	"printq/http/api"
 	"printq/integration/emulator"
 	"printq/integration/internal/harness"
 	"printq/integration/internal/press"
@@ -44,6 +46,38 @@ func testUpgradeMidJob(t *testing.T, old build) {
 	}
 	if n := engine.Starts() - <-before; n >= burst {
 		t.Errorf("the laser started %d times for %d jobs that the release had accepted", n, burst)
+	}
+}
+
+// testDetectionAfterUpgrade upgrades printers whose URIs leave something open. Each prints before and after, without a doubt or a query.
+func testDetectionAfterUpgrade(t *testing.T, old build) {
+	ctx := harness.Within(t, 3*time.Minute)
+	c := old.startCluster(ctx, t)
+	laser, _ := press.JetDirect(t, "laser", "", emulator.Options{}, true)
+	silent, _ := press.JetDirect(t, "silent", "", emulator.Options{PJL: emulator.PJLSkipped}, false)
+	zebra, _ := press.JetDirect(t, "zebra", "?status=zpl", emulator.ZebraZT410, true)
+	presses := []*press.Press{laser, silent, zebra.WithLabels()}
+	for _, p := range presses {
+		if err := c.Call(ctx, http.MethodPut, "/v1/printers/"+p.Name, api.PrinterSettings{Device: p.URI}, nil); err != nil {
+			t.Fatal(err)
+		}
+		p.Submit(ctx, c, 2)
+	}
+	press.Reckon(ctx, c, presses)
+
+	upgradeAll(ctx, c)
+	for _, p := range presses {
+		p.Submit(ctx, c, 2)
+		if held := p.Settle(ctx, c); len(held) > 0 {
+			t.Fatalf("%s holds %+v", p.Name, held[0])
+		}
+	}
+	press.Reckon(ctx, c, presses)
+	for name, want := range map[string]string{"laser": "counted", "silent": "sent", "zebra": "counted"} {
+		var p api.Printer
+		if err := c.Call(ctx, http.MethodGet, "/v1/printers/"+name, nil, &p); err != nil || p.Status[0].PromiseKeyword != want {
+			t.Errorf("%s: want the promise %s, got %+v, %v", name, want, p.Status, err)
+		}
 	}
 }
 

@@ -70,6 +70,7 @@ func TestReleases(t *testing.T) {
 	t.Run("json", func(t *testing.T) { wantPromised(t, jsonFields(t, old), jsonFields(t, current)) })
 	t.Run("upgrade", func(t *testing.T) { testUpgrade(t, old) })
 	t.Run("mid-job", func(t *testing.T) { testUpgradeMidJob(t, old) })
+	t.Run("detection", func(t *testing.T) { testDetectionAfterUpgrade(t, old) })
 	t.Run("relays", func(t *testing.T) { testRelays(t, old) })
 	t.Run("flood", func(t *testing.T) { testFlood(t, old) })
 }

@@ -86,12 +86,12 @@ func socketOf(t *testing.T, p *emulator.JetDirect, options string) string {
 		t.Fatal(err)
 	}
 	t.Cleanup(func() { p.Close() })
-	return press.Identified("socket://" + addr + options)
+	return "socket://" + addr + options
 }
 
 func (h *hospital) add(ctx context.Context, name, info, location, device string) {
 	h.T.Helper()
-	h.must(ctx, http.MethodPut, "/v1/printers/"+name, api.PrinterSettings{Device: device}, nil)
+	h.must(ctx, http.MethodPut, "/v1/printers/"+name, api.PrinterSettings{Device: press.Identified(device)}, nil)
 	h.must(ctx, http.MethodPost, "/v1/printers/"+name+"/describe", api.Description{Info: &info, Location: &location}, nil)
 }
 

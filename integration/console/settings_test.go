@@ -119,3 +119,31 @@ func TestConsoleDeviceSettings(t *testing.T) {
 	b.reads("Resolution\n300 dpi")
 	h.hasDevices(ctx, "labels", first, second+"&dpi=300")
 }
+
+func TestConsoleChangesTheKindAndBack(t *testing.T) {
+	t.Parallel()
+	ctx, b, h := atConsole(t)
+	h.add(ctx, "labels", "Shipping labels", "Dock 2", "socket://127.0.0.1:1?status=zpl&count=on&media=100x50mm")
+	b.open("#/printers/labels")
+	b.reads("Label size\n100 × 50 mm")
+	b.choose("Change: Connection")
+	b.sees("dialog[open] [name=kind]")
+	b.pick("Type", "Other label printer, with TSPL")
+	b.choose("Save")
+	b.reads("Printer language\nTSPL")
+	h.hasDevices(ctx, "labels", "socket://127.0.0.1:1?speaks=tspl&media=100x50mm")
+
+	const epson = "socket://127.0.0.1:2?dpi=180&status=escpos"
+	h.add(ctx, "till", "Till", "Canteen", epson)
+	b.open("#/printers/till")
+	b.reads("Printer language\nESC/POS with Epson status")
+	for _, language := range []string{"StarPRNT", "ESC/POS with Epson status"} {
+		b.choose("Change: Printer language")
+		b.sees("dialog[open] [name=language]")
+		b.pick("Printer language", language)
+		b.choose("Save")
+		b.reads("Printer language\n" + language + "\nChange")
+		b.lists("dialog[open]")
+	}
+	h.hasDevices(ctx, "till", epson)
+}
