@@ -89,7 +89,7 @@ func testGettingStarted(t *testing.T, source string) {
 		t.Errorf("the tutorial leaves settings that would disturb a later printq login: %s (%v)", left, err)
 	}
 	proposed, _ := os.ReadFile(filepath.Join(h.home, "printer.log"))
-	if add := regexp.MustCompile(`printq printer set labels .+`).FindString(string(page)); !strings.Contains(string(proposed), "printer:  "+add+"\n") {
+	if add := regexp.MustCompile(`printq printer add labels .+`).FindString(string(page)); add != "" && !strings.Contains(string(proposed), "printer:  "+add+"\n") {
 		t.Errorf("the printer does not propose the page's command: %s", add)
 	}
 }

@@ -11,7 +11,6 @@ import (
 	"printq/internal/device/profile"
 	"printq/internal/device/uri"
 	"printq/internal/ticket"
-	"printq/printer/device"
 	"printq/printer/document"
 	"printq/printer/stream"
 	"printq/queue"
@@ -24,9 +23,10 @@ import (
 // A detection is the state of finding out what printer a device is.
 type detection struct {
 	pending    *queuepb.Observe // a result that the log does not show yet
-	wasOff     bool             // the printer has been unreachable since it was last asked
+	wasOff     bool             // the printer has been unreachable or silent since it was last asked
 	doubted    bool             // somebody has adopted the printer, or has changed what may be asked
 	unanswered bool             // the last inquiry got no answer, and no other operation has tried since
+	beforePoll bool             // an inquiry is due before the next poll
 	attempt    uint64           // the last attempt before which the printer was asked
 }
 
@@ -37,7 +37,6 @@ func (c *Core) noteChange(next queue.Drive) {
 	if next.Adopt && !before.Adopt || before.Given != "" && slices.ContainsFunc([]string{"speaks", "status", "pjl", "snmp", "tls", "ca"}, differs) {
 		state.doubted, state.unanswered = true, false
 	}
-	state.wasOff = state.wasOff || isOff(next.Condition) && !isOff(before.Condition)
 }
 
 // inquiryBefore returns the operation that has to find out about the printer before op may start, or nil.
@@ -46,22 +45,55 @@ func (c *Core) inquiryBefore(op *Operation) *Operation {
 	if !c.detects || d.Given == "" || state.unanswered {
 		return nil
 	}
-	needsKey := op.Opening.Adopt && uri.Has(d.URI, "pin") // without it, not even an interrupted job can be settled
-	if !needsKey && !c.betweenJobs(op) {
-		return nil
-	}
-	inquiry := profile.Inquiry{URI: d.Given, Learned: c.telling(), Trusts: d.Adopt || d.About == ""}
+	var inquiry profile.Inquiry
+	between, learned, known := c.betweenJobs(op), c.telling(), queue.IsDetected(d.Given, d.Detection)
 	switch scheme := uri.Scheme(d.Given); {
-	case c.knowsBetter(inquiry.Learned):
+	case d.Adopt && state.doubted && c.isStuck() && (scheme == "socket" || uri.IsIPP(scheme)): // it cannot even settle an interrupted job
+	case between && c.knowsBetter(learned):
+		inquiry.Learned = learned
 	case scheme != "socket" && scheme != "lpd" && !uri.IsIPP(scheme):
 		return nil
-	case !queue.IsDetected(d.Given, d.Detection), state.doubted:
-	case state.wasOff && (d.Detection.Model != "" || c.unidentified()):
-		inquiry.Model = d.Detection.Model
+	case between && !known:
+		inquiry.Learned = learned
+	case between && (state.doubted || state.wasOff && c.unidentified()):
+	case known && state.wasOff && d.Detection.Model != "" && (between || c.retry.count > 1 || c.reclaim.count > 1):
+		inquiry.Model, inquiry.OnlyModel = d.Detection.Model, !between
 	default:
 		return nil
 	}
+	inquiry.URI, inquiry.Trusts = d.Given, d.Adopt || d.About == ""
 	return &Operation{Kind: DetectPrinter, Work: op.Work, inquiry: inquiry, drivenAs: d.URI}
+}
+
+// isStuck reports whether the printer cannot be reached, does not answer, or has another key.
+func (c *Core) isStuck() bool {
+	stuck := []string{queue.Offline, reasonTimedOut, queue.KeyChanged}
+	return slices.Contains(stuck, c.trouble.reason) || slices.Contains(stuck, c.drive.Reason) || isSilent(c.drive.Condition)
+}
+
+func isSilent(c *queue.Condition) bool {
+	return isOff(c) || slices.Contains(c.GetReasons(), reasonTimedOut) || slices.Contains(c.GetReasons(), queue.KeyChanged)
+}
+
+// asksBeforePoll reports whether an idle printer may have been replaced, and so must not get its predecessor's queries. If so, the next
+// Step asks for its model.
+func (c *Core) asksBeforePoll() bool {
+	state := &c.detection
+	state.beforePoll = c.detects && state.wasOff && !state.unanswered && c.drive.Detection.GetModel() != ""
+	state.unanswered = false // the poll tries the printer, as any operation does
+	return state.beforePoll
+}
+
+// askIdle starts the inquiry that asksBeforePoll has called for.
+func (p *planner) askIdle() {
+	if p.detection.beforePoll && p.op == nil {
+		p.detection.beforePoll = false
+		if inquiry := p.inquiryBefore(&Operation{Kind: OpenDevice}); inquiry != nil {
+			p.start(inquiry)
+		} else {
+			p.detection.unanswered = true
+		}
+	}
 }
 
 // betweenJobs reports whether op is the first contact of a claim or a job, and the printer has nothing unfinished.
@@ -141,7 +173,7 @@ func (c *Core) noteDetection(op *Operation, r Result) bool {
 	state := &c.detection
 	if op.Kind != DetectPrinter {
 		state.unanswered = state.unanswered && op.Kind == CountPages
-		state.wasOff = state.wasOff || errors.Is(r.Err, device.ErrUnreachable) || offBehindAgent(r.Err)
+		state.wasOff = state.wasOff || r.Err != nil && reasonOf(r.Err) == reasonConnecting && !errors.Is(r.Err, errSameDevice)
 		return false
 	}
 	if r.Err != nil {
@@ -151,9 +183,11 @@ func (c *Core) noteDetection(op *Operation, r Result) bool {
 		state.attempt = op.Work.Attempt
 	}
 	if state.unanswered = r.found == nil; !state.unanswered && op.inquiry.URI == c.drive.Given {
-		state.wasOff, state.doubted = false, false
-		r.found.Learned, r.found.NewKey = op.inquiry.Learned, c.drive.Adopt
-		c.settle(*r.found)
+		f, d := *r.found, &c.drive
+		f.Learned, f.NewKey, f.Inherited = op.inquiry.Learned, d.Adopt, d.Detection == nil && d.About != ""
+		f.Anew = d.Adopt && c.isStuck() // the earlier result may be the very cause
+		state.wasOff, state.doubted = false, state.doubted && op.inquiry.Model != ""
+		c.settle(f)
 	}
 	return true
 }
@@ -164,10 +198,12 @@ func (c *Core) settle(f profile.Finding) {
 	next := profile.Settle(d.Given, d.Detection, f)
 	forget := false
 	if queue.IsDetected(d.Given, d.Detection) {
-		replaced := next.Model != d.Detection.Model || uri.Get(next.Found, "dpi") != uri.Get(d.Detection.Found, "dpi")
-		forget = replaced && field.Language(d.Detection.Found).Keyword != "" || !c.onlyResized()
+		was := d.Detection
+		otherModel := was.Model != "" && next.Model != was.Model
+		otherResolution := uri.Has(was.Found, "dpi") && uri.Get(next.Found, "dpi") != uri.Get(was.Found, "dpi")
+		forget = otherModel || otherResolution || !c.onlyResized()
 	}
-	if forget && !c.onlyResized() { // the person may have named another kind of printer
+	if forget && f.Learned == "" { // it is that of another printer
 		next.Learned = ""
 	}
 	c.detection.pending = &queuepb.Observe{Device: d.Device, Detection: next, Forget: forget}
@@ -179,7 +215,7 @@ func (c *Core) onlyResized() bool {
 }
 
 // detectionRecorded reports whether the log has the latest detection, and proposes it if not. A person's change of the URI takes effect
-// at once, because it may be the cure for a job that is stuck. Only a new size waits for the end of the current job.
+// after the current job. If that job cannot continue, any change but that of the size may be the cure, and takes effect at once.
 func (p *planner) detectionRecorded() bool {
 	d, state := &p.drive, &p.detection
 	if state.pending != nil && state.pending.Detection.Uri != d.Given {
@@ -188,7 +224,7 @@ func (p *planner) detectionRecorded() bool {
 	if state.pending == nil && queue.IsDetected(d.Given, d.Detection) && d.Detection.Uri != d.Given {
 		w := d.Work
 		busy := len(d.Ahead()) > 0 || w != nil && (p.begun(w) || p.op != nil && p.op.Kind == PrintUnit)
-		if !busy || !p.onlyResized() {
+		if !busy || !p.onlyResized() && (queue.Blocking(p.trouble.reason) || d.Stalled) {
 			p.settle(profile.Finding{})
 		}
 	}

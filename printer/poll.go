@@ -89,7 +89,11 @@ func (l *loop) startPolls() {
 	}
 	slices.SortFunc(due, func(a, b *worker) int { return a.polling.ended.Compare(b.polling.ended) })
 	for _, w := range due {
-		if w.device != nil && l.polls[w.core.lane()] < maxPolls {
+		switch {
+		case w.device == nil, l.polls[w.core.lane()] >= maxPolls:
+		case w.core.asksBeforePoll():
+			l.step(w)
+		default:
 			l.startPoll(w, w.device)
 		}
 	}
@@ -149,6 +153,7 @@ func (l *loop) polled(w *worker, found *queue.Condition, err error) {
 	default:
 		found = tidy(found)
 	}
+	w.core.detection.wasOff = w.core.detection.wasOff || isSilent(found)
 	if p.news.isNews(now, interval, logged, found) {
 		l.observe(w, found)
 	} else if p.news.suspected != nil {

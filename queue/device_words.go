@@ -41,7 +41,6 @@ var troubles = map[string]struct{ words, cure string }{
 	WaitsForSite:            {words: "its site is not connected"},
 	Restored:                {words: needsAdmin},
 	HistoryLost:             {words: needsAdmin},
-	KeyChanged:              {words: needsAdmin},
 	"identity-changed":      {words: needsAdmin},
 }
 

@@ -18,7 +18,7 @@ var failures = map[string]string{
 	"page-too-large":        "the page is too large or too complicated to be rendered: save it with a lower resolution, and use that",
 	"page-too-slow":         "the page takes too long to render: try it smaller",
 	"renderer-broken":       "the program that renders pages has failed: try again",
-	"language-unknown":      "the printer does not say what it is: name its kind with printq printer edit --kind",
+	"language-unknown":      "the printer does not say what it is: name its kind with printq printer edit NAME --kind KIND",
 	"layout-changed":        "its first pages were printed by another version of printq, which would break the others elsewhere",
 	"booklet-unsupported":   "it is a booklet, and printq cannot render for this printer: move it to another one, or submit the document again without booklet",
 	"sheets-need-rendering": "it continues in the middle of pages that were rendered for another printer, and printq cannot render for this one: move it to a printer with a known language, or print it from the first page",

@@ -4,10 +4,12 @@ import (
 	"context"
 	"fmt"
 	"math/rand/v2"
+	"net/http"
 	"strings"
 	"testing"
 	"time"
 
+	"printq/http/api"
 	"printq/integration/emulator"
 	"printq/integration/internal/harness"
 	"printq/integration/internal/press"
@@ -82,8 +84,15 @@ func addByAddress(ctx context.Context, c *harness.Cluster, name, ip string, o em
 		c.T.Fatal(err)
 	}
 	out := harness.Command(ctx, c.T, "printer", "add", name, ip, "--server", c.Leader(ctx).Addr)
-	if out.Code != 0 || strings.Contains(out.Stdout, "count=on") != (o.Thermal.Language == "ESCPOS") {
+	if out.Code != 0 {
 		c.T.Fatalf("printer add %s: %+v", name, out)
+	}
+	var added api.Printer
+	harness.Until(ctx, c.T, name+" is detected", func() bool {
+		return c.Call(ctx, http.MethodGet, "/v1/printers/"+name, nil, &added) == nil && added.Status[0].EffectiveURI != ""
+	})
+	if device := added.Status[0].EffectiveURI; strings.Contains(device, "count=on") != (o.Thermal.Language == "ESCPOS") {
+		c.T.Fatalf("%s is driven as %s", name, device)
 	}
 	p := &press.Press{Name: name, Pages: jet.Pages, Printer: jet, Rests: func() bool { return !jet.Connected() }}
 	return &roll{Press: p, jet: jet, c: c}

@@ -12,6 +12,7 @@ import (
 
 	"printq/http/api"
 	"printq/integration/emulator"
+	"printq/integration/internal/harness"
 )
 
 // startEuropean returns the address of a printer. Detection tries the standard ports, so each has a loopback address of its own.
@@ -51,8 +52,12 @@ func TestConsoleAddsEuropeanPrinters(t *testing.T) {
 		b.choose("Add")
 		b.reads("Connect a computer")
 		var p api.Printer
-		if h.must(ctx, http.MethodGet, "/v1/printers/"+name, nil, &p); !strings.HasPrefix(p.Device, "socket://"+address+":9143?tls=on&pin=") {
-			t.Errorf("%s has the device %s", name, p.Device)
+		harness.Until(ctx, t, name+" is detected", func() bool {
+			h.must(ctx, http.MethodGet, "/v1/printers/"+name, nil, &p)
+			return p.Status[0].EffectiveURI != ""
+		})
+		if effective := p.Status[0].EffectiveURI; p.Device != "socket://"+address || !strings.HasPrefix(effective, p.Device+":9143?tls=on&pin=") {
+			t.Errorf("%s has the device %s, and is driven as %s", name, p.Device, effective)
 		}
 	}
 	lookFor("mute", silent)

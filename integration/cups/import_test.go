@@ -146,14 +146,14 @@ func TestImportCarriesOrNamesSettings(t *testing.T) {
 	out := harness.Command(ctx, t, "printers", "apply", filepath.Join(dir, "printers.conf"), "--dry-run", "--skip-invalid", "--server", c.Leader(ctx).Addr)
 	said := out.Stdout + out.Stderr
 	for _, want := range []string{
-		"device: socket://127.0.0.2?speaks=zpl&dpi=300&status=zpl&count=on&rewrite=on\n", "defaults: media=4x6in print-speed=10160\n",
+		"device: socket://127.0.0.2?speaks=zpl&dpi=300&status=zpl\n", "defaults: media=4x6in print-speed=10160\n",
 		"bands: these defaults of its driver are not imported: Darkness=25, zeMediaTracking=Web, zePrintMode=Cutter.",
 		"bands and coarse: rendered labels come out turned by 180 degrees", "bands, coarse and desk: a job's -o Darkness is absolute",
 		"device: lpd://127.0.0.6/lp?speaks=pcl\n", "laser: its tray Tray3 becomes media-source=tray-1",
 		"dymo: printq cannot render", "device: lpd://127.0.0.8/lp?speaks=ps",
 		"dpi=300 there, but dpi=203 here (in CUPS, the option Resolution)",
 		"device: lpd://127.0.0.3/Front%20Desk?speaks=epl&dpi=203\n", "desk, laser and ps: CUPS connects from a privileged port",
-		"device: lpd://127.0.0.4/?reserve=rfc1179\n", "tls: CUPS accepts a self-signed certificate",
+		"device: lpd://127.0.0.4/?reserve=rfc1179\n", "device: ipps://127.0.0.5/ipp/print\n",
 	} {
 		if !strings.Contains(said, want) {
 			t.Errorf("nothing says %q", want)

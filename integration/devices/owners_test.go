@@ -29,7 +29,7 @@ func behindPrintServer() emulator.Options {
 	return o
 }
 
-// owners are people with a printer. They look for its name in docs/printing/devices.md, and write what stands there.
+// owners are people with a printer that does not say what it is. They look for its name in docs/printing/devices.md, and give its kind.
 // A TM-T20 answers queries as a TM-T88V does; its own emulator answers none. Likewise, a ZD420 counts labels as a ZT410 does.
 var owners = map[string]emulator.Options{
 	"ZD420": emulator.ZebraZT410, "LaserJet 4": behindPrintServer(), "HL-L5100DN": emulator.BrotherHLL5100DN, "TM-T20": emulator.EpsonTMT88V,
@@ -113,11 +113,13 @@ func TestOwners(t *testing.T) {
 	for model, o := range owners {
 		t.Run(model, func(t *testing.T) {
 			w := newOwner(ctx, t, c, strings.ReplaceAll(model, " ", "-"), o)
-			row := regexp.MustCompile(`(?m)^\|.*` + model + `.*\| .(socket:[^` + "`" + `]+)`).FindSubmatch(page)
+			row := regexp.MustCompile(`(?m)^\|[^|]*` + model + `[^|]*\| .(\w+). \|`).FindSubmatch(page)
 			if row == nil {
-				t.Fatal("docs/printing/devices.md does not say what to write")
+				t.Fatal("docs/printing/devices.md does not name the kind")
 			}
-			w.mustSet(string(row[1]))
+			if out := w.printq("printer", "add", w.name, "socket://"+w.addr, "--in-doubt", "reprint", "--kind", string(row[1])); out.Code != 0 {
+				t.Fatal(out.Stderr)
+			}
 			if code, whole := rendertest.ReadCode(w.print("report.pdf", rendertest.Coded(0x1234))); code != 0x1234 || !whole {
 				t.Errorf("the PDF shows %#x, %v", code, whole)
 			}
@@ -154,12 +156,11 @@ func TestWrongDevices(t *testing.T) {
 	for i, u := range []struct {
 		printer             emulator.Options
 		wrong, right, words string
-		garbage             int // pages
 	}{
-		{emulator.EpsonTMT20, "socket://HOST", "socket://HOST?speaks=escpos", "add speaks=", 1}, // the question whether it knows PJL
-		{behindPrintServer(), "socket://HOST", "socket://HOST?speaks=pcl", "add speaks=pcl", 0},
-		{emulator.LaserJet4, "socket://HOST?speaks=pclxl", "socket://HOST", "change speaks=pclxl", 0},
-		{emulator.LaserJet4, "socket://HOST?dpi=1200", "socket://HOST", "only 75, 100, 150, 200, 300 and 600", 0},
+		{emulator.EpsonTMT20, "socket://HOST", "socket://HOST?speaks=escpos", "--kind"},
+		{behindPrintServer(), "socket://HOST", "socket://HOST?speaks=pcl", "--kind"},
+		{emulator.LaserJet4, "socket://HOST?speaks=pclxl", "socket://HOST?pjl=auto", "change speaks=pclxl"},
+		{emulator.LaserJet4, "socket://HOST?pjl=auto&dpi=1200", "socket://HOST?pjl=auto", "only 75, 100, 150, 200, 300 and 600"},
 	} {
 		t.Run(fmt.Sprint(i+1, " ", u.wrong), func(t *testing.T) {
 			w := newOwner(ctx, t, c, fmt.Sprint("wrong-", i+1), u.printer)
@@ -179,7 +180,7 @@ func TestWrongDevices(t *testing.T) {
 			if _, err := c.WaitJob(ctx, d.Job, harness.Ended); err != nil {
 				t.Fatalf("%v\n%s", err, c.Describe([]uint64{d.Job}))
 			}
-			if code, whole := rendertest.ReadCode(w.picture(u.garbage)); code != 0x1234 || !whole {
+			if code, whole := rendertest.ReadCode(w.picture(0)); code != 0x1234 || !whole {
 				t.Errorf("the PDF shows %#x, %v", code, whole)
 			}
 		})

@@ -120,7 +120,7 @@ func TestRawTLS(t *testing.T) {
 			showsPin := func(when string) {
 				harness.Until(ctx, t, "status gives the new pin "+when, func() bool {
 					out := harness.Command(ctx, t, "--server", c.Members[0].Addr, "status")
-					return strings.Contains(out.Stdout, "pin="+key.Pin()) && strings.Contains(out.Stdout, "renewed its certificate")
+					return strings.Contains(out.Stdout, key.Pin()) && strings.Contains(out.Stdout, "printq printer adopt")
 				})
 			}
 			showsPin("of an idle printer")
@@ -131,7 +131,11 @@ func TestRawTLS(t *testing.T) {
 			if err := c.Call(ctx, http.MethodGet, "/v1/printers/"+name, nil, &p); err != nil || p.State != "stopped" || len(jet.Pages()) != 1 {
 				t.Fatalf("%+v, %v, %d labels", p, err, len(jet.Pages()))
 			}
-			setDevice(ctx, c, name, uri+key.Pin()+options)
+			if name == "site" { // a person who knows the key can also write it down
+				setDevice(ctx, c, name, uri+key.Pin()+options)
+			} else {
+				c.Post(ctx, "/v1/printers/"+name+"/adopt")
+			}
 			wantConfirmed(ctx, t, c, job, jet, 2)
 		})
 		t.Run("check at a "+name, func(t *testing.T) {

@@ -115,8 +115,8 @@ func TestPreviewForetellsTheJob(t *testing.T) {
 		{ipp, six, "pages=1-2&duplex", "approximation", true},
 		{tray, six, "landscape", "approximation", true},
 		{unknown, []byte("plain\n"), "", "approximation", true},
-		{unknown, six, "", "which language", false},
-		{unknown, []byte("5 µg\n"), "", "which language", false},
+		{unknown, six, "", "does not say what it is", false},
+		{unknown, []byte("5 µg\n"), "", "does not say what it is", false},
 	} {
 		job, err := c.to.submit(c.document, "", c.options)
 		if err != nil {

@@ -186,7 +186,7 @@ func TestEveryRouteGivesTheSamePrinter(t *testing.T) {
 					}
 					o.wantOutput(t, job, kind.output)
 					d := o.device(t, name)
-					_, options, _ := strings.Cut(strings.NewReplacer("site=shop&", "", "snmp=161&", "", "&snmp=161", "").Replace(d.EffectiveURI), "?")
+					_, options, _ := strings.Cut(strings.NewReplacer("site=shop&", "", "lines=auto&", "", "snmp=161&", "", "&snmp=161", "").Replace(d.EffectiveURI), "?")
 					if options != kind.options {
 						t.Errorf("%s is driven as %s, want %s", name, d.EffectiveURI, kind.options)
 					}
@@ -265,6 +265,48 @@ func TestReplacedZebraKeepsTheLabelSize(t *testing.T) {
 			o.printq(t, "printer", "edit", c.name, "--address", ip)
 		}
 		prints(plugIn(t, ip, model), c.want)
+	}
+}
+
+func TestPrinterIsReplacedByAnotherKind(t *testing.T) {
+	o := newOffice(t)
+	o.openShop(t)
+	laser := emulator.Options{DeviceID: "MFG:Acme;CMD:PJL,PCL;MDL:Laser;", Languages: []string{"PCL"}}
+	zebra300 := emulator.ZebraZT410
+	zebra300.Thermal.DotsPerMM = 12
+	for i, c := range []struct {
+		name, options string
+		old, next     emulator.Options
+		seenOff       bool
+		want          string
+	}{
+		{"idle", "", laser, emulator.EpsonTMT88V, false, "status=escpos&dpi=180&count=on"},
+		{"waiting", "?media=100x50mm", zebra300, laser, true, "speaks=pcl&media=A4&pjl=on"},
+		{"labels", "", zebra300, emulator.TSCTE210, true, "status=tspl&media=70.4x105.4mm"},
+		{"stored", "?status=escpos&dpi=180&count=on", emulator.EpsonTMT88V, emulator.StarTSP143, true, "status=star&dpi=203"},
+		{"site", "?site=shop", emulator.EpsonTMT88V, emulator.StarTSP143, true, "site=shop&status=star&dpi=203"},
+	} {
+		t.Run(c.name, func(t *testing.T) {
+			t.Parallel()
+			ip := fmt.Sprint("127.98.0.", 1+i)
+			old := plugIn(t, ip, c.old)
+			o.printq(t, "printer", "set", c.name, "--device", "socket://"+ip+c.options)
+			o.await(t, o.submit(t, c.name, "one\n"))
+			old.Close()
+			var next *emulator.JetDirect
+			if !c.seenOff {
+				next = plugIn(t, ip, c.next)
+			}
+			id := o.submit(t, c.name, "two\n")
+			if c.seenOff {
+				o.awaitReason(t, c.name, "connecting-to-device")
+				next = plugIn(t, ip, c.next)
+			}
+			job, device := o.await(t, id), o.device(t, c.name).EffectiveURI
+			if job.State != "completed" || device != "socket://"+ip+"?"+c.want || c.seenOff && len(next.Pages()) != 1 {
+				t.Errorf("the job is %s (%s) with %d pages, and the printer is driven as %s", job.State, job.Reason, len(next.Pages()), device)
+			}
+		})
 	}
 }
 

@@ -36,7 +36,7 @@ type kind struct {
 }
 
 var kinds = map[string]kind{
-	"label":    {"labels", "?status=zpl&media=100x50mm", emulator.ZebraZT410, readLabel},
+	"label":    {"labels", "", emulator.ZebraZT410, readLabel},
 	"receipt":  {"receipts", "?status=escpos", emulator.EpsonTMT88V, readReceipt},
 	"star":     {"receipts", "?status=star", emulator.StarTSP143, readStar},
 	"starprnt": {"receipts", "?status=star&speaks=starprnt", emulator.StarMCPrint3, readStar},
@@ -129,7 +129,9 @@ func run(ctx context.Context, c config, stdout io.Writer) error {
 		return fmt.Errorf("-out: %w", err)
 	}
 	add := fmt.Sprintf("set %s --device 'socket://%s%s'", k.printer, addr, k.query)
-	if addr == "" {
+	if c.kind == "label" {
+		add = fmt.Sprintf("add %s socket://%s --kind zebra --paper 100x50mm", k.printer, strings.TrimSuffix(addr, ":9100"))
+	} else if addr == "" {
 		add = fmt.Sprintf("add %s %s", k.printer, c.host)
 	}
 	fmt.Fprintf(stdout, "Add this %s printer:  printq printer %s\n", c.kind, add)

@@ -14,6 +14,7 @@ import (
 	"printq/internal/connect/sockerr"
 	"printq/internal/device/field"
 	"printq/internal/device/hostaddr"
+	"printq/internal/device/language"
 	"printq/internal/device/profile"
 	"printq/internal/device/uri"
 	"printq/printer/device"
@@ -93,7 +94,8 @@ func (s *survey) answer(ctx context.Context, q profile.Inquiry, standard Ports) 
 		return off()
 	}
 	s.describe(ctx)
-	if s.model != "" && s.model == q.Model {
+	if s.model != "" && s.model == q.Model || s.model == "" && q.OnlyModel {
+		s.model = q.Model
 		return s.result(false, "")
 	}
 	s.queues = nil // only the device ID matters
@@ -143,7 +145,7 @@ func (s *survey) restrict(q profile.Inquiry, standard Ports) {
 // assume stands in for a missing device ID if the printer has answered a query of its driver.
 func (s *survey) assume(learned string) {
 	switch {
-	case learned == stream.AnswersPJL && !s.id.lists("PJL"):
+	case learned == stream.AnswersPJL && !s.id.lists("PJL") && !language.Named(cmp.Or(s.id.languages()...)).Roll():
 		s.id.commands = append(s.id.commands, "PJL")
 	case field.Resolution(learned) != "" && len(s.id.commands) == 0:
 		s.id = someZebra

@@ -15,8 +15,15 @@ import (
 // names lists the settings in the order in which they are applied, because a new language can reset the later ones.
 var names = []string{"address", "language", "media", "dpi"}
 
-// ofLanguage lists the options that belong to one language.
-var ofLanguage = []string{"speaks", "status", "count", "rewrite", "confirm", "window", "unit", "start", "color", "images", "jpeg", "streams", "model", "red"}
+// withoutLanguage removes the options that belong to one language. Those that opt out of detection stay.
+func withoutLanguage(device string) string {
+	for _, name := range []string{"count", "rewrite"} {
+		if !strings.EqualFold(uri.Get(device, name), "off") {
+			device = uri.Without(device, name)
+		}
+	}
+	return uri.Without(device, "speaks", "status", "confirm", "window", "unit", "start", "color", "images", "jpeg", "streams", "model", "red")
+}
 
 // Change applies settings to a device URI. An empty language, media or dpi is left to detection.
 func Change(device string, settings map[string]string) (_ string, err error) {
@@ -34,7 +41,7 @@ func Change(device string, settings map[string]string) (_ string, err error) {
 		case !HasOptions(device):
 			err = fmt.Errorf("%s can be set only for socket:, lpd: and file: devices", name)
 		case name == "language" && value == "":
-			device = uri.Without(uri.Without(device, ofLanguage...), "pjl", "poll")
+			device = uri.Without(withoutLanguage(device), "pjl", "poll")
 		case name == "language":
 			device, err = withLanguage(device, value)
 		case value == "":
@@ -76,7 +83,7 @@ func withLanguage(device, name string) (string, error) {
 	case old.Paper != "" && old.Paper != wanted.Paper, wanted.Format == language.QL:
 		device = uri.Without(device, "media", "length", "dpi")
 	}
-	device = uri.Without(device, ofLanguage...)
+	device = withoutLanguage(device)
 	if !strings.EqualFold(uri.Get(device, "pjl"), "off") {
 		device = uri.Without(device, "pjl")
 	}

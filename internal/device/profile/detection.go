@@ -32,6 +32,8 @@ type Inquiry struct {
 	Learned string `json:"learned,omitempty"`
 	// Model, if set, ends the inquiry as soon as the printer turns out to be this model.
 	Model string `json:"model,omitempty"`
+	// OnlyModel also ends it if the printer names no model, because the printer may be in the middle of a job.
+	OnlyModel bool `json:"only_model,omitempty"`
 	// Trusts allows to remember the key of an ipps: printer that no authority vouches for.
 	Trusts bool `json:"-"`
 }
@@ -44,30 +46,38 @@ type Finding struct {
 	Learned string
 	// NewKey accepts another TLS key than the one that was found before.
 	NewKey bool
+	// Anew drops the earlier result, even if the contact has shown nothing.
+	Anew bool
+	// Inherited says that the device's URI is from a release that wrote the detected resolution into it.
+	Inherited bool
 }
 
 // Settle returns the detection of a device that follows from a finding. earlier may be nil, or be that of another address.
 func Settle(given string, earlier *queue.Detection, f Finding) *queue.Detection {
+	if dpi := uri.Get(given, "dpi"); f.Inherited && dpi != "" && uri.Get(given, "status") == "zpl" {
+		earlier = &queue.Detection{Uri: given, Effective: given, Found: uri.Base(given) + "?speaks=zpl&dpi=" + dpi}
+	}
 	found := f.URI
 	next := &queue.Detection{Uri: given, Model: f.Model, Learned: f.Learned}
-	if queue.IsDetected(given, earlier) {
+	if queue.IsDetected(given, earlier) && !f.Anew {
 		if found == "" {
 			found, next.Model, next.Learned = earlier.Found, earlier.Model, cmp.Or(f.Learned, earlier.Learned)
 		} else if uri.Has(earlier.Found, "pin") && !f.NewKey {
 			found = withKey(found, earlier.Found)
 		}
 	}
-	if dpi := field.Resolution(f.Learned); dpi != "" && (f.URI == "" || !uri.Has(found, "dpi")) {
+	if dpi := field.Resolution(f.Learned); dpi != "" && f.URI == "" {
 		found = uri.With(cmp.Or(found, uri.Base(given)+"?speaks=zpl"), "dpi", dpi)
 	}
 	if media := uri.Get(earlier.GetFound(), "media"); media != "" && !uri.Has(found, "media") && bothForLabels(found, earlier.Found) {
 		found = uri.With(uri.Without(found, "length"), "media", media) // a replacement gets the same labels
 	}
 	own := given
-	for _, name := range []string{"dpi", "pin"} {
-		if uri.Has(found, name) && (followsPrinter(given, earlier, name) || name == "pin" && f.NewKey && uri.Get(given, name) != "any") {
-			own = uri.Without(own, name)
-		}
+	if earlier != nil {
+		own = update(given, earlier, found)
+	}
+	if f.NewKey && uri.Has(found, "pin") && uri.Has(own, "pin") && uri.Get(own, "pin") != "any" {
+		own = uri.With(own, "pin", uri.Get(found, "pin"))
 	}
 	next.Found, next.Effective = found, complete(own, found)
 	if _, err := describe(next.Effective, new(queue.Device)); err != nil { // the person's options contradict the printer
@@ -80,9 +90,33 @@ func bothForLabels(a, b string) bool {
 	return field.Language(a).NeedsLabelSize() && field.Language(b).NeedsLabelSize()
 }
 
-// followsPrinter reports whether an option of a person has only repeated what the printer said. It then changes with the printer.
-func followsPrinter(given string, earlier *queue.Detection, name string) bool {
-	return earlier != nil && uri.Get(given, name) == uri.Get(earlier.Uri, name) && uri.Get(earlier.Effective, name) == uri.Get(earlier.Found, name)
+// update returns a person's URI without what only described a printer that has been replaced. An option that the person has changed
+// since the earlier detection always stays.
+func update(given string, earlier *queue.Detection, found string) string {
+	unchanged := func(name string) bool {
+		return uri.Has(given, name) && uri.Get(given, name) == uri.Get(earlier.Uri, name)
+	}
+	repeated := func(name string) bool {
+		return unchanged(name) && uri.Get(earlier.Effective, name) == uri.Get(earlier.Found, name)
+	}
+	said, was, is := field.Language(given), field.Language(earlier.Found), field.Language(found)
+	own := given
+	otherKind := said.Keyword != "" && is.Keyword != "" && said.Dialect != is.Dialect
+	if otherKind && said.Keyword == field.Language(earlier.Uri).Keyword && was.Keyword != "" && field.Language(earlier.Effective).Keyword == was.Keyword {
+		own, _ = field.Change(own, map[string]string{"language": "", "dpi": ""}) // a device with a language has these settings
+	}
+	for _, name := range []string{"dpi", "pin"} {
+		if uri.Has(own, name) && uri.Has(found, name) && repeated(name) {
+			own = uri.With(own, name, uri.Get(found, name))
+		}
+	}
+	otherPaper := was.Paper != "" && is.Paper != "" && was.Paper != is.Paper
+	for _, name := range []string{"media", "length"} {
+		if unchanged(name) && (otherPaper || uri.Get(earlier.Effective, name) != uri.Get(given, name)) {
+			own = uri.Without(own, name)
+		}
+	}
+	return own
 }
 
 // withKey returns a URI with the scheme, port and key of an encrypted one.

@@ -9,11 +9,12 @@ import (
 
 const (
 	zebra    = "socket://h?status=zpl&dpi=203&media=4x6in&count=on&rewrite=on"
+	epson    = "socket://h?status=escpos&dpi=180&count=on"
 	zebra300 = "socket://h?status=zpl&dpi=300&length=50mm&count=on&rewrite=on"
 )
 
 func TestOptionsOfAPersonComeFirst(t *testing.T) {
-	const laser, epson = "socket://h?speaks=pclxl,pcl&media=Letter&pjl=on", "socket://h?status=escpos&dpi=180&count=on"
+	const laser = "socket://h?speaks=pclxl,pcl&media=Letter&pjl=on"
 	for _, c := range []struct{ given, found, want string }{
 		{"socket://h", zebra, zebra},
 		{"socket://h:9100?site=shop", "socket://h?status=ql", "socket://h:9100?site=shop&status=ql"},
@@ -46,14 +47,19 @@ func TestLaterFindings(t *testing.T) {
 		findings []Finding
 		want     string
 	}{
-		"nothing new":       {"socket://h", []Finding{{URI: zebra}, {}}, zebra},
-		"same labels":       {"socket://h", []Finding{{URI: zebra}, {URI: zebra300}}, "socket://h?status=zpl&dpi=300&count=on&rewrite=on&media=4x6in"},
-		"repeated dpi":      {zebra, []Finding{{URI: zebra}, {URI: zebra300}, {}}, "socket://h?status=zpl&media=4x6in&count=on&rewrite=on&dpi=300"},
-		"a person's dpi":    {"socket://h?dpi=600", []Finding{{URI: zebra}, {URI: zebra300}}, "socket://h?dpi=600&status=zpl&count=on&rewrite=on&media=4x6in"},
-		"at a port":         {"file:/lp0?status=zpl", []Finding{{Learned: "model:203dpi"}, {Learned: "model:300dpi"}}, "file:/lp0?status=zpl&dpi=300"},
-		"no other key":      {"socket://h", []Finding{{URI: secure("a")}, {URI: secure("b")}}, secure("a")},
-		"no way out of TLS": {"socket://h", []Finding{{URI: secure("a")}, {URI: "socket://h?status=zpl"}}, secure("a")},
-		"adopted key":       {secure("a"), []Finding{{URI: secure("a")}, {URI: secure("b"), NewKey: true}, {}}, "socket://h:9143?tls=on&status=zpl&pin=" + strings.Repeat("b", 64)},
+		"nothing new":         {"socket://h", []Finding{{URI: zebra}, {}}, zebra},
+		"same labels":         {"socket://h", []Finding{{URI: zebra}, {URI: zebra300}}, "socket://h?status=zpl&dpi=300&count=on&rewrite=on&media=4x6in"},
+		"repeated dpi":        {zebra, []Finding{{URI: zebra}, {URI: zebra300}, {}}, "socket://h?status=zpl&dpi=300&media=4x6in&count=on&rewrite=on"},
+		"a person's dpi":      {"socket://h?dpi=600", []Finding{{URI: zebra}, {URI: zebra300}}, "socket://h?dpi=600&status=zpl&count=on&rewrite=on&media=4x6in"},
+		"at a port":           {"file:/lp0?status=zpl", []Finding{{Learned: "model:203dpi"}, {Learned: "model:300dpi"}}, "file:/lp0?status=zpl&dpi=300"},
+		"no other key":        {"socket://h", []Finding{{URI: secure("a")}, {URI: secure("b")}}, secure("a")},
+		"no way out of TLS":   {"socket://h", []Finding{{URI: secure("a")}, {URI: "socket://h?status=zpl"}}, secure("a")},
+		"adopted key":         {secure("a"), []Finding{{URI: secure("a")}, {URI: secure("b"), NewKey: true}, {}}, secure("b")},
+		"a receipt's dpi":     {"socket://h?status=escpos&dpi=180", []Finding{{URI: epson}, {URI: epson}}, epson},
+		"dpi of release 0.16": {"socket://h?status=zpl&dpi=203", []Finding{{URI: zebra300, Inherited: true}, {}}, zebra300},
+		"another kind":        {zebra, []Finding{{URI: zebra}, {URI: epson}, {}}, epson},
+		"a person's language": {"socket://h?speaks=epl", []Finding{{URI: zebra}, {URI: zebra}}, "socket://h?speaks=epl&dpi=203&media=4x6in"},
+		"adopted stranger":    {"socket://h", []Finding{{URI: secure("a")}, {NewKey: true, Anew: true}}, "socket://h?pjl=off"},
 	} {
 		var d *queue.Detection
 		for _, f := range c.findings {

@@ -11,6 +11,7 @@ import (
 
 	"printq/http/api"
 	"printq/internal/device/hostaddr"
+	"printq/internal/device/uri"
 	"printq/internal/printersetting"
 	"printq/queue"
 )
@@ -52,6 +53,8 @@ func (l *List) resolveAddresses(current map[string]*api.Printer, detect Detector
 		case r.rawSocket:
 			if stored := known(w.address(w.places[0]), w.site, own, byHost); stored != "" {
 				r.Cells[deviceColumn] = stored
+			} else { // CUPS has sent text there, so that is not held even if the printer cannot be identified
+				r.Cells[deviceColumn] = uri.With(w.places[0], "lines", "auto")
 			}
 			l.placeDevices(r, own)
 		default:

@@ -78,7 +78,9 @@ func (l *List) languageOptions(q *cupsQueue, canAsk bool) []string {
 		return rollOptions(q.model, q.speaks, canAsk)
 	case qlDriver.MatchString(q.model):
 		l.warn(q.Place, qlNeedsStatus)
-	case !canAsk && office != "":
+	case canAsk && office != "":
+		return []string{"pjl=auto"}
+	case office != "":
 		options := []string{"speaks=" + office}
 		if q.color = p.attributes["ColorDevice"] == "True" && office != "pcl"; q.color {
 			options = append(options, "color=on")

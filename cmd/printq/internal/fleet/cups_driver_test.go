@@ -66,7 +66,7 @@ func TestLanguageOfAPPD(t *testing.T) {
 		{lpd, postScript + "\"3\"\n*cupsFilter2: \"application/pdf application/x 0 -\"", "", "add speaks="},
 		{lpd, driver("rastertohp", 1), "", "add speaks="}, // a DeskJet
 		{lpd, "", "", "add speaks="},
-		{"socket://h", driver("rastertohp", 0), "", "add speaks="},
+		{"socket://h", driver("rastertohp", 0), "pjl=auto", ""},
 		{lpd, driver("rastertoepson", 1), "", "cannot render"},
 		{"socket://h", driver("rastertolabel", 0), "", "cannot render"},
 		{"socket://h", driver("rastertolabel", 19), "", "cannot render"},

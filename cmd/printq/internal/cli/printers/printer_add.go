@@ -302,7 +302,8 @@ func (added addition) write(w io.Writer) {
 	for _, c := range d.Candidates {
 		if c.Device == d.Device {
 			p := promise.Promise(c.Promise)
-			cli.Fact(w, "promise", strings.Replace(c.Note, p.Sentence(), p.SummaryAt(c.Device), 1)) // further notes stay
+			flags := strings.NewReplacer("add &media=", "use --paper ", "add &dpi=", "use --dpi ")
+			cli.Fact(w, "promise", flags.Replace(strings.Replace(c.Note, p.Sentence(), p.SummaryAt(c.Device), 1))) // further notes stay
 		}
 	}
 	for _, c := range d.Candidates {

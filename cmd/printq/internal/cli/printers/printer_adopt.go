@@ -101,7 +101,7 @@ func explainAdoption(a *cli.App, before, adopted []api.Printer, all bool) {
 		case awaitsAdoption(&p):
 			continue
 		case isAdopted:
-			note = "it is detected again, and a new TLS key is accepted; it had no distrusted counter"
+			note = "it was not waiting for adoption, and will be detected again"
 		case all && distrusted:
 			note = "--all skips its distrusted counter; once nothing else prints there, run printq printer adopt " + cli.ShellWord(p.Name)
 		default:
