@@ -17,7 +17,7 @@ import (
 
 const (
 	countedZebra = "?status=zpl&count=on"
-	plainZebra   = "?status=zpl"
+	plainZebra   = "?status=zpl&count=off"
 	// labelsPerKill is what each workload prints.
 	labelsPerKill = 5
 )

@@ -33,14 +33,14 @@ func TestSingleMemberRestart(t *testing.T) {
 		return socket(name, "?status=zpl"+options, emulator.ZebraZT410).WithLabels()
 	}
 	large := func(p *press.Press) *press.Press { p.Size = 16 << 10; return p } // a window does not fit into the printer's buffer
-	slow := press.Socket(t, "slow", "?status=zpl&window=auto", press.Small(emulator.ZebraZT410, 4*pageTime), false).WithLabels()
+	slow := press.Socket(t, "slow", "?status=zpl&count=off&window=auto", press.Small(emulator.ZebraZT410, 4*pageTime), false).WithLabels()
 	textOnly := emulator.IPPOptions{PageTime: pageTime, Formats: []string{"text/plain"}}
 	ipp := press.IPP(t, "ipp", textOnly, false)
 	ippJobs := press.IPP(t, "ipp-jobs", textOnly, false)
 	laser := large(socket("laser", "", emulator.Options{}))
 	presses := []*press.Press{
 		slow, ipp, ippJobs, laser,
-		zebra("labels", ""), zebra("auto", "&window=auto"), zebra("auto-jobs", "&window=auto"),
+		zebra("labels", "&count=off"), zebra("auto", "&count=off&window=auto"), zebra("auto-jobs", "&count=off&window=auto"),
 		zebra("counted", "&count=on"), zebra("counted-jobs", "&count=on"),
 		socket("receipt-jobs", "?status=escpos", emulator.EpsonTMT88V).WithReceipts(),
 		socket("uncounted", "", emulator.Options{NoPageCount: true}),

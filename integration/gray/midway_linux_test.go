@@ -74,8 +74,8 @@ func TestHandoverDuringBatches(t *testing.T) {
 			query, data string
 			mayDoubt    bool // without a counter, a new leader cannot tell whose batch it sees (R25)
 		}{
-			{emulator.ZebraZT410, "status=zpl", quantity, true},
-			{emulator.ZebraZT410, "status=zpl", formats, false},
+			{emulator.ZebraZT410, "status=zpl&count=off", quantity, true},
+			{emulator.ZebraZT410, "status=zpl&count=off", formats, false},
 			{emulator.ZebraZT410, "status=zpl&count=on", quantity, false},
 			{emulator.ZebraZT410, "speaks=zpl", quantity, false},
 			{emulator.TSCTE210, "status=tspl", fmt.Sprintf("SIZE 50 mm,25 mm\r\nCLS\r\nTEXT 1,1,\"1\",0,1,1,\"x\"\r\nPRINT %d\r\n", labels), true},
@@ -109,9 +109,10 @@ func TestSlowLeaderFinishesBatch(t *testing.T) {
 	scenario(t, func(c *cluster) {
 		model := emulator.ZebraZT410
 		model.PageTime = 200 * time.Millisecond
-		batch, _ := c.thermalPrinter("status=zpl", model)
+		batch, _ := c.thermalPrinter("status=zpl&count=off", model)
 		other := c.labelPrinter()
 		job := c.send(submission(batch, []byte("^XA^FDx^FS^PQ100^XZ")))
+		c.until("the batch has begun", func() bool { return len(batch.Pages()) > 0 })
 		c.delay(c.first, "fdatasync", 400*time.Millisecond)
 		c.until("the leader hands over", func() bool {
 			c.wanted(other, "")

@@ -33,7 +33,7 @@ func cutInPage(t *testing.T, p printer, page int) printer {
 			r.work.Go(func() { r.serve(conn) })
 		}
 	})
-	u.Host = l.Addr().String()
+	u.Scheme, u.Host = "http", l.Addr().String() // the relay has to read the data, so printq must not choose TLS
 	p.uri = u.String()
 	p.midJob = func() bool { p.advance(); return r.cut.Load() }
 	return p

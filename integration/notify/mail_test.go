@@ -151,8 +151,8 @@ func TestFailedJobIsTold(t *testing.T) {
 		t.Fatal(err)
 	}
 	mustPrintq(ctx, t, m, "submit", file, "-p", "band")
-	box.expect(ctx, t, 1, "printq: job 1 at printer band could not be printed", "Nobody has said which language", "printq job release 1", "/console/#/jobs/1")
-	for command, want := range map[string]string{"status": "ALARM            1 job could not be printed, at band", "printers": "attention", "jobs": "printq job show 1", "job show 1": "speaks=pcl"} {
+	box.expect(ctx, t, 1, "printq: job 1 at printer band could not be printed", "does not say what it is", "printq job release 1", "/console/#/jobs/1")
+	for command, want := range map[string]string{"status": "ALARM            1 job could not be printed, at band", "printers": "attention", "jobs": "printq job show 1", "job show 1": "--kind"} {
 		said := harness.Command(ctx, t, append(strings.Fields(command), "--server", m.Addr)...).Stdout
 		if t.Log("\n" + said); !strings.Contains(said, want) {
 			t.Errorf("printq %s lacks %q", command, want)

@@ -66,6 +66,8 @@ func findingOf(d api.Detection, q profile.Inquiry) profile.Finding {
 	case identified:
 	case q.Learned == stream.AnswersPJL || q.Learned == stream.IgnoresPJL: // the driver remembers the result of its query
 		found = uri.With(uri.Base(q.URI), "pjl", "auto")
+	case uri.Has(found, "tls") && uri.Has(q.URI, "tls"): // only its key is known
+		found = uri.WithAll(uri.Base(found), "tls=on", "pin="+uri.Get(found, "pin"))
 	case d.Ask != "" || uri.Has(found, "tls") || uri.Scheme(found) == "lpd":
 		return profile.Finding{}
 	}
@@ -88,9 +90,13 @@ func (s *survey) answer(ctx context.Context, q profile.Inquiry, standard Ports) 
 	conn, err := s.dial(ctx, portOf(q.URI))
 	closed := sockerr.Refused(err)
 	off := func() api.Detection { return s.result(false, fmt.Sprintf("%s: %v", uri.Base(q.URI), err)) }
-	if err == nil {
+	switch {
+	case err == nil && portOf(q.URI) == s.ports.Raw: // some printers refuse a connection that follows another one closely
+		s.opened = conn
+		defer conn.Close()
+	case err == nil:
 		_ = conn.Close() // nothing was sent
-	} else if !closed && !errors.Is(err, reach.ErrForbidden) {
+	case !closed && !errors.Is(err, reach.ErrForbidden):
 		return off()
 	}
 	s.describe(ctx)

@@ -28,8 +28,9 @@ type survey struct {
 	address string // as it was given
 	host    string
 	ports   Ports
-	named   bool // the address has a port
-	unasked bool // a person has ruled out queries
+	named   bool     // the address has a port
+	opened  net.Conn // to the raw port, if that was tried first
+	unasked bool     // a person has ruled out queries
 
 	tried     []api.Probe
 	forbidden error // why the policy has refused a port
@@ -63,10 +64,12 @@ type facts struct {
 // run follows describe, and tries the ports for printing.
 func (s *survey) run(ctx context.Context) {
 	s.askQL(ctx)
-	var raw, lpd net.Conn
+	raw, lpd := s.opened, net.Conn(nil)
 	var rawErr, lpdErr error
 	var dialing sync.WaitGroup
-	dialing.Go(func() { raw, rawErr = s.dial(ctx, s.ports.Raw) })
+	if raw == nil {
+		dialing.Go(func() { raw, rawErr = s.dial(ctx, s.ports.Raw) })
+	}
 	lpd, lpdErr = s.dial(ctx, s.ports.LPD)
 	dialing.Wait()
 	if s.lpd = s.noteConnection("LPD", s.ports.LPD, lpdErr); s.lpd {
