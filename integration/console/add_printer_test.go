@@ -85,7 +85,7 @@ func TestConsoleAddsByAddress(t *testing.T) {
 	b.sees("[name=paper]")
 	b.usableAtAnyWidth("add-unknown")
 	b.fill("Label size", "25 x 280 mm")
-	if got := added("wristbands"); got != uri+"?status=zpl&count=on&rewrite=on&media=25x280mm" {
+	if got := added("wristbands"); got != uri+"?status=zpl&media=25x280mm" {
 		t.Errorf("the label printer is %s", got)
 	}
 
