@@ -18,7 +18,8 @@ import (
 )
 
 // Whatever a device's URI leaves open, the leader finds out before the first job, and records in the log. It asks again whenever the
-// printer may have been replaced. It asks only between jobs, so that no query lands inside a document.
+// printer may have been replaced. It sends queries only between jobs, so that none lands inside a document. While a job is
+// stuck, it asks only for the model, by IPP and SNMP.
 
 // A detection is the state of finding out what printer a device is.
 type detection struct {
@@ -47,6 +48,7 @@ func (c *Core) inquiryBefore(op *Operation) *Operation {
 	}
 	var inquiry profile.Inquiry
 	between, learned, known := c.betweenJobs(op), c.telling(), queue.IsDetected(d.Given, d.Detection)
+	keepsFailing := max(c.retry.count, c.reclaim.count) > 1 && (op.Kind == OpenDevice || op.Kind == ReadyDevice || op.Kind == PrintUnit)
 	switch scheme := uri.Scheme(d.Given); {
 	case d.Adopt && state.doubted && c.isStuck() && (scheme == "socket" || uri.IsIPP(scheme)): // it cannot even settle an interrupted job
 	case between && c.knowsBetter(learned):
@@ -56,7 +58,7 @@ func (c *Core) inquiryBefore(op *Operation) *Operation {
 	case between && !known:
 		inquiry.Learned = learned
 	case between && (state.doubted || state.wasOff && c.unidentified()):
-	case known && state.wasOff && d.Detection.Model != "" && (between || c.retry.count > 1 || c.reclaim.count > 1):
+	case known && state.wasOff && d.Detection.Model != "" && (between || keepsFailing):
 		inquiry.Model, inquiry.OnlyModel = d.Detection.Model, !between
 	default:
 		return nil
