@@ -49,7 +49,7 @@ var lpRows = []lpRow{
 	{name: "photo-jpeg", title: "the photo, PCL XL in color with jpeg=on", document: photoPDF, model: colorXL.with("jpeg=on"), aim: 1, sooner: true, timesFile: 1.3},
 	{name: "roll", title: "one PDF of 200 labels", document: labelsPDF, model: blindZebra, aim: 1},
 	{name: "roll-status", title: "the same, asking for the status after each", document: labelsPDF, model: zebra},
-	{name: "roll-counted", title: "the same, with the URI that printer add proposes", document: labelsPDF, model: addedZebra},
+	{name: "roll-counted", title: "the same, with the detected options", document: labelsPDF, model: addedZebra},
 	{name: "zpl", title: "a ZPL label", document: labelZPL, model: zebra, repeats: 3, aim: 1},
 	{name: "pdf", title: "a PDF label", document: labelPDF, model: zebra, repeats: 3, aim: 5},
 	{name: "batch", title: "50 PDF labels on 10 printers", document: labelPDF, model: zebra, jobs: 50, printers: 10, aim: 5},

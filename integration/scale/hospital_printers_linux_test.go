@@ -31,7 +31,7 @@ func hospitalPrinters(t *testing.T, n int) (on []*press.Press, file string) {
 		}
 		p := press.At(t, name, ln, emulator.Options{})
 		on = append(on, p)
-		fmt.Fprintf(&csv, "%s,%s\n", name, p.URI)
+		fmt.Fprintf(&csv, "%s,%s\n", name, press.Identified(p.URI))
 	}
 	file = filepath.Join(t.TempDir(), "printers.csv")
 	if err := os.WriteFile(file, []byte(csv.String()), 0o600); err != nil {

@@ -20,7 +20,7 @@ func TestPoolLeavesASiteThatHasGone(t *testing.T) {
 	k := newKiosk(ctx, harness.StartCluster(ctx, t), "north")
 	k.print(ctx, 1)
 	spare := press.Socket(t, k.till.Name, "", press.Small(emulator.Options{}, time.Millisecond), false)
-	call[api.Printer](ctx, k.c, http.MethodPut, "/v1/printers/"+k.till.Name, api.PrinterSettings{Devices: []string{k.till.URI, spare.URI}, Pool: "standby"})
+	call[api.Printer](ctx, k.c, http.MethodPut, "/v1/printers/"+k.till.Name, api.PrinterSettings{Devices: []string{k.till.URI, press.Identified(spare.URI)}, Pool: "standby"})
 	k.Kill()
 	siteagent.AwaitSite(ctx, k.c, k.Site, "connecting")
 	spare.Submit(ctx, k.c, 2)
