@@ -91,8 +91,9 @@ func TestStarDrawer(t *testing.T) {
 			{"\x1b@\a", []int{1}, 0},
 			{"\x1b\a\x0b7\a", []int{1}, 0},
 			{"tea\n", nil, 1},
-			{"tea\n\x1a", []int{2}, 1},
+			{"tea\n\x19", []int{2}, 1},
 			{"\xff\xfe\x1c\x20\x07\x01 \x00", nil, 1}, // UTF-16
+			{"tea\n\x1a", nil, 1},                     // the end mark of a DOS text
 			{"tea\n\x1b\a\x0b7\a", []int{1}, 1},
 		} {
 			_, found, err := document.Read(strings.NewReader(c.document), hints, io.ReadAll)
@@ -103,7 +104,7 @@ func TestStarDrawer(t *testing.T) {
 			drawers, slips = append(drawers, c.drawers...), slips+c.slips
 			await(t, func() string { return fmt.Sprint(p.Drawers(), len(p.Pages())) }, fmt.Sprint(drawers, slips))
 		}
-		if pages := p.Pages(); !bytes.Equal(pages[0].Data, pages[1].Data) || speaks == "star" && !bytes.Equal(pages[0].Data, pages[3].Data) {
+		if pages := p.Pages(); !bytes.Equal(pages[0].Data, pages[1].Data) || speaks == "star" && !bytes.Equal(pages[0].Data, pages[4].Data) {
 			t.Errorf("%s: a drawer command has changed the text", speaks)
 		}
 	}
