@@ -226,7 +226,7 @@ async function documentsOf(parts, config) {
   const isRaw = (/** @type {Part} */ part) => part.format === "command" || part.format === "graphic";
   if (parts.every(isRaw)) {
     const alone = parts.every((part) => part.format === "graphic");
-    const pieces = await Promise.all(parts.map((part) => (part.format === "graphic" ? graphicOf(part, alone) : read(part, config.encoding))));
+    const pieces = await Promise.all(parts.map((part) => (part.format === "graphic" ? graphicOf(part, alone, config) : read(part, config.encoding))));
     const bytes = new Uint8Array(await new Blob(pieces).arrayBuffer());
     if (bytes.length === 0) throw new Error("there is nothing to print: pass qz.print an array with commands, a PDF or an image");
     return [{ bytes, options: { raw: "true" } }];
@@ -247,11 +247,13 @@ async function documentsOf(parts, config) {
   );
 }
 
-/** Converts a raw image to the printer's commands. @param {Part} part @param {boolean} alone whether the call has no commands */
-async function graphicOf(part, alone) {
+/** Converts a raw image to the printer's commands. @param {Part} part @param {boolean} alone whether the call has no commands @param {Fields} config */
+async function graphicOf(part, alone, config) {
+  const degrees = Number(config.rotation ?? 0) + ({ landscape: 270, reverselandscape: 90, reverseportrait: 180 }[simple(config.orientation)] ?? 0);
+  if (degrees % 90 !== 0) throw new Error(`printq cannot apply the rotation ${config.rotation} to a raw image: use a multiple of 90`);
   const { language, dotDensity = "single", imageEncoding } = part.options;
   if (/^zpl/i.test(language)) {
-    const rows = await dotsOf(part);
+    const rows = await dotsOf(part, degrees);
     const hex = rows.map((row) => Array.from(row, (byte) => byte.toString(16).padStart(2, "0")).join("")).join("");
     const field = `^GFA,${hex.length / 2},${hex.length / 2},${rows[0].length},${hex.toUpperCase()}^FS`; // The application's ^FO places it.
     return alone ? `^XA${field}^XZ` : field;
@@ -260,7 +262,7 @@ async function graphicOf(part, alone) {
   if (!/^(esc|epson)/i.test(language)) throw new Error(`printq converts raw images only to ESCPOS and ZPL, not ${language}: ${cure}`);
   const normal = /^gs/i.test(imageEncoding) || /^(double|33$)/i.test(dotDensity);
   if (!normal && !/^(single|32$)/i.test(dotDensity)) throw new Error(`printq cannot apply the dotDensity ${dotDensity}: use single or double`);
-  const rows = await dotsOf(part);
+  const rows = await dotsOf(part, degrees);
   const pieces = [bytesOf("\x1bJ\x00")]; // Prints any unfinished line, because GS v 0 works only at the start of a line.
   while (rows.length > 0) {
     const band = rows.splice(0, 255); // Printers limit the height of one image.
@@ -270,15 +272,17 @@ async function graphicOf(part, alone) {
   return new Blob(pieces);
 }
 
-/** Returns the rows of an image with one bit for each pixel, which is set for black. @param {Part} part */
-async function dotsOf(part) {
+/** Returns the rows of an image with one bit for each pixel, which is set for black. @param {Part} part @param {number} degrees clockwise */
+async function dotsOf(part, degrees) {
   const image = await createImageBitmap(new Blob([await read(part)])).catch(() => {
     throw new Error("the browser cannot read the raw image: use a PNG, JPEG or GIF, and check its flavor and what its URL returns");
   });
-  const { width, height } = image;
+  const [width, height] = degrees % 180 === 0 ? [image.width, image.height] : [image.height, image.width];
   if (Math.max(width, height) > 4096) throw new Error(`the raw image has ${width}x${height} pixels: scale it down to at most 4096 on each side`);
   const context = /** @type {OffscreenCanvasRenderingContext2D} */ (new OffscreenCanvas(width, height).getContext("2d", { willReadFrequently: true }));
-  context.drawImage(image, 0, 0);
+  context.translate(width / 2, height / 2);
+  context.rotate((degrees * Math.PI) / 180);
+  context.drawImage(image, -image.width / 2, -image.height / 2);
   const quantization = simple(part.options.quantization);
   const threshold = quantization === "black" ? 1 : (part.options.threshold ?? 127);
   return Array.from({ length: height }, (_, y) => {
@@ -308,7 +312,7 @@ function layoutOf(part, config) {
   const edge = /tumble|short/i.test(duplex) ? "short" : "long";
   const options = {
     media: lengths[0] && lengths.filter(Boolean).join("x") + (["mm", "cm"].includes(config.units) ? "mm" : "in"),
-    sides: duplex && (/^(one|single|simplex|false)/i.test(duplex) ? "one-sided" : `two-sided-${edge}-edge`),
+    sides: duplex && (/^(one|single|simplex|false|none)/i.test(duplex) ? "one-sided" : `two-sided-${edge}-edge`),
     "media-source": printerTray && String(printerTray).replace(/^\d+$/, "tray-$&"),
     "orientation-requested": config.orientation,
     "print-color-mode": /gr[ae]y|black/i.test(config.colorType) && "monochrome",
@@ -371,7 +375,15 @@ const asciiForms = Object.entries({ " ": /\p{Zs}/u, "'": /[‘’‚‛‹›ʼ]
 
 /** @param {string} text @param {string} name */
 function encode(text, name) {
-  if (simple(name) === "utf8") return new TextEncoder().encode(text);
+  if (simple(name) === "legacy") throw new Error('printq cannot tell the code page of this computer: name it, as in qz.configs.setDefaults({ encoding: "Cp1252" })');
+  // biome-ignore lint/suspicious/noControlCharactersInRegex: the times of a drawer pulse are bytes in every encoding
+  const pieces = text.split(/(\x1bp[\0\x0101][\0-\xff]{2})/);
+  return bytesOf(pieces.map((piece, index) => (index % 2 === 1 ? piece : encodeText(piece, name))).join(""));
+}
+
+/** Returns the bytes of a text, as Latin-1. @param {string} text @param {string} name */
+function encodeText(text, name) {
+  if (simple(name) === "utf8") return Array.from(new TextEncoder().encode(text), (byte) => String.fromCharCode(byte)).join("");
   const table = encodings.get(name) ?? tableOf(name);
   encodings.set(name, table);
   const encoded = Array.from(text, (character) => {
@@ -380,8 +392,15 @@ function encode(text, name) {
     const code = character.codePointAt(0)?.toString(16).toUpperCase().padStart(4, "0");
     throw new Error(`the encoding ${name} has no "${character}" (U+${code}): replace the character, or choose another encoding`);
   });
-  return bytesOf(encoded.join(""));
+  return encoded.join("");
 }
+
+/** @type {Record<string, Record<string, string>>} The codes that inverting a decoder does not find (WHATWG Encoding, sections 11 and 12). */
+const standardCodes = {
+  big5: { 十: "\xa4\x51", 卅: "\xa4\xca" },
+  shift_jis: { "¥": "\x5c", "‾": "\x7e", "〜": "\x81\x60" },
+  "euc-kr": { "₩": "\x5c" },
+};
 
 /** @param {string} name */
 function tableOf(name) {
@@ -393,7 +412,9 @@ function tableOf(name) {
     if (/^(utf|iso-2022)/.test(decoder.encoding)) throw new RangeError("its characters have no fixed bytes");
     // Chinese, Japanese and Korean encodings have characters of two bytes. Of two forms of a character, the first wins.
     const pairs = high.flatMap((first) => Array.from({ length: 191 }, (_, index) => first + String.fromCharCode(0x40 + index)));
-    const table = new Map([...high, ...pairs].reverse().map((bytes) => [decoder.decode(bytesOf(bytes)), bytes]));
+    const usable = pairs.filter((bytes) => decoder.encoding !== "big5" || bytes >= "\xa1"); // Lower codes are Hong Kong's.
+    const table = new Map([...high, ...usable].reverse().map((bytes) => [decoder.decode(bytesOf(bytes)), bytes]));
+    for (const [character, bytes] of Object.entries(standardCodes[decoder.encoding] ?? {})) table.set(character, bytes);
     table.delete("\ufffd");
     return table;
   } catch {

@@ -28,14 +28,14 @@ func TestAlmostRightSubmits(t *testing.T) {
 		status             int
 		cure               string
 	}{
-		{"zebra/jobs", asText, `{"content":"XlhBXlha"}`, 201, "jobs:json"},
-		{"zebra/jobs", asText, `{ "name": "a", "options": {"media": "4x6in"}, "text": "Hello" }`, 201, "jobs:json"},
+		{"zebra/jobs", asText, `{"content":"XlhBXlha"}`, 415, "jobs:json"},
+		{"zebra/jobs", asText, `{ "name": "a", "options": {"media": "4x6in"}, "text": "Hello" }`, 415, "jobs:json"},
 		{"zebra/jobs", asJSON, `{"content":"XlhBXlha"}`, 415, "jobs:json"},
 		{"zebra/jobs?format=text/plain", asText, `{"content":"XlhBXlha"}`, 201, noWarning},
 		{"zebra/jobs", asText, `{"order":1042}`, 201, noWarning},
-		{"zebra/jobs", asForm, "copies=2&file=%5EXA%5EXZ", 201, "multipart/form-data"},
+		{"zebra/jobs", asForm, "copies=2&file=%5EXA%5EXZ", 415, "multipart/form-data"},
 		{"zebra/jobs", asForm, "file=a line of a settings file\n", 201, noWarning},
-		{"zebra/jobs", "Content-Type: text/uri-list", "https://a.invalid/label.pdf", 201, "does not fetch"},
+		{"zebra/jobs", "Content-Type: text/uri-list", "https://a.invalid/label.pdf", 415, "does not fetch"},
 		{"zebra/jobs", asText, "https://a.invalid/label.pdf", 201, noWarning},
 
 		{"p/jobs", asGzip, gzipped, 415, "uncompressed"},
@@ -46,9 +46,10 @@ func TestAlmostRightSubmits(t *testing.T) {
 		{"p/jobs", "Content-Encoding: UTF-8", label, 201, noWarning},
 		{"cups/jobs", asGzip, gzipped, 201, noWarning},
 
-		{"till/jobs:json", asJSON, `{"text":"\u001b@5 \u00d5\n\u001dV\u0000"}`, 201, "base64"},
-		{"till/jobs:json", asJSON, `{"text":"\u001bp\u0000\u0019\u00fa"}`, 201, "base64"},
-		{"till/jobs", asJSON, `"\u001b@5 \u00d5\n\u001dV\u0000"`, 201, "base64"},
+		{"till/jobs:json", asJSON, `{"text":"\u001b@5 \u00d5\n\u001dV\u0000"}`, 201, noWarning},
+		{"till/jobs:json", asJSON, `{"text":"\u001b@\u001bJ\u00f0 5\n\u001dV\u0000"}`, 415, "base64"},
+		{"till/jobs:json", asJSON, `{"text":"\u001bp\u0000\u0019\u00fa"}`, 201, noWarning},
+		{"till/jobs", asJSON, `"\u001b@\u001bt\u00135 \u00d5\n\u001dV\u0000"`, 201, "base64"},
 		{"till/jobs:json", asJSON, `{"text":"\u001b@5 EUR\n\u001dV\u0000"}`, 201, noWarning},
 		{"till/jobs:json", asJSON, `{"text":"Müller\n"}`, 201, noWarning},
 		{"zebra/jobs:json", asJSON, `{"text":"^XA^CI28^FDMüller\u001d^FS^XZ"}`, 201, noWarning},
@@ -62,7 +63,7 @@ func TestAlmostRightSubmits(t *testing.T) {
 			said = decodeAs[api.Problem](t, w).Detail
 		} else {
 			for _, warning := range decodeAs[api.Job](t, w).Warnings {
-				if warning.Code == "document-envelope" || warning.Code == "document-binary-as-text" {
+				if warning.Code == "document-binary-as-text" {
 					said += warning.Message
 				}
 			}

@@ -65,7 +65,7 @@ func TestStringifiedBodies(t *testing.T) {
 		{"", `"a"`, asText, fetch, `"a"`},
 		{"", "\"a\"\n", asJSON, other, "\"a\"\n"},
 		{"", `{"file":"a"}`, asJSON, other, `{"file":"a"}`},
-		{"", `{"content":"YQ=="}`, asJSON, fetch, `{"content":"YQ=="}`},
+		{"format=application/json", `{"content":"YQ=="}`, asJSON, fetch, `{"content":"YQ=="}`},
 	} {
 		w := ask(s, "POST", "/v1/printers/p/jobs?"+c.query, c.body, c.contentType, c.client, auth)
 		if c.want == refused {

@@ -125,6 +125,8 @@ type Work struct {
 	Edition  uint32
 	Selects  bool
 	Warnings []Warning
+	// Accepted has a bit for each kind of misprint in spite of which a person has released the job.
+	Accepted uint32
 	// Foreign reports that the job was redirected, and that this device may not support all formats of the job's usual devices.
 	Foreign bool
 	// Further reports that this is the second or a later document of a job (R19).
@@ -313,7 +315,7 @@ func (j *job) work() *Work {
 	w := &Work{
 		Job: j.Id, Units: int(j.Units), Copies: int(j.Copies), Printed: int(j.Printed), Start: int(j.Start), Pages: int(j.Pages),
 		Name: j.Name, User: j.User, Format: j.Format, Options: byName(j.Options), Bytes: int64(j.Bytes), Document: extentsOf(j.Document),
-		Edition: j.Edition, Selects: j.Selects, Warnings: WarningsOf(j.Warnings), Further: j.PartOf != 0, Check: j.isCheck(),
+		Edition: j.Edition, Selects: j.Selects, Warnings: WarningsOf(j.Warnings), Accepted: j.Accepted, Further: j.PartOf != 0, Check: j.isCheck(),
 	}
 	copy(w.SHA256[:], j.Sha256)
 	if j.Planned {

@@ -1,6 +1,9 @@
 package queue
 
-import "strings"
+import (
+	"cmp"
+	"strings"
+)
 
 // failures maps the code of a failed attempt (Done.failure) to an explanation. The codes come from the driver, the devices and the
 // renderer. A job that is held because of a failure has the code as its reason.
@@ -16,6 +19,7 @@ var failures = map[string]string{
 	"sides-unsupported":     "the printer cannot print on both sides as the job asks: submit the document again one-sided, or move the job to another printer",
 	"number-up-unsupported": "the printer cannot put that many pages on a side, and takes no pages that printq renders: submit the document again without number-up",
 	"page-too-large":        "the page is too large or too complicated to be rendered: save it with a lower resolution, and use that",
+	"text-too-long":         "a text may have at most 32 MiB and 100,000 pages: split it into several jobs",
 	"page-too-slow":         "the page takes too long to render: try it smaller",
 	"renderer-broken":       "the program that renders pages has failed: try again",
 	"language-unknown":      "the printer does not say what it is: name its kind with printq printer edit NAME --kind KIND",
@@ -30,7 +34,7 @@ var failures = map[string]string{
 
 // permanentFailures lists the failures that are caused by the document or its options. Releasing such a job would only get it held again.
 var permanentFailures = []string{
-	"character-unknown", "document-damaged", "document-form", "document-locked", "document-unknown", "no-such-page", "page-too-large",
+	"character-unknown", "document-damaged", "document-form", "document-locked", "document-unknown", "no-such-page", "page-too-large", "text-too-long",
 	"options-unsupported", "sides-unsupported", "number-up-unsupported", "booklet-unsupported", "sheets-need-rendering",
 }
 
@@ -42,7 +46,8 @@ func Failure(code string, values ...string) string {
 	if text, known := failures[code]; known {
 		return fill(text, values)
 	}
-	return code
+	_, text := misprintOf(code)
+	return cmp.Or(text, code)
 }
 
 // FailureOf explains why a held job could not be printed, or why a printer check ended early. It is empty for all other jobs.
@@ -55,6 +60,9 @@ func FailureOf(j *Job) string {
 
 // explainFailure is [Failure] for a held job. If the job's options select no page, the explanation names those options.
 func explainFailure(j *Job) string {
+	if heldAsMisprint(j) {
+		return explainMisprint(j)
+	}
 	text := Failure(j.Reason, j.ReasonValues...)
 	var selecting []string
 	for _, name := range []string{optionPageRanges, optionPageSet} {

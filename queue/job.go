@@ -166,6 +166,7 @@ func (t *transition) transfer(j *job, to *printer, state JobState, reason string
 	j.PrintsAt = ""
 	j.conform()
 	j.dropPulse("the job was moved")
+	t.forgetMisprints(j, true)
 	t.markForRelease(j)
 	t.awaitRelease(j)
 	t.to(j, state, reason)

@@ -29,6 +29,9 @@ func (t *transition) setJob(m *queuepb.SetJob) error {
 	options := j.Options
 	t.applyChange(j, m)
 	j.Options = mergeOptions(options, m.Options)
+	if !equalOptions(options, j.Options) {
+		t.forgetMisprints(j, false)
+	}
 	if j.lane != nil && j.lane.demand.media != j.neededMedia() {
 		j.leaveQueue()
 		j.enterQueue()

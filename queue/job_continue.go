@@ -47,6 +47,7 @@ func refusePartlyPrinted(j *job) error {
 
 // releaseHeld carries out the release of a held job.
 func (t *transition) releaseHeld(j *job, m *queuepb.Release) {
+	t.acceptMisprints(j)
 	if !m.StartOver {
 		t.endHold(j)
 		t.writeAction("release", j, m.Cause)

@@ -18,7 +18,7 @@ func (t *transition) reprint(m *queuepb.Reprint) (id uint64, repeated bool, err 
 		Bytes: old.Bytes, Pages: old.Pages, Units: old.Units, Copies: old.Copies, Priority: old.Priority, Options: old.Options, Planned: old.Planned, Layout: old.Layout,
 		Document: old.Document, Of: old.Id, Start: max(m.From, 1) - 1, Owner: old.Owner, Quantities: old.Quantities, Layered: old.Layered, CutsGroups: old.CutsGroups,
 		LongestCommand: old.LongestCommand, BackgroundUse: old.BackgroundUse, MadeForDpi: old.MadeForDpi,
-		Unplanned: old.Unplanned, Edition: old.Edition, Selects: old.Selects, Warnings: old.Warnings, HoldForRelease: old.HoldForRelease, Moot: old.Moot,
+		Unplanned: old.Unplanned, Edition: old.Edition, Selects: old.Selects, Warnings: old.Warnings, Accepted: old.Accepted, HoldForRelease: old.HoldForRelease, Moot: old.Moot,
 		AsOperator: m.AsOperator,
 	}}
 	if SheetsOf(&j.Job).Uncollated() { // skip all copies of the earlier sheets

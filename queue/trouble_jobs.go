@@ -71,7 +71,10 @@ func (s *State) stuck(j *job, standsFor int) StuckJob {
 	case NeedFailed:
 		x.Cause = Failure(j.Reason, j.ReasonValues...)
 		x.Remedy = fmt.Sprintf("remove the cause and run "+runRelease+", or move the job to another printer, or cancel it", j.Id)
-		switch w.cause { // for these causes, a released job would only be held again
+		switch w.cause {
+		case waitMisprint:
+			x.Cause = explainMisprint(&j.Job)
+			x.Remedy = fmt.Sprintf("cancel it, or to print it anyway, run "+runRelease, j.Id)
 		case waitUnprintable:
 			x.Remedy = fmt.Sprintf("tell its sender; "+runCancel+" discards the job", j.Id)
 		case waitMidway:

@@ -89,6 +89,7 @@ const (
 	// An access token or a group may have the role metrics.
 	// After a restore, tokens and roles wait for ConfirmAccess. AddToken can refuse a name that is in use.
 	// The log records what the leader has detected at a device.
+	// The release of a job that is held as a misprint accepts its warnings.
 	defaultsVersion = 17
 )
 

@@ -20,6 +20,7 @@ const (
 	waitInDoubt     = "in-doubt"
 	waitRestored    = "restored"
 	waitFailed      = "failed"
+	waitMisprint    = "misprint"
 	waitUnprintable = "unprintable"
 	waitMidway      = "cannot-continue"
 
@@ -105,6 +106,8 @@ func (s *State) whileHeld(j *job) wait {
 		return wait{cause: waitRestored}
 	case slices.Contains(startOverFailures, j.Reason) && j.Printed > 0:
 		return wait{cause: waitMidway}
+	case heldAsMisprint(&j.Job):
+		return wait{cause: waitMisprint}
 	case slices.Contains(permanentFailures, j.Reason):
 		return wait{cause: waitUnprintable}
 	case j.shelf == shelfFailed:

@@ -51,6 +51,7 @@ var causes = map[string]struct {
 	waitInDoubt:     {"in doubt", []string{remedyResolve}},
 	waitRestored:    {"held after a restore", nil},
 	waitFailed:      {"could not be printed", []string{remedyRelease}},
+	waitMisprint:    {"would print wrongly", []string{remedyRelease, remedyCancel}},
 	waitUnprintable: {"cannot be printed as it is", []string{remedyCancel}},
 	waitMidway:      {"cannot be continued", []string{remedyStartOver}},
 	waitTurn:        {"waiting for its turn", nil},
@@ -140,6 +141,11 @@ func (s *State) sentence(j *job, w wait) (sentence, next string) {
 		return s.doubtSentence(j)
 	case waitFailed:
 		return advise("held: "+explainFailure(&j.Job)+"; ", "once the cause is gone, "+run(runRelease)+" "+s.releaseEffect(j), "")
+	case waitMisprint:
+		if j.misprintsChanged() {
+			return advise("held: it would have printed wrongly, and has been changed since; ", run(runRelease)+" tries it again", "")
+		}
+		return advise("held: "+explainFailure(&j.Job)+"; ", run(runRelease)+" prints it anyway", "")
 	case waitUnprintable:
 		return advise("held: "+explainFailure(&j.Job)+"; ", run(runCancel)+" discards this job", "")
 	case waitMidway:

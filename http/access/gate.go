@@ -9,13 +9,11 @@ import (
 	"net"
 	nethttp "net/http"
 	"net/netip"
-	"slices"
 	"strings"
 	"sync/atomic"
 	"time"
 
 	"printq/internal/directory"
-	"printq/internal/text/typed"
 	"printq/node"
 	"printq/node/authority"
 	"printq/queue"
@@ -58,7 +56,7 @@ type Options struct {
 // goroutine.
 type Gate struct {
 	node          Node
-	administrator *[][32]byte // the hashes of its token, one for each encoding of the secret
+	administrator *[32]byte // the hash of its token; nil: there is none
 	insecure      bool
 	trial         bool
 	failures      *failures
@@ -90,14 +88,12 @@ func New(o Options) (*Gate, error) {
 	}
 	o.Sessions.Time = cmp.Or(o.Sessions.Time, SessionTime)
 	logger := cmp.Or(o.Logger, slog.Default())
-	var hashes [][32]byte
+	var administrator *[32]byte
 	if o.Secret != "" {
-		for _, secret := range typed.Encodings(o.Secret) {
-			hashes = append(hashes, AdministratorToken(secret).Hash())
-		}
+		administrator = new(AdministratorToken(o.Secret).Hash())
 	}
 	g := &Gate{
-		node: o.Node, administrator: &hashes, insecure: o.Insecure, failures: newFailures(logger), logger: logger,
+		node: o.Node, administrator: administrator, insecure: o.Insecure, failures: newFailures(logger), logger: logger,
 		directory: o.Directory, limits: o.Sessions, wrongCodes: newThrottle(), trial: o.Trial,
 	}
 	if g.directory != nil {
@@ -209,7 +205,7 @@ func (g *Gate) signIn(r *nethttp.Request, c *Caller, text string) error {
 		return g.failed(c, g.resumePerson(r.Context(), c, shown))
 	}
 	hash := shown.token
-	if c.local && slices.Contains(*g.administrator, hash) {
+	if c.local && g.isAdministrator(hash) {
 		c.Name = queue.Administrator
 		c.all = true
 		c.session = shown
@@ -260,4 +256,8 @@ func noQuorum(err error) error {
 		return fmt.Errorf("%w: this member cannot reach the others", node.ErrNoQuorum)
 	}
 	return nil
+}
+
+func (g *Gate) isAdministrator(hash [32]byte) bool {
+	return g.administrator != nil && *g.administrator == hash
 }

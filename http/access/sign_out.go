@@ -6,7 +6,6 @@ import (
 	"errors"
 	"fmt"
 	nethttp "net/http"
-	"slices"
 	"time"
 
 	"printq/queue"
@@ -61,7 +60,7 @@ func (s *session) record() *queuepb.SignOut {
 
 // userOf returns the name that a session stands for; empty if this member does not know its token.
 func (g *Gate) userOf(s session) string {
-	if s.person == "" && slices.Contains(*g.administrator, s.token) {
+	if s.person == "" && g.isAdministrator(s.token) {
 		return queue.Administrator
 	}
 	return cmp.Or(s.person, g.node.Access().Token(s.token).GetName())

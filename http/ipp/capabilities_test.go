@@ -219,7 +219,7 @@ func TestPageRangesAppliedOnce(t *testing.T) {
 		"text":                     {document: text, option: "page-ranges=2-2", printed: "two\n\f", want: goipp.StatusOk},
 		"text, and the device can": {report(t, boolean("page-ranges-supported", true)), text, "page-ranges=2-2", "two\n\f", goipp.StatusOk},
 		"PDF":                      {document: "%PDF-1.4\n", option: "page-ranges=2-2", printed: "%PDF-1.4\n", want: goipp.StatusOk},
-		"PCL":                      {device: report(t, boolean("page-ranges-supported", false)), document: "\x1bE1\f2", printed: "\x1bE1\f2", want: goipp.StatusOkIgnoredOrSubstituted},
+		"PCL":                      {device: report(t, boolean("page-ranges-supported", false)), document: "\x1bE1\f2", want: goipp.StatusErrorBadRequest},
 		"PCL, and the device can":  {report(t, boolean("page-ranges-supported", true)), "\x1bE1\f2", "page-ranges=2-2", "\x1bE1\f2", goipp.StatusOk},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -228,7 +228,9 @@ func TestPageRangesAppliedOnce(t *testing.T) {
 			m := message(goipp.OpPrintJob, "office")
 			m.Job = goipp.Attributes{rangeOfInteger("page-ranges", 2, 2)}
 			a, _ := post(t, handler(t, n), m, c.document)
-			wantStatus(t, a, c.want)
+			if wantStatus(t, a, c.want); c.printed == "" {
+				return
+			}
 			if got := strings.Join(optionTexts(jobs(n)[0].Options), " "); got != c.option || selected(n) != c.printed {
 				t.Errorf("options %q and document %q are passed to the device", got, n.Document(1))
 			}

@@ -152,9 +152,6 @@ func (j *labelJob) print(ctx context.Context, w *ward, queue string, device *eng
 	ctx, cancel := context.WithTimeout(ctx, stallTime)
 	defer cancel()
 	before, args := len(device.Pages()), []string{"-d", queue, j.path}
-	if j.office && w.cluster != nil {
-		args = append([]string{"-o", "crop=label"}, args...)
-	}
 	said, err := w.tool(ctx, "lp", args...)
 	if err != nil {
 		return err

@@ -115,3 +115,23 @@ func grade(decodability float64) string {
 	}
 	return "F"
 }
+
+// hasQuietZones reports whether most lines with a Code 128 have ten modules of white on both of its sides (ISO/IEC 15417).
+func hasQuietZones(lines [][]int, modules []int) bool {
+	sum := func(widths []int) (n int) {
+		for _, w := range widths {
+			n += w
+		}
+		return n
+	}
+	var quiet share
+	for _, line := range lines {
+		for i := 1; i+len(modules) < len(line); i += 2 {
+			dots := line[i:][:len(modules)]
+			if max(scanDecodability(dots, modules), scanDecodability(reversed(dots), modules)) > 0 {
+				quiet.add((min(line[i-1], line[i+len(modules)])+1)*sum(modules) >= 10*sum(dots)) // an edge is rounded to a dot
+			}
+		}
+	}
+	return 2*quiet.good > quiet.all
+}

@@ -70,7 +70,6 @@ type shape struct {
 	place       string // PostScript that draws the rest of the page, and moves to the label's corner
 	images      bool   // each code is an image with a pixel for each module, instead of rectangles
 	dpi         int    // 0: the file is a PDF
-	office      bool   // the label is part of an office page
 }
 
 const (
@@ -84,8 +83,8 @@ var shapes = []shape{
 	{file: "image.pdf", title: "PDF, codes as images", size: upright, images: true},
 	{file: "a6.pdf", title: "PDF, A6", size: "297.64 419.53", place: "4.8 0 translate"},
 	{file: "sideways.pdf", title: "PDF, sideways", size: sideways, place: turn},
-	{file: "letter.pdf", title: "PDF, sideways on Letter", size: "612 792", place: instructions(396) + "90 450 translate " + turn, office: true},
-	{file: "a4.pdf", title: "PDF, on A4, codes as images", size: "595 842", place: instructions(350) + "40 390 translate", images: true, office: true},
+	{file: "letter.pdf", title: "PDF, sideways on Letter", size: "612 792", place: instructions(396) + "90 450 translate " + turn},
+	{file: "a4.pdf", title: "PDF, on A4, codes as images", size: "595 842", place: instructions(350) + "40 390 translate", images: true},
 	{file: "200.png", title: "PNG, 200 dpi", size: upright, images: true, dpi: 200},
 	{file: "300.png", title: "PNG, 300 dpi", size: upright, images: true, dpi: 300},
 	{file: "200.gif", title: "GIF, 200 dpi, sideways", size: sideways, place: turn, images: true, dpi: 200},

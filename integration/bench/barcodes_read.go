@@ -22,6 +22,7 @@ type reading struct {
 	code
 	read         bool
 	decodability float64 // of a Code 128
+	quiet        bool    // a Code 128 has its quiet zones
 	wrong        int     // modules of a Data Matrix that was read
 }
 
@@ -44,6 +45,7 @@ func readLabel(ctx context.Context, label *image.Gray, codes []code) (readings [
 		if c.kind == kindCode128 {
 			widths := runs(lineOf(modules, image.Point{}, image.Pt(1, 0)))[1:]
 			r.decodability = max(decodability(rows, widths), decodability(columns, widths))
+			r.quiet = hasQuietZones(slices.Concat(rows, columns), widths)
 		}
 		if box, found := matrices[c.text]; found {
 			r.read, r.wrong = true, wrongModules(label, box, modules)

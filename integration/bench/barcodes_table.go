@@ -22,7 +22,7 @@ func (s *share) add(good bool) {
 func (s share) String() string { return fmt.Sprintf("%d of %d", s.good, s.all) }
 
 // A score sums up the labels of a printer. Codes with modules of less than 10 mil count as fine.
-type score struct{ read, fineRead, graded, exact, warned share }
+type score struct{ read, fineRead, graded, quiet, exact, warned share }
 
 // scoreOf returns the score of the jobs of one shape, or of all jobs if file is empty.
 func scoreOf(jobs []labelJob, file string) (s score) {
@@ -40,6 +40,7 @@ func scoreOf(jobs []labelJob, file string) (s score) {
 			switch r.kind {
 			case kindCode128:
 				s.graded.add(r.gradeAOrB())
+				s.quiet.add(r.quiet)
 			case kindDataMatrix:
 				s.exact.add(r.read && r.wrong == 0)
 			}
@@ -50,8 +51,8 @@ func scoreOf(jobs []labelJob, file string) (s score) {
 
 // barcodes writes a table of the printers, a table of the shapes, and printq's faults. results has the jobs of each of labelPrinters.
 func (t *table) barcodes(shapes []shape, results [][]labelJob) {
-	t.printf("| printer | 10 mil or more: read | finer: read | Code 128: grade A or B | Data Matrix: no wrong module | jobs with a warning | aims |\n")
-	t.printf("|---|--:|--:|--:|--:|--:|---|\n")
+	t.printf("| printer | 10 mil or more: read | finer: read | Code 128: grade A or B | Code 128: quiet zones | Data Matrix: no wrong module | jobs with a warning | aims |\n")
+	t.printf("|---|--:|--:|--:|--:|--:|--:|---|\n")
 	titles := ""
 	for i, p := range labelPrinters {
 		s := scoreOf(results[i], "")
@@ -59,7 +60,7 @@ func (t *table) barcodes(shapes []shape, results [][]labelJob) {
 		if p.name == cupsName {
 			aims = ""
 		}
-		t.printf("| %s | %v | %v | %v | %v | %v | %s |\n", p.title, s.read, s.fineRead, s.graded, s.exact, s.warned, aims)
+		t.printf("| %s | %v | %v | %v | %v | %v | %v | %s |\n", p.title, s.read, s.fineRead, s.graded, s.quiet, s.exact, s.warned, aims)
 		titles += " " + p.title + " |"
 	}
 	t.printf("\n| codes read; Code 128 with A or B |%s\n|---|%s\n", titles, strings.Repeat("--:|", len(results)))
@@ -91,6 +92,8 @@ func (j labelJob) faults() (faults []string) {
 			faults = append(faults, name+" is not read")
 		case r.kind == kindCode128 && !r.gradeAOrB():
 			faults = append(faults, fmt.Sprintf("%s has grade %s (%.2f)", name, grade(r.decodability), r.decodability))
+		case r.kind == kindCode128 && !r.quiet:
+			faults = append(faults, name+" lacks a quiet zone")
 		case r.wrong > 0:
 			faults = append(faults, fmt.Sprintf("%s has wrong modules (%d)", name, r.wrong))
 		}

@@ -2,7 +2,6 @@ package field
 
 import (
 	"bytes"
-	"fmt"
 	"image"
 	"strings"
 	"testing"
@@ -22,7 +21,7 @@ func TestShippingLabels(t *testing.T) {
 		size, warning  string
 		like           string // the options with which the printer parcel prints the same ink
 	}{
-		{parcel, "return-label.pdf", "", "^LL1218", "47%: crop=label prints only its shipping label, at 100%\ntoo fine for 203 dpi when the page is scaled down", ""},
+		{parcel, "return-label.pdf", "", "^LL1218", "", "crop=label"},
 		{parcel, "return-label.pdf", "crop=label", "^LL1218", "", ""},
 		{cropping, "return-label.pdf", "", "^LL1218", "", "crop=label"},
 		{cropping, "label-4x6.pdf", "", "^LL1218", "", "crop=none"},
@@ -64,17 +63,4 @@ func TestCropLabelAsDefaultLeavesZPLAlone(t *testing.T) {
 	if string(out) != label {
 		t.Errorf("the printer got %q", out)
 	}
-}
-
-// The page has a barcode outside its label, and also a color that cannot be rendered.
-func TestOneWarningAboutWhatIsLeftOut(t *testing.T) {
-	content := "60 330 280 420 re S "
-	for x := 0; x < 200; x += 4 {
-		content += fmt.Sprintf("%d 400 2 70 re %[1]d 100 2 30 re f ", 100+x)
-	}
-	pdf := rendertest.Assemble("/Root 1 0 R", "<< /Type /Catalog /Pages 2 0 R >>", "<< /Type /Pages /Count 1 /Kids [3 0 R] >>",
-		"<< /Type /Page /Parent 2 0 R /MediaBox [0 0 612 792] /Contents 4 0 R /Resources << /ColorSpace << /C [/Indexed /DeviceGray 0 <00>] >> >> >>",
-		streamOf("", content+"/C cs 5 sc 80 700 9 9 re f"))
-	job, _ := newSite(t).addFile(t, "labels", "speaks=zpl&media=4x6in", nil).print(t, pdf, "crop=label")
-	checkLayoutWarning(t, job, "has a barcode outside its label, or a part that cannot be rendered")
 }

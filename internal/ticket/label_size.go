@@ -5,6 +5,7 @@ import (
 	"math"
 
 	"printq/printer/document"
+	"printq/queue"
 )
 
 // A Stock is what a label printer is loaded with.
@@ -48,6 +49,18 @@ func LabelSize(label document.Dots, s Stock) []Warning {
 	return []Warning{{Code: Flaw + "label-size", Message: fmt.Sprintf(
 		"the label is %.0f mm %s at %d dpi, and does not fit on %s: make it for that size, or correct the device's dpi and media",
 		float64(dots)*25.4/float64(s.DPI), way, s.DPI, s.Media)}}
+}
+
+// OffLabel warns of ZPL with a field that begins beyond the stock. reach is the greatest origin of a field. Many printers center narrow
+// labels, so a field may be anywhere under the print head.
+func OffLabel(reach document.Dots, s Stock) []Warning {
+	if s.Media == "" || s.DPI == 0 || share(reach.Width, max(s.Width, headWidth), s.DPI) <= overhang && share(reach.Length, s.Length, s.DPI) <= overhang {
+		return nil
+	}
+	millimeters := func(dots int) float64 { return float64(dots) * 25.4 / float64(s.DPI) }
+	return []Warning{{Code: queue.MisprintOffLabel, Message: fmt.Sprintf(
+		"the label's fields reach %.0f mm across and %.0f mm down at %d dpi, so some are missing on %s: make the label for that size, or correct the printer's paper size",
+		millimeters(reach.Width), millimeters(reach.Length), s.DPI, s.Media)}}
 }
 
 // likelyDPI returns the resolution at which a label would fill the stock, or 0 if that may be the printer's own.

@@ -7,6 +7,7 @@ import (
 
 	"printq/internal/device/language"
 	"printq/printer/document"
+	"printq/queue"
 )
 
 // ownCommands are those by which a document in a printer's language sets an option itself.
@@ -107,13 +108,11 @@ func flaws(found document.Found) []Warning {
 	case found.Markup:
 		return []Warning{{Code: Flaw + "markup", Message: "the document is HTML or XML, and its tags print as text: " +
 			"save it as a PDF, or declare it as text/plain to drop this warning"}}
-	case found.PDFSource:
-		return []Warning{{Code: Flaw + "pdf-source", Message: "the document is a PDF without its header, and its source prints as text: save it as a PDF again"}}
 	case found.RawQL:
 		return []Warning{{Code: Flaw + "brother-raster", Message: "the document is in Brother's raster language, and printq cannot see whether its labels print: " +
 			"if the printer is a Brother QL on USB or socket://, add status=ql to its device URI"}}
 	case found.Portfolio:
-		return []Warning{{Code: Flaw + "portfolio", Message: "only the cover of this PDF portfolio prints: send each of its files as a job"}}
+		return []Warning{{Code: queue.MisprintCover, Message: "only the cover of this PDF portfolio prints: send each of its files as a job"}}
 	case found.Unfinished && found.Format == document.ZPL:
 		return []Warning{{Code: Flaw + "unfinished", Message: "the last label may not print: end each ^XA with ^XZ, and send all the data of each image"}}
 	case found.Unfinished && found.Format == document.PostScript:

@@ -145,10 +145,10 @@ var Table = []Option{
 		spellings: spellings{"center": "centre"},
 	},
 	{
-		Name: Crop, Syntax: goipp.TagKeyword, Stage: Arranging, Edition: 1, Neutral: words("none"),
-		Help:  "ink removes the blank space around a page's content; label prints only the shipping label of a page that does not fit",
-		Takes: "none, ink or label", Values: words("none ink label"), later: map[string]uint32{"label": 7},
-		spellings: spellings{"none": "off no false", "ink": "content auto on yes true"}, flags: spellings{"ink": "crop"},
+		Name: Crop, Syntax: goipp.TagKeyword, Stage: Arranging, Edition: 1, Neutral: words("auto none"),
+		Help:  "what a page loses to fit: auto crops only on labels, ink removes blank space, and label prints only shipping labels",
+		Takes: "auto, none, ink or label", Values: words("auto none ink label"), later: map[string]uint32{"label": 7},
+		spellings: spellings{"none": "off no false", "ink": "content on yes true"}, flags: spellings{"ink": "crop"},
 	},
 	{
 		Name: Charset, Syntax: goipp.TagKeyword, Stage: Typesetting, Edition: 1, Aliases: words("document-charset encoding codepage"),

@@ -31,7 +31,7 @@ func (o Options) Set(name, typed string) error {
 		switch on := Find(Raw).listed(typed); {
 		case typed == "" || on == "true":
 			typed = value
-		case on == "false" && value != option.Neutral[0]: // collate=false is a value of its own
+		case on == "false" && value != option.Neutral[0] && option.Name != Crop: // collate=false and crop=false are values of their own
 			typed = option.Neutral[0]
 			if o[option.Name] != "" && o[option.Name] != value {
 				return nil // landscape=false does not undo portrait

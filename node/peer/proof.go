@@ -6,8 +6,6 @@ import (
 	"crypto/sha256"
 	"fmt"
 	"slices"
-
-	"printq/internal/text/typed"
 )
 
 // Before there is a cluster no member knows another one's key. Whoever probes, and whoever answers, therefore proves
@@ -51,13 +49,10 @@ func (c *secureConn) prove(secret string) ([]byte, error) {
 // check checks the other side's proof.
 func (c *secureConn) check(secret string, proof []byte) error {
 	seen, err := c.seen()
-	signed := func(secret string) bool {
-		return hmac.Equal(proof[len(seen):], sign(secret, !c.dialed, proof[:len(seen)]))
-	}
 	switch {
 	case err != nil:
 		return err
-	case len(proof) != proofSize || !slices.ContainsFunc(typed.Encodings(secret), signed):
+	case len(proof) != proofSize || !hmac.Equal(proof[len(seen):], sign(secret, !c.dialed, proof[:len(seen)])):
 		return errSecret
 	case !bytes.Equal(proof[:len(seen)], seen):
 		return errRelay

@@ -1,7 +1,6 @@
 package peer
 
 import (
-	"context"
 	"crypto/ed25519"
 	"crypto/tls"
 	"errors"
@@ -246,21 +245,5 @@ func TestClocksTenYearsAhead(t *testing.T) {
 			t.Errorf("status %+v", s)
 		}
 		expect(t, "events", a.take(), "connected 2")
-	})
-}
-
-func TestSecretWithByteOrderMark(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
-		n := newNetwork()
-		a := n.start(t, 1)
-		defer a.stop()
-		b := n.start(t, 2, func(o *Options, r *recorder) {
-			o.Secret = "\ufeffsecret"
-			r.probe = func(context.Context) ([]byte, error) { return []byte("answer"), nil }
-		})
-		defer b.stop()
-		if got, err := a.Probe(t.Context(), "host2"); string(got) != "answer" {
-			t.Errorf("%q, %v", got, err)
-		}
 	})
 }

@@ -116,10 +116,15 @@ func (d detector) format(head []byte, pjl header) (format, unconfirmed string, e
 		return OctetStream, "", nil
 	case len(head) == 0:
 		return format, "", nil
+	case format == Text && d.edition >= textEdition && d.declared != Text && headerlessPDF.Match(head[:min(len(head), SniffLen)]):
+		return "", "", unreadable("it is a PDF without its header; save it as a PDF again, or declare it as text/plain to print its source")
 	case content == Text:
 		if err := checkEncoding(head); err != nil {
 			return "", "", err
 		}
+	}
+	if format == OctetStream && d.declared == Text && d.edition >= textEdition && !d.senses() && bytes.Contains(head, []byte("\n\x00")) {
+		return "", "", unreadable("it is declared as text, but is not UTF-8; set the option charset, such as charset=utf-16le")
 	}
 	if d.mayRead(format, head) {
 		return OctetStream, nameOf(format), nil

@@ -23,6 +23,9 @@ func labelSize(format string, s scanner, head []byte) Dots {
 type zplSize struct {
 	set, first Dots // first is what was set when the first label with a size printed
 	scaled     bool // its numbers are not the printer's dots
+	continuous bool // the document says that its labels have no fixed length
+	// origin is that of the current field, and reach the greatest one of the fields with data.
+	origin, reach Dots
 }
 
 func (z *zplSize) note(name string, parameters []byte) {
@@ -31,6 +34,20 @@ func (z *zplSize) note(name string, parameters []byte) {
 		z.set.Width = leadingNumber(parameters)
 	case "LL":
 		z.set.Length = leadingNumber(parameters)
+	case "FO", "FT":
+		x, y, _ := bytes.Cut(parameters, []byte(","))
+		z.origin = Dots{leadingNumber(x), leadingNumber(y)}
+	case "FS":
+		z.origin = Dots{}
+	case "FD", "FV":
+		if z.continuous {
+			z.origin.Length = 0
+		}
+		if !z.scaled && len(bytes.TrimSpace(parameters)) > 0 {
+			z.reach = Dots{max(z.reach.Width, z.origin.Width), max(z.reach.Length, z.origin.Length)}
+		}
+	case "MN":
+		z.continuous = bytes.HasPrefix(parameters, []byte("N")) || bytes.HasPrefix(parameters, []byte("V"))
 	case "MU": // ^MUunit,from dpi,to dpi
 		unit, conversion, _ := bytes.Cut(bytes.TrimSpace(parameters), []byte(","))
 		from, to, _ := bytes.Cut(conversion, []byte(","))

@@ -18,8 +18,8 @@ const (
 	imageMark   = "[image]"
 )
 
-// PieceText returns the text of one label or receipt of an EPL, TSPL, ESC/POS or Star document, numbered from 1, in the document's code
-// page. It includes the content of barcodes, and is cut after 8 KiB. pieces is the number of labels or receipts; 0: not known.
+// PieceText returns the text of one label or receipt of an EPL, TSPL, ESC/POS or Star document, numbered from 1. It is in UTF-8 for ESC/POS,
+// and otherwise in the document's code page. It includes the content of barcodes, and is cut after 8 KiB. pieces is the number of labels or receipts; 0: not known.
 func PieceText(format string, document io.Reader, piece int) (text []byte, pieces int, err error) {
 	if format = Canonical(format); isReceipt(format) {
 		read := escpos.ReceiptText

@@ -54,12 +54,12 @@ type Found struct {
 
 	// Markup is set for HTML or XML that prints as text, although it was not declared to be text.
 	Markup bool
-	// PDFSource is set for a PDF that lacks its header and so prints as text, although it was not declared to be text.
-	PDFSource bool
 	// PreambleSkipped is set if the device does not get what a driver has put before the document's PJL, such as a job ticket.
 	PreambleSkipped bool
 	// Label is the size that the first label in ZPL or EPL sets.
 	Label Dots
+	// Reach is the greatest origin of a text or barcode in ZPL, across and along the label.
+	Reach Dots
 
 	// Runs, from edition 4 on, has the labels or receipts of all units. It is nil if they are not known, and for ZPL with one
 	// label in each format.
@@ -135,10 +135,10 @@ func Read[S any](body io.Reader, h Hints, store func(io.Reader) (S, error)) (S, 
 		d.noteBlanks(&found, head, payload.tail)
 		if h.Edition >= 2 {
 			found.Label = labelSize(found.Format, payload.to.scan, head)
-			found.PDFSource = found.Format == Text && d.declared != Text && headerlessPDF.Match(head[:min(len(head), SniffLen)])
 			found.Markup = found.Format == Text && d.declared != Text && markupOf(head) != noMarkup
 		}
 		if l, ok := payload.to.scan.(*labelScanner); ok && h.Edition >= piecesEdition {
+			found.Reach = l.size.reach
 			found.OnlyStores = l.count == 0 && (l.loads || len(l.command) > 2 && l.command[1] == 'D') // the last command has no end
 			if h.Edition >= layersEdition {
 				found.Layered, found.CutsGroups = l.layered, l.cutsGroups

@@ -45,7 +45,7 @@ func LabelFields(edition uint32, document io.Reader, unit int) (_ []string, degr
 			if current != unit || len(fields) == maxLabelFields {
 				return
 			}
-			if text := fieldText(unescapeField(data, escape), charset); text != "" {
+			if text := fieldText(UnescapeField(data, escape), charset); text != "" {
 				fields = append(fields, text)
 			}
 		}
@@ -94,8 +94,8 @@ func (r *textRotation) note(name string, data []byte, wanted bool) {
 	}
 }
 
-// unescapeField replaces the escape character and the two hexadecimal digits after it by their byte.
-func unescapeField(data []byte, escape byte) (out []byte) {
+// UnescapeField replaces the escape character and the two hexadecimal digits after it by their byte.
+func UnescapeField(data []byte, escape byte) (out []byte) {
 	for i := 0; i < len(data); i++ {
 		b := data[i]
 		if escape != 0 && b == escape && i+2 < len(data) {

@@ -62,9 +62,8 @@ func (l *labelScanner) note(name string, parameters []byte) {
 	case "PQ":
 		group, _ := l.group()
 		l.cutsGroups = l.cutsGroups || group > 1
-	case "PW", "LL", "MU", "JM":
-		l.size.note(name, parameters)
 	}
+	l.size.note(name, parameters)
 	if name == "XF" {
 		l.obstacle = storedFormat
 	}

@@ -8,11 +8,8 @@ import (
 	"fmt"
 	"io"
 	"net/http"
-	"slices"
 	"strings"
 	"time"
-
-	"printq/internal/text/typed"
 )
 
 // This file checks and routes requests, and writes their responses.
@@ -98,10 +95,8 @@ func (s *Server) allowed(r *http.Request) bool {
 		return true
 	}
 	given := sha256.Sum256([]byte(strings.TrimPrefix(r.Header.Get("Authorization"), "Bearer ")))
-	return slices.ContainsFunc(typed.Encodings(s.options.Secret), func(secret string) bool {
-		want := sha256.Sum256([]byte(secret))
-		return subtle.ConstantTimeCompare(given[:], want[:]) == 1
-	})
+	want := sha256.Sum256([]byte(s.options.Secret))
+	return subtle.ConstantTimeCompare(given[:], want[:]) == 1
 }
 
 func read(body io.Reader, v any) error {

@@ -88,17 +88,6 @@ func TestSecretNamesHead(t *testing.T) {
 	}
 }
 
-// A member's file has the mark if the secret was pasted from a file that has one.
-func TestSecretWithByteOrderMark(t *testing.T) {
-	_, d := start(t, t.TempDir(), new(fakePrinter))
-	for secret, right := range map[string]bool{"\ufeffs": true, "\ufefft": false, "\ufeff": false} {
-		d.secret = secret
-		if _, err := d.Open(t.Context(), opening(5)); (err == nil) != right {
-			t.Errorf("%q: %v", secret, err)
-		}
-	}
-}
-
 func TestChosenSecretIsNoIdentity(t *testing.T) {
 	const hex = "0123456789abcdef0123456789abcdef0123456789abcdef0123456789abcdef"
 	if chosen, made := identityIn(hex), identityIn(hex+".x"); chosen != "" || made != hex {

@@ -57,6 +57,7 @@ func (a *Album) Page(ctx context.Context, d document.Stored, layout string, page
 	if err != nil {
 		return nil, err
 	}
+	page = printer.PageOf(layout, page)
 	return a.keptOrDrawn(ctx, d, fmt.Sprintf("%q %q %d %d", d.Format, layout, page, width), func() ([]byte, error) {
 		payload, err := document.Payload(1, d.Format, false, d.File, d.Size)
 		if err != nil {

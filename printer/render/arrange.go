@@ -19,10 +19,11 @@ type arrangement struct {
 
 // A place is where a page goes.
 type place struct {
-	page  image.Rectangle // may reach beyond the paper
-	clip  image.Rectangle // what may be printed of it
-	scale float64         // dots per point
-	inset bool            // the page has given way to the margins of a Brother QL
+	page   image.Rectangle   // may reach beyond the paper
+	clip   image.Rectangle   // what may be printed of it
+	scale  float64           // dots per point
+	hidden []image.Rectangle // the parts of the page that do not print, from its top left corner
+	inset  bool              // the page has given way to the margins of a Brother QL
 }
 
 // IPP's values of orientation-requested.
@@ -190,6 +191,9 @@ func (s Sheet) place(c content, cell, paper image.Rectangle, across bool) place 
 	p.page = image.Rectangle{Max: c.page.pixels(p.scale)}.Add(at)
 	if c.clear.Width > 0 {
 		p.clip = p.clip.Intersect(c.clear.dots(p.scale).Add(at))
+	}
+	for _, area := range c.hidden {
+		p.hidden = append(p.hidden, area.dots(p.scale).Inset(-1))
 	}
 	const rounding = 1 // dot
 	losesInk := c.ink.Width > 0 && !c.ink.dots(p.scale).Add(at).In(p.clip.Inset(-rounding))

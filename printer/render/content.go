@@ -26,10 +26,13 @@ type content struct {
 	lengthwise bool
 	// ink is measured only for a page that a Brother QL would print at full size.
 	ink box
-	// The following are set for a label that was found on a page. Only what is inside clear prints. quiet includes the quiet zones
-	// of its barcodes, and leavesCode says that the rest of the page has a barcode.
+	// The following are set for a part that was found on a page. Only what is inside clear prints, without the hidden areas.
+	// quiet includes the quiet zones of its barcodes, and leavesInk says that crop=label leaves out something that may matter.
 	clear, quiet box
-	leavesCode   bool
+	hidden       []box
+	leavesInk    bool
+	// letters is the size of the typical letter, if a survey has measured it.
+	letters float64
 }
 
 // boxOf converts pixels to points.
@@ -38,26 +41,39 @@ func boxOf(r image.Rectangle, scale float64) box {
 	return box{at(r.Min.X), at(r.Min.Y), Size{at(r.Dx()), at(r.Dy())}}
 }
 
+// widened returns a box with a margin, as far as the page has room for that.
+func (b box) widened(margin float64, page Size) box {
+	x, y := max(0, b.x-margin), max(0, b.y-margin)
+	return box{x, y, Size{min(page.Width, b.x+b.Width+margin) - x, min(page.Height, b.y+b.Height+margin) - y}}
+}
+
 func whole(page Size) content { return content{page: page, box: box{Size: page}} }
+
+// wholePage returns a page before anything is cropped. dotForDot is as in measureImage.
+func (e *engine) wholePage(s Sheet, page int) (c content, dotForDot bool, err error) {
+	size, err := e.pages.size(page)
+	if stated, isImage := e.pages.resolution(); err == nil && isImage {
+		c, dotForDot = s.measureImage(size, stated)
+		return c, dotForDot, nil
+	}
+	return whole(size), false, err
+}
 
 // measure returns a page as a sheet takes it.
 func (e *engine) measure(s Sheet, page int) (content, error) {
-	size, err := e.pages.size(page)
+	c, dotForDot, err := e.wholePage(s, page)
 	if err != nil {
 		return content{}, err
 	}
-	c, crop := whole(size), s.Crop
-	if stated, isImage := e.pages.resolution(); isImage {
-		var dotForDot bool
-		c, dotForDot = s.measureImage(size, stated)
-		crop = crop || dotForDot && s.automatic() && !s.holds(c) // carriers pad their labels with white
+	if label, err := e.findLabel(s, page, c); err != nil || label.cropped {
+		return label, err
 	}
-	if s.Label && (c.sizeless || !s.holds(c)) {
-		label, err := e.findLabel(s, page, c)
-		if err != nil || label.cropped {
-			return s.fitLabel(label), err
-		}
-		crop = crop || !c.sizeless && !s.overhangs(c)
+	crop := s.Crop || dotForDot && s.automatic() && !s.holds(c) // carriers pad their labels with white
+	if !c.sizeless && !s.holds(c) && (s.Label || s.fitsLabels() && s.Height == 0) {
+		crop = crop || !s.overhangs(c)
+	}
+	if picture, is := e.pages.(*photo); is && c.sizeless && !crop && s.fitsLabels() {
+		return picture.withQuietZones(c), nil
 	}
 	if !crop && s.overhangs(c) {
 		return e.trimMargins(s, page, c)
@@ -124,19 +140,24 @@ func (e *engine) ink(s Sheet, page int, size Size) (box, error) {
 	scale := s.inkScale(size)
 	var ink image.Rectangle
 	err := e.pages.draw(page, Look{Fit: longSide(size.pixels(scale)), Gray: true}, func(band image.Image, top int, all image.Point) error {
-		pixels, stride := pixelsOf(band)
-		for y := range min(band.Bounds().Dy(), all.Y-top) {
-			line := pixels[y*stride:][:band.Bounds().Dx()]
-			if left := slices.IndexFunc(line, func(v byte) bool { return v < nearWhite }); left >= 0 {
-				for line[len(line)-1] >= nearWhite {
-					line = line[:len(line)-1]
-				}
-				ink = ink.Union(image.Rect(left, top+y, len(line), top+y+1))
-			}
-		}
+		ink = ink.Union(inkOf(linesOf(band, all.Y-top)).Add(image.Pt(0, top)))
 		return nil
 	})
 	return boxOf(ink, scale), err
+}
+
+// inkOf returns the smallest rectangle with the ink of a picture, counted from its top left corner.
+func inkOf(picture *image.Gray) (ink image.Rectangle) {
+	for y := range picture.Rect.Dy() {
+		line := picture.Pix[y*picture.Stride:][:picture.Rect.Dx()]
+		if left := slices.IndexFunc(line, func(v byte) bool { return v < nearWhite }); left >= 0 {
+			for line[len(line)-1] >= nearWhite {
+				line = line[:len(line)-1]
+			}
+			ink = ink.Union(image.Rect(left, y, len(line), y+1))
+		}
+	}
+	return ink
 }
 
 // longSide returns a Look's Fit for a size. Rounding the short side of a receipt or a wristband must not change its length.
@@ -155,4 +176,11 @@ func (e *engine) forbidsScaling() bool {
 	}
 	r, err := d.pdfium.FPDF_VIEWERREF_GetPrintScaling(&requests.FPDF_VIEWERREF_GetPrintScaling{Document: d.document})
 	return err == nil && !r.PreferPrintScaling
+}
+
+// linesOf returns at most the first n lines of a gray band.
+func linesOf(band image.Image, n int) *image.Gray {
+	lines := band.Bounds()
+	lines.Max.Y = min(lines.Max.Y, lines.Min.Y+n)
+	return band.(*image.Gray).SubImage(lines).(*image.Gray)
 }

@@ -49,7 +49,7 @@ func TestCorpusMarks(t *testing.T) {
 }
 
 func judgeMarks(t *testing.T, d *render.Document, data []byte) (verdict string, detail any) {
-	_, _, inspected := d.Inspect(t.Context())
+	_, _, inspected := inspect(t, d)
 	if missing, is := errors.AsType[failure.NoFont](inspected); is {
 		return "held", missing.Values()
 	}

@@ -2,11 +2,13 @@ package render
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"errors"
 	"image"
 	"io"
 	"math"
+	"sync"
 	"sync/atomic"
 
 	"printq/printer/render/failure"
@@ -28,9 +30,10 @@ type Document struct {
 	// documents, unless they turn out to be slow themselves. It must be set before the first call.
 	Label bool
 
-	slow       atomic.Bool  // it has been evicted from the slot for labels
-	incomplete atomic.Int64 // see Incomplete
-	tooFine    atomic.Int64 // see TooFine
+	slow atomic.Bool // it has been evicted from the slot for labels
+
+	mu    sync.Mutex
+	flaws Flaws // guarded by mu
 }
 
 // Document returns a document of size bytes, which is read while its methods run. It needs no Close.
@@ -91,28 +94,56 @@ func (d *Document) Pages(ctx context.Context) (int, error) {
 }
 
 // Inspect checks a document before it prints. It returns the name of a barcode or MICR font that has to be replaced, if there is
-// one, and the first page of a PDF of which a part is known to be left out, or 0.
+// one. [Document.Flaws] then covers the pages that it has searched.
 //
 // The error is a failure.NoFont if there is no font for a letter of a text or a PDF. [Document.Draw] draws a box for that letter.
 // A long PDF is searched only for a tenth of the page timeout. [Document.Print] returns the same error for the pages after that.
-func (d *Document) Inspect(ctx context.Context) (unscannable string, incomplete int, err error) {
+func (d *Document) Inspect(ctx context.Context) (unscannable string, err error) {
 	a, err := d.renderer.ask(ctx, d, request{CheckFonts: d.renderer.options.PageTimeout / 10}, io.Discard)
 	if errors.Is(err, failure.TooSlow) || errors.Is(err, failure.TooLarge) { // the page to blame may not be among those to print
 		a, err = d.renderer.ask(ctx, d, request{}, io.Discard)
 	}
 	if err == nil && a.Missing.Page != 0 {
-		return "", 0, a.Missing
+		return "", a.Missing
 	}
-	return a.Unscannable, a.Incomplete, err
+	d.note(a.Flaws)
+	return a.Unscannable, err
 }
 
-// Incomplete returns a page of a PDF, JPEG or TIFF of which a part is known to be left out, or 0. Unlike [Document.Inspect], it covers every page
-// that [Document.Print] has rendered so far.
-func (d *Document) Incomplete() int { return int(d.incomplete.Load()) }
+// Flaws name the first page on which each thing goes wrong, or 0.
+type Flaws struct {
+	// Picture is a page with an image that cannot be decoded to its end. Something else may be missing from the page Incomplete.
+	Picture, Incomplete int `json:",omitempty"`
+	// Cropped is a page of which [Sheet.Label] leaves out more than what lies beyond a cut line.
+	Cropped int `json:",omitempty"`
+	// TooFine is a page with a barcode that is too fine for a label or receipt printer.
+	TooFine int `json:",omitempty"`
+	// TooSmall is a page that cannot be read, because it is scaled down to Percent.
+	TooSmall, Percent int `json:",omitempty"`
+	// HasLabel says that a page that is scaled down has a shipping label, which [Sheet.Label] would print by itself.
+	HasLabel bool `json:",omitempty"`
+}
 
-// TooFine returns a page with a barcode whose bars are too fine for a label or receipt printer, or 0. It covers every page that
-// [Document.Print] has rendered so far.
-func (d *Document) TooFine() int { return int(d.tooFine.Load()) }
+// Flaws returns what has gone wrong on the pages that were inspected or printed so far.
+func (d *Document) Flaws() Flaws {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	return d.flaws
+}
+
+func (d *Document) note(found Flaws) {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	f := &d.flaws
+	f.Picture = cmp.Or(f.Picture, found.Picture)
+	f.Incomplete = cmp.Or(f.Incomplete, found.Incomplete)
+	f.Cropped = cmp.Or(f.Cropped, found.Cropped)
+	f.TooFine = cmp.Or(f.TooFine, found.TooFine)
+	if f.TooSmall == 0 {
+		f.TooSmall, f.Percent = found.TooSmall, found.Percent
+	}
+	f.HasLabel = f.HasLabel || found.HasLabel
+}
 
 // Size returns the size of a page, which is numbered from 1.
 func (d *Document) Size(ctx context.Context, page int) (Size, error) {

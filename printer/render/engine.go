@@ -19,12 +19,10 @@ import (
 
 // An engine draws pages. It has at most one document open.
 type engine struct {
-	pdfium pdfium.Pdfium
-	pages  pages // of the document; nil: none is open
-	// leftOut is a page of the current request that has a barcode outside the label that was printed, or 0.
-	leftOut int
-	// tooFine is a page of the current request with a barcode that is too fine for the printer, or 0.
-	tooFine int
+	pdfium  pdfium.Pdfium
+	pages   pages                // of the document; nil: none is open
+	surveys map[surveyKey]survey // of the open document
+	flaws   Flaws                // that the current request has found
 }
 
 // pages are the pages of an open document, numbered from 1.
@@ -47,7 +45,7 @@ type sink func(band image.Image, top int, size image.Point) error
 func (e *engine) closeDocument() {
 	if e.pages != nil {
 		e.pages.close()
-		e.pages = nil
+		e.pages, e.surveys = nil, nil
 	}
 }
 

@@ -1,56 +1,69 @@
 package render
 
 import (
-	"image"
+	"cmp"
 	"math"
 
-	"printq/printer/render/internal/shipping"
-)
-
-// Sizes in points.
-const (
-	// A page that is no wider than widestLabel is a label itself.
-	widestLabel = 130 * millimeter
-	// officeLength is between the lengths of Letter and A4.
-	officeLength = 288 * millimeter
+	"printq/printer/render/failure"
 )
 
 // worthEnlarging is the least factor by which a label is enlarged. A smaller gain is not worth changing the widths of its bars.
 const worthEnlarging = 1.15
 
-// findLabel returns the part of an office page that is a shipping label. The result is not cropped if there is no such part.
+// leastWhole is the percentage down to which a page with a shipping label and other text prints on one label.
+const leastWhole = 65
+
+// fitsLabels reports whether printq chooses what is cropped from a page that is too large for a label.
+func (s Sheet) fitsLabels() bool {
+	isAsked := s.Crop || s.Uncropped || s.TopLeft || s.PerSide > 1 || !s.automatic()
+	return s.FitsLabels && s.Roll() && !s.receipt() && !isAsked
+}
+
+// parts returns the parts of a page that print on labels of their own. It returns none if the page is not divided.
+func (e *engine) parts(s Sheet, page int, c content) ([]content, error) {
+	searched := (s.Label || s.fitsLabels()) && (c.sizeless || !s.holds(c))
+	if !c.mayBeOffice() || !searched && s.Part == 0 {
+		return nil, nil
+	}
+	v, err := e.survey(page, c)
+	switch {
+	case err != nil || s.Label:
+		return v.labels, err
+	case s.Part == 0 && len(v.labels) == 1 && v.rest.cropped && !c.sizeless && s.keepsTogether(v):
+		return nil, nil
+	}
+	return v.parts(), nil
+}
+
+// keepsTogether reports whether the one label of a page prints nearly as large with the other text as without it.
+func (s Sheet) keepsTogether(v survey) bool {
+	if s.Height == 0 {
+		s.Height = cmp.Or(s.MaxHeight, 2*s.Width)
+	}
+	return 100*s.percent(v.whole) >= leastWhole*s.percent(v.labels[0])
+}
+
+// findLabel returns the part of a page that the sheet prints. The result is not cropped if that is the whole page.
 func (e *engine) findLabel(s Sheet, page int, c content) (content, error) {
-	short, long := min(c.Width, c.Height), max(c.Width, c.Height)
-	toPaper, isOffice := 1.0, short > widestLabel
-	if c.sizeless { // only the proportions of an image suggest Letter or A4
-		toPaper, isOffice = officeLength/long, 1.25*short < long && long < 1.45*short
-	}
-	if !isOffice {
-		return c, nil
-	}
-	s.DPI = 203 // the result must not depend on the printer
-	scale := min(s.actual()*toPaper, math.Sqrt(maxInkPixels/c.Width/c.Height))
-	var picture *image.Gray
-	err := e.pages.draw(page, Look{Fit: longSide(c.page.pixels(scale)), Gray: true}, func(band image.Image, top int, size image.Point) error {
-		if picture == nil {
-			picture = image.NewGray(image.Rectangle{Max: size})
-		}
-		lines := band.Bounds()
-		lines.Max.Y = min(lines.Max.Y, lines.Min.Y+size.Y-top)
-		copyGray(picture, image.Pt(0, top), band.(*image.Gray).SubImage(lines).(*image.Gray))
-		return nil
-	})
-	if err != nil {
+	parts, err := e.parts(s, page, c)
+	switch {
+	case err != nil:
 		return c, err
-	}
-	label, found := shipping.Find(picture, scale/toPaper*millimeter)
-	if !found || c.sizeless && float64(label.CodeLength)/scale*toPaper > widestLabel {
+	case s.Part > len(parts):
+		return c, failure.NoPage
+	case len(parts) == 0, len(parts) > 1 && s.Part == 0 && !s.Label:
 		return c, nil
 	}
-	c.box, c.cropped = boxOf(label.Ink, scale), true
-	c.clear, c.leavesCode = boxOf(label.Clear, scale), label.LeavesCode
-	c.quiet = boxOf(label.Quiet, scale)
-	return c, nil
+	label := parts[max(0, s.Part-1)]
+	if s.Label {
+		v, _ := e.survey(page, c) // it is known
+		label.leavesInk = v.rest.cropped || len(parts) > 1 && s.Part == 0
+	}
+	if label.hidden != nil {
+		label.box = label.widened(quietZone, c.page)
+		return label, nil
+	}
+	return s.fitLabel(label), nil
 }
 
 // fitLabel decides how large a label that was found prints. If it is scaled to the paper, its barcodes keep their quiet zones.
@@ -69,17 +82,17 @@ func (s Sheet) fitLabel(c content) content {
 	return c
 }
 
-// overhangs reports whether a page is slightly larger than a label, as A6 is on 4 x 6 in, and would be scaled down noticeably.
+// overhangs reports whether a page that would be scaled down noticeably loses its blank margins first. Unless the sheet fits
+// labels, that applies only to a page that is slightly larger than the label, as A6 is on 4 x 6 in.
 func (s Sheet) overhangs(c content) bool {
 	if !s.TrimsMargins || !s.Roll() || s.Height == 0 || !s.automatic() || s.PerSide > 1 || s.TopLeft || c.sizeless {
 		return false
 	}
 	percent := s.percent(c)
-	return 90 <= percent && percent < noticeable
+	return (90 <= percent || s.fitsLabels()) && percent < noticeable
 }
 
 // trimMargins returns a page that overhangs without the blank margins that do not fit. The ink moves no more than necessary.
-// The page stays whole if its ink would have to shrink noticeably, too.
 func (e *engine) trimMargins(s Sheet, page int, c content) (content, error) {
 	coarse := s
 	coarse.DPI = 72
@@ -88,14 +101,16 @@ func (e *engine) trimMargins(s Sheet, page int, c content) (content, error) {
 		return c, err
 	}
 	room := Size{points(s.Width - 2*s.Margin), points(s.Height - 2*s.Margin)}
+	holdsInk := func(room Size) bool { return ink.Width <= room.Width && ink.Height <= room.Height }
+	turned := Size{room.Height, room.Width}
 	if (room.Width > room.Height) != (c.Width > c.Height) {
-		room.Width, room.Height = room.Height, room.Width
+		room, turned = turned, room
 	}
-	if ink.Width > room.Width || ink.Height > room.Height {
-		if cropped := (content{page: c.page, box: ink, cropped: true}); s.percent(cropped) >= noticeable {
-			return cropped, nil
-		}
-		return c, nil
+	if !holdsInk(room) && s.fitsLabels() && s.mayTurn() {
+		room = turned
+	}
+	if !holdsInk(room) {
+		return s.shrunk(c, ink), nil
 	}
 	c.Size, c.cropped = Size{min(c.Width, room.Width), min(c.Height, room.Height)}, true
 	c.x = around(c.page.Width, c.Width, ink.x, ink.Width)
@@ -110,4 +125,43 @@ func around(side, part, inkStart, inkLength float64) float64 {
 	}
 	margin := min(quietZone, (part-inkLength)/2)
 	return min(max((side-part)/2, inkStart+inkLength+margin-part), inkStart-margin)
+}
+
+// shrunk returns a page whose ink is larger than the label. If the ink shrinks noticeably, it keeps a margin for its barcodes.
+func (s Sheet) shrunk(c content, ink box) content {
+	cropped := c
+	cropped.box, cropped.cropped = ink, true
+	switch percent := s.percent(cropped); {
+	case percent >= noticeable:
+		return cropped
+	case s.fitsLabels():
+		cropped.box = ink.widened(quietZone*100/2/float64(max(1, percent)), c.page)
+		return cropped
+	}
+	return c
+}
+
+// minLetters is the size in points below which the typical letter of a text is too small to read. It is that of a font of about 3.5 pt.
+const minLetters = 0.7 * millimeter
+
+// checkLegible notes a page that printq has scaled down so far that its text cannot be read.
+func (e *engine) checkLegible(s Sheet, page int, c content, p place) error {
+	const mostlyLegible = 0.7 // even the fine print of a page
+	scale := p.scale / s.actual()
+	isAsked := s.Uncropped || s.PerSide > 1 || !s.automatic()
+	if !s.FitsLabels || !s.Roll() || isAsked || c.sizeless || scale > mostlyLegible {
+		return nil
+	}
+	v, err := e.survey(page, whole(c.page))
+	letters := v.whole.letters
+	if c.clear.Width > 0 {
+		letters = c.letters
+	} else {
+		e.flaws.HasLabel = e.flaws.HasLabel || len(v.labels) > 0
+	}
+	if letters > 0 && letters*scale < minLetters && e.flaws.TooSmall == 0 {
+		e.flaws.TooSmall, e.flaws.Percent = page, int(math.Round(100*scale))
+		e.flaws.HasLabel = e.flaws.HasLabel || c.hidden != nil
+	}
+	return err
 }

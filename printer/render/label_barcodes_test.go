@@ -119,11 +119,11 @@ func TestFineBarsGrowOrAreReported(t *testing.T) {
 	r, modules := testrenderer.Borrow(t), modulesOf(t, oned.NewCode128Writer(), gozxing.BarcodeFormat_CODE_128)
 	for _, dots := range []float64{1.3, 1.36, 1.52, 1.65} {
 		free := open(r, labelWith(modules, dots, 100, ""))
-		if !hasBars(labelDots(t, free), modules, 2) || free.TooFine() != 0 {
-			t.Errorf("modules of %g dots have not grown; too fine: page %d", dots, free.TooFine())
+		if !hasBars(labelDots(t, free), modules, 2) || free.Flaws().TooFine != 0 {
+			t.Errorf("modules of %g dots have not grown; too fine: page %d", dots, free.Flaws().TooFine)
 		}
 		framed := open(r, labelWith(modules, dots, 100, "90 50 105 60 re S"))
-		if labelDots(t, framed); framed.TooFine() != 1 {
+		if labelDots(t, framed); framed.Flaws().TooFine != 1 {
 			t.Errorf("modules of %g dots in a frame are not reported", dots)
 		}
 	}
@@ -167,9 +167,10 @@ func TestDataMatrixInScaledImage(t *testing.T) {
 			t.Fatal(err)
 		}
 		for name, file := range map[string][]byte{"PNG": asPNG.Bytes(), "JPEG": asJPEG.Bytes()} {
-			wrong := 0
-			for i, shade := range labelDots(t, open(r, file)).Pix {
-				if shade != picture.GrayAt((2*(i%812)+1)*600/812, (2*(i/812)+1)*600/812).Y {
+			label, wrong := labelDots(t, open(r, file)), 0
+			ink := rendertest.Ink(label)
+			for i := range ink.Dx() * ink.Dy() {
+				if x, y := i%ink.Dx(), i/ink.Dx(); ink.Size() != image.Pt(2*n, 2*n) || label.GrayAt(ink.Min.X+x, ink.Min.Y+y) != modules.GrayAt(x/2, y/2) {
 					wrong++
 				}
 			}
@@ -216,19 +217,13 @@ func TestWidePageTurnsForItsBarcode(t *testing.T) {
 	}
 }
 
-// The advice to crop names the size at which the label would print, which depends on whether it is turned.
-func TestAdviceKnowsThatLabelTurns(t *testing.T) {
+func TestCroppedLabelTurnsOnANarrowRoll(t *testing.T) {
 	t.Parallel()
 	d := open(testrenderer.Borrow(t), officePDF("612 792", placed("0 1 -1 0 500 450", framedLabel)+placed("1 0 0 1 0 390", instructions)))
 	s := thermal(document.ZPL, 6000, 0)
 	s.TurnsForBarcodes = true
-	whole, err := d.Misfits(t.Context(), s)
 	s.Label = true
-	cropped, err2 := d.Misfits(t.Context(), s)
-	if err != nil || err2 != nil || len(whole) != 1 || len(cropped) != 1 {
-		t.Fatal(whole, err, cropped, err2)
-	}
-	if promised, got := whole[0].LabelPercent, cropped[0].Percent; got < 55 || promised < got-2 || promised > got+2 {
-		t.Errorf("the label prints at %d%%, and the advice says %d%%", got, promised)
+	if cropped, err := d.Misfits(t.Context(), s); err != nil || len(cropped) != 1 || cropped[0].Percent < 55 {
+		t.Errorf("misfits: %+v, %v", cropped, err)
 	}
 }

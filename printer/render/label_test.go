@@ -137,7 +137,7 @@ func TestCropImageToLabel(t *testing.T) {
 	}
 }
 
-func TestBarcodeOutsideLabel(t *testing.T) {
+func TestInkOutsideLabel(t *testing.T) {
 	t.Parallel()
 	r, first := testrenderer.Borrow(t), placed("0 1 -1 0 500 450", framedLabel)
 	var stacked string // as in a PDF417, a space and a bar run through all rows after every 17 modules
@@ -152,17 +152,15 @@ func TestBarcodeOutsideLabel(t *testing.T) {
 		"small bars":     placed("1 0 0 1 100 100", someBars(70, 18)),
 		"small squares":  placed("1 0 0 1 100 100", someSquares(1)),
 		"stacked bars":   placed("1 0 0 1 100 100", stacked),
+		"a signature":    "20 330 570 0.7 re f " + lineOfText(11, 50, 80, "Signature"),
 		"large squares":  placed("1 0 0 1 100 100", someSquares(4)),
 	} {
 		d, s := open(r, officePDF("612 792", first, first+other)), cropToLabel()
 		for page, want := range []int{0, 2} {
 			s.Pages = []int{page + 1}
-			if err := d.Print(t.Context(), s, io.Discard); err != nil || d.Incomplete() != want {
-				t.Errorf("%s: after page %d, the incomplete page is %d, want %d: %v", name, page+1, d.Incomplete(), want, err)
+			if err := d.Print(t.Context(), s, io.Discard); err != nil || d.Flaws().Cropped != want {
+				t.Errorf("%s: after page %d, the cropped page is %d, want %d: %v", name, page+1, d.Flaws().Cropped, want, err)
 			}
-		}
-		if misfits, err := d.Misfits(t.Context(), s); len(misfits) != 1 || !misfits[0].LeavesCode {
-			t.Errorf("%s: misfits: %+v, %v", name, misfits, err)
 		}
 	}
 }
@@ -181,9 +179,9 @@ func TestDataMatrixOutsideLabel(t *testing.T) {
 	}
 	for offset := range 4 {
 		matrix := fmt.Sprintf("%f 0 0 %[1]f %d %d", 34/float64(side), 100+offset, 100+2*offset) // 12 mm
-		d := open(r, officePDF("612 792", placed("0 1 -1 0 500 450", framedLabel)+placed(matrix, modules+"f")))
-		if err := d.Print(t.Context(), cropToLabel(), io.Discard); err != nil || d.Incomplete() != 1 {
-			t.Errorf("%s: the incomplete page is %d: %v", matrix, d.Incomplete(), err)
+		d := open(r, officePDF("612 792", placed("0 1 -1 0 500 450", framedLabel)+placed("1 0 0 1 0 420", instructions)+placed(matrix, modules+"f")))
+		if err := d.Print(t.Context(), cropToLabel(), io.Discard); err != nil || d.Flaws().Cropped != 1 {
+			t.Errorf("%s: the cropped page is %d: %v", matrix, d.Flaws().Cropped, err)
 		}
 	}
 }
@@ -194,9 +192,9 @@ func TestBoldTextOutsideLabel(t *testing.T) {
 	r, page := testrenderer.Borrow(t), placed("0 1 -1 0 500 450", framedLabel)
 	logo := lineOfText(12, 0, 11, "EXPRESS MEMBER") + lineOfText(12, 0, 0, "PARCEL SERVICES")
 	for _, matrix := range []string{"1 0 0 1 100 100", "1 0 0 1 101 103", "0 1 -1 0 100 100"} {
-		d := open(r, officePDF("612 792", page+placed(matrix, logo)))
-		if err := d.Print(t.Context(), cropToLabel(), io.Discard); err != nil || d.Incomplete() != 0 {
-			t.Errorf("%s: the incomplete page is %d: %v", matrix, d.Incomplete(), err)
+		d := open(r, officePDF("612 792", page+placed("1 0 0 1 0 420", instructions)+placed(matrix, logo)))
+		if err := d.Print(t.Context(), cropToLabel(), io.Discard); err != nil || d.Flaws().Cropped != 0 {
+			t.Errorf("%s: the cropped page is %d: %v", matrix, d.Flaws().Cropped, err)
 		}
 	}
 }
@@ -214,7 +212,6 @@ func TestPagesWithoutLabelStayWhole(t *testing.T) {
 		"a framed heading":        heading + "40 480 530 290 re S " + items,
 		"a slip with a coupon":    heading + lineOfText(11, 50, 480, "Portland") + placed("1 0 0 1 0 450", instructions),
 		"a column of a form":      upper + lineOfText(11, 480, 600, "12.00"),
-		"a form with a rule":      upper + "20 330 570 0.7 re f " + lineOfText(11, 50, 80, "Signature"),
 		"a form with small print": upper + terms + lineOfText(11, 50, 80, "Signature"),
 		"a bill of lading": "40 160 530 600 re S " + placed("1 0 0 1 50 70", someBars(200, 50)) +
 			lineOfText(11, 300, 90, "Driver's signature"),
@@ -228,7 +225,7 @@ func TestPagesWithoutLabelStayWhole(t *testing.T) {
 			t.Errorf("%s: a part of the page is left out", name)
 		}
 		misfits, err := d.Misfits(t.Context(), thermal(document.TSPL, 10160, 15240))
-		if err != nil || len(misfits) != 1 || misfits[0].LabelPercent != 0 {
+		if err != nil || len(misfits) != 1 {
 			t.Errorf("%s: misfits without cropping: %+v, %v", name, misfits, err)
 		}
 	}

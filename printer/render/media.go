@@ -71,9 +71,9 @@ func (e *engine) settle(s Sheet) (Sheet, []content, error) {
 		}
 	}
 	reoriented := s.landscape() && first.Width < first.Height || s.portrait() && first.Width > first.Height
-	cutOut := s.Label && first.cropped
-	if s.automatic() && !reoriented && !cutOut && s.PerSide == 1 && e.forbidsScaling() {
-		s.Scaling = "none"
+	onRoll := first.clear.Width > 0 || s.FitsLabels && s.Roll() // the preference is not meant for labels and receipts
+	if s.automatic() && !reoriented && !onRoll && s.PerSide == 1 && e.forbidsScaling() {
+		s.Scaling, s.forbidden = "none", true
 	}
 	switch _, isImage := e.pages.resolution(); {
 	case s.Height == 0:

@@ -1,16 +1,15 @@
 package render
 
 import (
-	"bytes"
 	"context"
 	"encoding/json"
+	"errors"
 	"image"
 	"io"
 	"math"
 	"slices"
 
 	"printq/printer/render/encode"
-	"printq/printer/render/failure"
 )
 
 // A Misfit is a page that does not come out whole and at full size, although the job did not ask for that.
@@ -21,12 +20,8 @@ type Misfit struct {
 	Percent int
 	// InkFits says that the page's ink alone would fit at full size, and Turned that the whole page would if it were rotated.
 	InkFits, Turned bool
-	// InkPercent is the size at which the page would print if it were cropped to its ink.
-	InkPercent int
-	// LabelPercent is the size at which a shipping label on the page would print by itself, or 0 if there is none.
-	LabelPercent int
-	// LeavesCode says that only the page's label prints, and that the rest has a barcode. Percent is then 0.
-	LeavesCode bool
+	// OffPaper says that the page is cut off because it is larger than the paper, and the PDF forbids scaling.
+	OffPaper bool
 }
 
 const (
@@ -34,26 +29,17 @@ const (
 	maxInspected = 6
 	// noticeable is the percentage below which a page counts as scaled down.
 	noticeable = 98
-	// noticeableForLabel replaces noticeable for a shipping label that was found on a page, and prints on a roll. Such a label is meant
-	// to print as large as fits, and bars that become too fine have their own warning. A label of 210 mm gets 72% on 4 x 6 in.
-	noticeableForLabel = 65
 )
 
 // Misfits returns what goes wrong if s.Pages are printed on as many sheets like s as they need. Of the pages that have the same
-// size, it looks only at the first.
+// size, it looks only at the first that is not blank.
 func (d *Document) Misfits(ctx context.Context, s Sheet) (misfits []Misfit, err error) {
 	if s.PerSide > 1 || s.Scaling == "fill" {
 		return nil, nil
 	}
 	s.Mode.Inspect = true
-	var b bytes.Buffer
-	if err := d.Print(ctx, s, &b); err != nil {
-		return nil, err
-	}
-	if b.Len() > maxLine || json.Unmarshal(b.Bytes(), &misfits) != nil {
-		return nil, failure.Broken
-	}
-	return misfits, nil
+	err = d.examine(ctx, s, &misfits)
+	return misfits, err
 }
 
 // inspect writes the result of Misfits.
@@ -76,37 +62,31 @@ func (e *engine) inspect(s Sheet, w io.Writer) error {
 			s.Pages, front = pages[i:i+1], size.pixels(1)
 		}
 		if kind := [2]image.Point{front, size.pixels(1)}; !seen[kind] && len(seen) < maxInspected {
-			seen[kind] = true
-			m, err := e.misfits(s)
-			if err != nil {
+			m, err := e.misfit(s)
+			if err == errBlank {
+				continue
+			} else if err != nil {
 				return err
 			}
-			misfits = append(misfits, m...)
+			seen[kind], misfits = true, append(misfits, m)
 		}
 	}
 	return json.NewEncoder(w).Encode(slices.DeleteFunc(misfits, func(m Misfit) bool { return m == Misfit{} }))
 }
 
-// misfits inspects the last page of a sheet.
-func (e *engine) misfits(paper Sheet) ([]Misfit, error) {
-	s, contents, err := e.settle(paper)
-	if err != nil {
-		return nil, err
-	}
-	m, err := e.misfit(paper, s, contents)
-	if last := len(contents) - 1; contents[last].leavesCode {
-		return []Misfit{m, {Page: s.Pages[last], Size: contents[last].page, LeavesCode: true}}, err
-	}
-	return []Misfit{m}, err
-}
+var errBlank = errors.New("the page is blank")
 
 // percent returns the size at which a content prints if it has a side to itself.
 func (s Sheet) percent(c content) int {
 	return int(math.Round(100 * s.arrange([]content{c}).places[0].scale / s.actual()))
 }
 
-// misfit checks the size of the last page of a sheet. s is the paper once it is settled. The result is zero if all is well.
-func (e *engine) misfit(paper, s Sheet, contents []content) (Misfit, error) {
+// misfit checks the size of the last page of a sheet. The result is zero if all is well.
+func (e *engine) misfit(paper Sheet) (Misfit, error) {
+	s, contents, err := e.settle(paper)
+	if err != nil {
+		return Misfit{}, err
+	}
 	if paper.Height != 0 || s.Height == s.MaxHeight {
 		paper = s
 	}
@@ -114,11 +94,11 @@ func (e *engine) misfit(paper, s Sheet, contents []content) (Misfit, error) {
 	c, p := contents[last], s.arrange(contents[last:]).places[0]
 	m := Misfit{Page: s.Pages[last], Size: c.page, Percent: int(math.Round(100 * p.scale / s.actual())), Turned: paper.holds(c)}
 	_, isImage := e.pages.resolution()
-	expected := !s.automatic() || c.sizeless || isImage && !s.Roll() // nobody prints a photo to scale
+	expected := !s.automatic() || s.Uncropped && s.FitsLabels && s.Roll() || c.sizeless || isImage && !s.Roll() // nobody prints a photo to scale
 	scaled := m.Percent < noticeable && !expected
 	if c.clear.Width > 0 { // the rest of the page is cut off on purpose
 		cutOff := m.Percent == 100 && !c.dots(p.scale).Add(p.page.Min).In(p.clip.Inset(-2))
-		fitsWell := !scaled || s.Roll() && m.Percent >= noticeableForLabel
+		fitsWell := !scaled || s.Roll() && m.Percent >= leastWhole
 		if fitsWell && !cutOff {
 			return Misfit{}, nil
 		}
@@ -129,24 +109,16 @@ func (e *engine) misfit(paper, s Sheet, contents []content) (Misfit, error) {
 		return Misfit{}, nil
 	}
 	ink, err := e.ink(s, m.Page, c.page)
-	if err != nil || ink.Width == 0 || !scaled && ink.dots(p.scale).Add(p.page.Min).In(visible) {
+	if err == nil && ink.Width == 0 {
+		return Misfit{}, errBlank
+	}
+	if err != nil || !scaled && ink.dots(p.scale).Add(p.page.Min).In(visible) {
 		return Misfit{}, err
 	}
+	m.OffPaper = s.forbidden && !paper.holds(c)
 	c.box, c.cropped = ink, true
 	m.InkFits = !s.Crop && !s.Label && paper.holds(c)
-	m.InkPercent = s.percent(c)
-	if !scaled || m.InkFits || s.Label || !s.Roll() || s.receipt() {
-		return m, nil
-	}
-	label, err := e.findLabel(s, m.Page, whole(c.page))
-	if label.cropped {
-		if paper.Height == 0 {
-			label.lengthwise, err = e.needsTurn(paper, m.Page, label)
-			s = paper.cut(label)
-		}
-		m.LabelPercent = min(100, s.percent(s.fitLabel(label)))
-	}
-	return m, err
+	return m, nil
 }
 
 // blankOutside reports whether [engine.ink] would certainly find no ink outside an area of a page, which is in dots at the given scale.

@@ -40,7 +40,7 @@ func TestPatternKeepsItsPitch(t *testing.T) {
 
 func wantIncomplete(t *testing.T, r *render.Renderer, s sample, want int) {
 	t.Helper()
-	if _, got, err := open(r, s.pdf()).Inspect(t.Context()); got != want || err != nil {
+	if _, got, err := inspect(t, open(r, s.pdf())); got != want || err != nil {
 		t.Errorf("the incomplete page is %d, want %d: %v in %q", got, want, err, s)
 	}
 }

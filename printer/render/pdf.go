@@ -24,6 +24,7 @@ type pdf struct {
 	hasForm      bool
 	units        userUnits
 	incomplete   int                  // the first page of which checkOmissions saw that a part is left out; 0: none
+	lostPicture  int                  // likewise, for an image that cannot be decoded
 	checked      map[int]bool         // the pages that checkOmissions has seen
 	decompressed map[int]bool         // those of them whose images it has decompressed
 	parts        [len(partPages)]part // from which pages were extracted last

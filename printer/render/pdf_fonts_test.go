@@ -96,7 +96,7 @@ func TestPDFFonts(t *testing.T) {
 // No other font can stand in for the code line of a cheque, or for a barcode.
 func testMachineReadable(t *testing.T, r *render.Renderer) {
 	for name, want := range map[string]bool{"GnuMICR": true, "MICREncoding": true, "Free3of9": true, "Code#20128": true, "MicrosoftSansSerif": false, "SourceCodePro": false} {
-		got, _, err := open(r, sample{font: simpleFont("TrueType", name, ""), content: showText("(123)")}.pdf()).Inspect(t.Context())
+		got, _, err := inspect(t, open(r, sample{font: simpleFont("TrueType", name, ""), content: showText("(123)")}.pdf()))
 		if err != nil || (got != "") != want {
 			t.Errorf("%s: %q, %v", name, got, err)
 		}
@@ -136,7 +136,7 @@ func testSubstitutes(t *testing.T, r *render.Renderer) {
 	}
 	for name, s := range samples {
 		d := open(r, s.pdf())
-		if _, _, err := d.Inspect(t.Context()); err != nil {
+		if _, _, err := inspect(t, d); err != nil {
 			t.Errorf("%s: %v", name, err)
 		}
 		page, seen := grayPage(t, d, gray144), map[int]bool{}
@@ -154,7 +154,7 @@ func testSubstitutes(t *testing.T, r *render.Renderer) {
 func testGlyphNumbers(t *testing.T, r *render.Renderer) {
 	numbered := open(r, sample{font: compositeFont("ArialMT", "Identity-H", "Identity"), content: showText("<002a 0081 0089 00e1 00fe>")}.pdf())
 	named := open(r, sample{font: simpleFont("TrueType", "ArialMT", "/G /udieresis /germandbls /lslash /ccaron"), content: showText("(ABCDE)")}.pdf())
-	if _, _, err := numbered.Inspect(t.Context()); err != nil || !bytes.Equal(grayPage(t, numbered, gray144).Pix, grayPage(t, named, gray144).Pix) {
+	if _, _, err := inspect(t, numbered); err != nil || !bytes.Equal(grayPage(t, numbered, gray144).Pix, grayPage(t, named, gray144).Pix) {
 		t.Errorf("other letters, or %v", err)
 	}
 }
@@ -206,7 +206,7 @@ func testLetterWithoutFont(t *testing.T, r *render.Renderer) {
 			want = failure.NoFont{Letter: c.letter, Page: 1}
 		}
 		d := open(r, c.pdf())
-		_, _, checked := d.Inspect(t.Context())
+		_, _, checked := inspect(t, d)
 		if printed := printPage(t, d, 1); checked != want || printed != want {
 			t.Errorf("%s: checked: %#v, printed: %#v", name, checked, printed)
 		}
@@ -237,7 +237,7 @@ func TestLetterWithoutFontFarBehind(t *testing.T) {
 		t.Fatal(err)
 	}
 	child := r.Processes()[0]
-	if _, _, err := d.Inspect(t.Context()); err != nil || r.Processes()[0] != child {
+	if _, _, err := inspect(t, d); err != nil || r.Processes()[0] != child {
 		t.Errorf("the search ran into the timeout, or %v", err)
 	}
 }

@@ -60,7 +60,7 @@ func TestPDFUnreadableImages(t *testing.T) {
 			page: "/Resources << /XObject << /X 8 0 R >> >>", content: c.before + " 50 0 0 50 9 9 cm /X Do",
 			objects: []string{image, form, "[/Indexed /DeviceGray 1 <00ff>]"},
 		}.pdf())
-		if _, got, err := d.Inspect(t.Context()); got != c.want || err != nil {
+		if _, got, err := inspect(t, d); got != c.want || err != nil {
 			t.Errorf("%s: the incomplete page is %d, want %d: %v", name, got, c.want, err)
 		}
 		if c.data == string(progressive) && (len(marks(grayPage(t, d, gray144))) == 0) != (c.want == 1) {
@@ -78,7 +78,7 @@ func TestPDFUnreadableMasks(t *testing.T) {
 		for filter, want := range map[string]int{"": 0, "/Filter /FlateDecode": 1, "/Filter /DCTDecode": 1} {
 			objects := []string{pdfStream(image+gray+key+" 8 0 R", "a"), pdfStream(image+entries+filter, "mask")}
 			d := open(r, sample{content: "50 0 0 50 9 9 cm /X Do", objects: objects}.pdf())
-			if _, got, err := d.Inspect(t.Context()); got != want || err != nil {
+			if _, got, err := inspect(t, d); got != want || err != nil {
 				t.Errorf("%s %s: the incomplete page is %d, want %d: %v", key, filter, got, want, err)
 			}
 		}

@@ -150,7 +150,7 @@ func TestOverprint(t *testing.T) {
 		{"invisible text", "3 Tr" + text + "/O gs" + yellow + bar, 0},
 		{"white text", "1 g" + text + "/O gs" + yellow + bar, 0},
 	} {
-		if _, got, err := open(r, inkPDF(c.content, bar)).Inspect(t.Context()); got != c.want || err != nil {
+		if _, got, err := inspect(t, open(r, inkPDF(c.content, bar))); got != c.want || err != nil {
 			t.Errorf("%s: the incomplete page is %d, want %d: %v", c.name, got, c.want, err)
 		}
 	}

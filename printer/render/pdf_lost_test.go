@@ -116,7 +116,7 @@ func TestPDFLostContent(t *testing.T) {
 		"letter as a clip":        {page("7 Tr " + showText("(B)") + square), page("7 Tr " + showText("(A)") + square)},
 	} {
 		for want, s := range pair {
-			if _, got, err := open(r, s.pdf()).Inspect(t.Context()); got != want || err != nil {
+			if _, got, err := inspect(t, open(r, s.pdf())); got != want || err != nil {
 				t.Errorf("%s: the incomplete page is %d, want %d: %v", name, got, want, err)
 			}
 		}
@@ -138,7 +138,7 @@ func TestPDFLostResourceWarnsEveryJob(t *testing.T) {
 		"a failover": func(*render.Document) error { return nil }, // the new leader neither inspects nor renders page 1
 		"page 1":     func(d *render.Document) error { return d.Print(t.Context(), sheet(1), io.Discard) },
 		"an inspection": func(d *render.Document) error {
-			_, _, err := d.Inspect(t.Context())
+			_, _, err := inspect(t, d)
 			return err
 		},
 		"a preview": func(d *render.Document) error {
@@ -151,7 +151,7 @@ func TestPDFLostResourceWarnsEveryJob(t *testing.T) {
 			t.Fatal(err)
 		}
 		for job, d := range []*render.Document{same, open(r, file)} {
-			if err := d.Print(t.Context(), sheet(2), io.Discard); err != nil || d.Incomplete() == 0 {
+			if err := d.Print(t.Context(), sheet(2), io.Discard); err != nil || flawed(d) == 0 {
 				t.Errorf("after %s, job %d prints page 2 without a warning: %v", name, job+1, err)
 			}
 		}

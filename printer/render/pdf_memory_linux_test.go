@@ -115,7 +115,7 @@ func TestRefusedMemory(t *testing.T) {
 		copy(photo[bytes.Index(photo, []byte("\xff\xc2"))+5:], bytes.Repeat([]byte{byte(side >> 8), byte(side)}, 2))
 		entries := fmt.Sprintf("/Subtype /Image /Width %d /Height %[1]d /BitsPerComponent 8 /ColorSpace /DeviceGray /Filter /DCTDecode", side)
 		d := open(r, sample{content: "90 0 0 90 5 5 cm /X Do", objects: []string{pdfStream(entries, string(photo))}}.pdf())
-		if _, incomplete, err := d.Inspect(t.Context()); !held && (incomplete != 1 || err != nil) {
+		if _, incomplete, err := inspect(t, d); !held && (incomplete != 1 || err != nil) {
 			t.Errorf("%d pixels a side: the incomplete page is %d: %v", side, incomplete, err)
 		}
 		if held {

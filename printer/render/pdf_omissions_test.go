@@ -1,6 +1,7 @@
 package render_test
 
 import (
+	"cmp"
 	"testing"
 
 	"printq/printer/render"
@@ -12,7 +13,7 @@ func TestPDFOmissions(t *testing.T) {
 	r := rendertest.New(t, render.Options{Children: 1})
 	for border, want := range map[string]int{"/Border [0 0 9]": 0, "/BS << /W 9 >>": 1} {
 		d := open(r, sample{page: "/Annots [<< /Subtype /Line /F 4 /Rect [5 5 195 95] /L [10 10 190 90] " + border + " >>]"}.pdf())
-		if _, got, err := d.Inspect(t.Context()); got != want || err != nil {
+		if _, got, err := inspect(t, d); got != want || err != nil {
 			t.Errorf("%s: the incomplete page is %d, want %d: %v", border, got, want, err)
 		}
 	}
@@ -22,7 +23,7 @@ func TestPDFOmissions(t *testing.T) {
 		"0 0 m 20000 0 l 20000 9000 l b":                          0,
 		"-90000 -90000 180000 180000 re W B 9 9 90000 90000 re B": 0,
 	} {
-		if _, got, err := open(r, sample{content: content}.pdf()).Inspect(t.Context()); got != want || err != nil {
+		if _, got, err := inspect(t, open(r, sample{content: content}.pdf())); got != want || err != nil {
 			t.Errorf("%s: the incomplete page is %d, want %d: %v", content, got, want, err)
 		}
 	}
@@ -47,11 +48,19 @@ func TestPDFOmissions(t *testing.T) {
 		"/Pattern cs /P scn" + square + "f": 0,
 	} {
 		d := open(r, sample{font: font, page: resources, content: content, objects: glyphs}.pdf())
-		if _, got, err := d.Inspect(t.Context()); got != want || err != nil {
+		if _, got, err := inspect(t, d); got != want || err != nil {
 			t.Errorf("%s: the incomplete page is %d, want %d: %v", content, got, want, err)
 		}
 		if want != 0 && len(marks(grayPage(t, d, gray144))) > 0 {
 			t.Errorf("%s is rendered, so it needs no warning", content)
 		}
 	}
+}
+
+// flawed returns a page of which a picture or something else is missing, or 0.
+func flawed(d *render.Document) int { return cmp.Or(d.Flaws().Picture, d.Flaws().Incomplete) }
+
+func inspect(t *testing.T, d *render.Document) (unscannable string, flawedPage int, err error) {
+	unscannable, err = d.Inspect(t.Context())
+	return unscannable, flawed(d), err
 }

@@ -45,7 +45,7 @@ func TestPDFTruncatedImages(t *testing.T) {
 		for want, data := range []string{whole, truncated} {
 			objects := []string{pdfStream(smallImage+entries, data), pdfStream("/N 4", ""), pdfStream("/FunctionType 4 /Domain [0 1 0 1] /Range [0 1]", "{pop}")}
 			d := open(r, sample{content: "50 0 0 50 9 9 cm /X Do", objects: objects}.pdf())
-			if _, got, err := d.Inspect(t.Context()); got != want || err != nil {
+			if _, got, err := inspect(t, d); got != want || err != nil {
 				t.Errorf("%s: the incomplete page is %d, want %d: %v", entries, got, want, err)
 			}
 		}
@@ -111,7 +111,7 @@ func TestPDFTruncatedInlineImage(t *testing.T) {
 	r := rendertest.New(t, render.Options{Children: 1})
 	for want, samples := range []string{"abcd", "abc"} {
 		content := "50 0 0 50 9 9 cm BI /W 2 /H 2 /BPC 8 /CS /G /F /Fl ID " + encodedBy(zlib.NewWriter, samples) + " EI"
-		if _, got, err := open(r, sample{content: content}.pdf()).Inspect(t.Context()); got != want || err != nil {
+		if _, got, err := inspect(t, open(r, sample{content: content}.pdf())); got != want || err != nil {
 			t.Errorf("the incomplete page is %d, want %d: %v", got, want, err)
 		}
 	}
@@ -126,11 +126,11 @@ func TestPDFTruncatedImageOnLaterPage(t *testing.T) {
 		"<< /Type /Pages /Count 2 /Kids [3 0 R 4 0 R] /MediaBox [0 0 200 100] /Resources << /XObject << /X 6 0 R >> >> >>",
 		"<< /Type /Page /Parent 2 0 R >>", "<< /Type /Page /Parent 2 0 R /Contents 5 0 R >>",
 		pdfStream("", "50 0 0 50 9 9 cm /X Do"), pdfStream(smallImage+"/Filter /FlateDecode", encodedBy(zlib.NewWriter, "short"))))
-	if _, got, err := d.Inspect(t.Context()); got != 0 || err != nil {
+	if _, got, err := inspect(t, d); got != 0 || err != nil {
 		t.Errorf("the inspection reports page %d, want none: %v", got, err)
 	}
 	sheet := render.Sheet{Setup: encode.Setup{Format: document.PWG, DPI: 100, Width: 7000, Height: 3500}, PerSide: 1, Pages: []int{2}}
-	if err := d.Print(t.Context(), sheet, io.Discard); d.Incomplete() != 2 || err != nil {
-		t.Errorf("the incomplete page is %d, want 2: %v", d.Incomplete(), err)
+	if err := d.Print(t.Context(), sheet, io.Discard); flawed(d) != 2 || err != nil {
+		t.Errorf("the incomplete page is %d, want 2: %v", flawed(d), err)
 	}
 }

@@ -61,7 +61,7 @@ func TestPDFCheckLimits(t *testing.T) {
 		{"too much overprinting", overprints(7500, "", ""), 1},
 	} {
 		t.Run(c.name, func(t *testing.T) {
-			if _, got, err := open(r, c.file).Inspect(t.Context()); got != c.want || err != nil {
+			if _, got, err := inspect(t, open(r, c.file)); got != c.want || err != nil {
 				t.Errorf("the incomplete page is %d, want %d: %v", got, c.want, err)
 			}
 		})
@@ -113,7 +113,7 @@ func TestPDFUnappliedUnit(t *testing.T) {
 		d := open(r, rendertest.Assemble("/Root 1 0 R",
 			"<< /Type /Catalog /Pages 2 0 R >>", "<< /Type /Pages /Count 2 /Kids [3 0 R 4 0 R] /MediaBox [0 0 200 100] >>",
 			"<< /Type /Page /Parent 2 0 R /UserUnit 1.1 >>", "<< /Type /Page /Parent 2 0 R "+second+" >>"))
-		if _, got, err := d.Inspect(t.Context()); got != want || err != nil {
+		if _, got, err := inspect(t, d); got != want || err != nil {
 			t.Errorf("%q: the incomplete page is %d, want %d: %v", second, got, want, err)
 		}
 	}

@@ -29,7 +29,7 @@ func incompletePage(t *testing.T, r *render.Renderer, file []byte, page int, for
 	if err := d.Print(t.Context(), sheet, io.Discard); err != nil {
 		t.Fatal(err)
 	}
-	return d.Incomplete()
+	return flawed(d)
 }
 
 func TestPDFUndecodableImages(t *testing.T) {

@@ -7,6 +7,8 @@ import (
 	"slices"
 
 	"golang.org/x/image/draw"
+
+	"printq/printer/render/internal/barcode"
 )
 
 // drawLabel draws the picture in gray for a label or receipt. If it is scaled, its barcodes get whole dots.
@@ -178,4 +180,18 @@ func taps(pixels, dots, begin, end int) (all []tap) {
 		all = append(all, t)
 	}
 	return all
+}
+
+// withQuietZones returns a picture that is scaled to a label. If it is a bare barcode, it gets the blank space that it needs.
+func (p *photo) withQuietZones(c content) content {
+	if !fits(p.Bounds().Size(), 1, maxBand) {
+		return c
+	}
+	if p.gray == nil {
+		p.gray = shades(p.Image, p.held)
+	}
+	if quiet := barcode.Quiet(p.gray, inkOf(p.gray)); !quiet.In(p.gray.Rect) {
+		c.box = boxOf(quiet.Union(p.gray.Rect), float64(p.gray.Rect.Dx())/c.Width)
+	}
+	return c
 }

@@ -67,12 +67,9 @@ type answer struct {
 	Pages       int          `json:",omitempty"`
 	Missing     failure.NoFont
 	Unscannable string `json:",omitempty"`
-	// Incomplete is the first page of which a part is left out.
-	Incomplete int `json:",omitempty"`
-	// TooFine is a page of the sheet with a barcode that is too fine for the printer.
-	TooFine int `json:",omitempty"`
-	Paper   Size
-	Picture image.Point
+	Flaws       Flaws
+	Paper       Size
+	Picture     image.Point
 	// NoSketch says why a label cannot be drawn. Unlike a Failure, it does not end the child.
 	NoSketch failure.Code `json:",omitempty"`
 }

@@ -1,7 +1,6 @@
 package render
 
 import (
-	"cmp"
 	"encoding/binary"
 	"fmt"
 	"image"
@@ -92,8 +91,7 @@ func (e *engine) serve(p pipe, q request) error {
 	if picture, is := e.pages.(*photo); is {
 		picture.onRoll = q.Sheet != nil && q.Sheet.Roll()
 	}
-	e.tooFine = 0
-	e.leftOut = 0
+	e.flaws = Flaws{}
 	var err error
 	switch {
 	case q.CheckFonts != 0 && isPDF:
@@ -113,16 +111,15 @@ func (e *engine) serve(p pipe, q request) error {
 	if err != nil {
 		return p.refuse(err)
 	}
-	a.TooFine = e.tooFine
+	a.Flaws = e.flaws
 	switch d := e.pages.(type) {
 	case *pdf:
-		a.Incomplete = d.incomplete
+		a.Flaws.Incomplete, a.Flaws.Picture = d.incomplete, d.lostPicture
 	case streamedPhoto:
-		a.Incomplete = d.incomplete
+		a.Flaws.Picture = d.incomplete
 	case *scan:
-		a.Incomplete = d.incomplete
+		a.Flaws.Incomplete = d.incomplete
 	}
-	a.Incomplete = cmp.Or(a.Incomplete, e.leftOut)
 	return p.send(a)
 }
 

@@ -4,11 +4,13 @@ import (
 	"cmp"
 	"context"
 	"image"
+	"image/draw"
 	"io"
 
 	"printq/printer/document"
 	"printq/printer/render/encode"
 	"printq/printer/render/internal/barcode"
+	"printq/printer/render/internal/tint"
 )
 
 // A Sheet says how pages are drawn on a sheet of paper, and in which language a printer gets it. If its Height is 0, the paper
@@ -33,6 +35,10 @@ type Sheet struct {
 	Crop, TopLeft bool
 	// Label places only the shipping label of a page that does not fit. If it finds none, it acts like Crop.
 	Label bool
+	// FitsLabels lets printq choose what is cropped from a page that does not fit on a label, unless Uncropped or another option
+	// decides that. Part is the label that prints, from 1, of a page that [Document.Divide] has divided.
+	FitsLabels, Uncropped bool
+	Part                  int
 	// TrimsMargins keeps a page that is slightly larger than a label at full size, if its ink fits.
 	TrimsMargins bool
 	// TurnsForBarcodes turns a wide page on a label whose Height is 0, if scaling it to the Width would make a barcode too fine.
@@ -44,22 +50,22 @@ type Sheet struct {
 	// Mode is set by the methods of Document.
 	Mode mode
 
-	cover content // the page Cover, once the sheet is settled
-	ways  []bool  // the result of allowedWays, once a roll has been cut for a page
+	cover     content // the page Cover, once the sheet is settled
+	forbidden bool    // Scaling is none because the PDF forbids scaling
+	ways      []bool  // the result of allowedWays, once a roll has been cut for a page
 }
 
 // A mode asks the child for something else than the printer's language.
 type mode struct {
-	View    *view
-	Inspect bool
+	View                   *view
+	Inspect, Blank, Divide bool
 }
 
 // Print draws a sheet and writes it in the printer's language, without the header and the footer of a document
 // ([encode.Encoder]).
 func (d *Document) Print(ctx context.Context, s Sheet, w io.Writer) error {
 	a, err := d.renderer.ask(ctx, d, request{Sheet: &s}, w)
-	d.incomplete.CompareAndSwap(0, int64(a.Incomplete))
-	d.tooFine.CompareAndSwap(0, int64(a.TooFine))
+	d.note(a.Flaws)
 	return err
 }
 
@@ -81,16 +87,27 @@ func sides[T any](s Sheet, pages []T) [][]T {
 
 // print draws and writes a sheet.
 func (e *engine) print(s Sheet, w io.Writer) error {
-	if s.Mode.Inspect {
+	switch {
+	case s.Mode.Inspect:
 		return e.inspect(s, w)
+	case s.Mode.Blank:
+		return e.isBlank(s, w)
+	case s.Mode.Divide:
+		return e.divide(s, w)
 	}
 	s, contents, err := e.settle(s)
 	if err != nil {
 		return err
 	}
 	for i, c := range contents {
-		if c.leavesCode {
-			e.leftOut = cmp.Or(e.leftOut, s.Pages[i])
+		if c.leavesInk {
+			e.flaws.Cropped = cmp.Or(e.flaws.Cropped, s.Pages[i])
+		}
+		if s.Pages[i] == 0 {
+			continue
+		}
+		if err := e.checkLegible(s, s.Pages[i], c, s.arrange(contents[i : i+1]).places[0]); err != nil {
+			return err
 		}
 	}
 	if size := image.Pt(s.dots(s.Width), s.dots(s.Height)); s.Format == document.PostScript && s.DPI >= 2*minListed && !fits(size, Look{Gray: !s.Color}.depth(), maxCanvas) {
@@ -128,6 +145,7 @@ func (e *engine) side(s Sheet, pages []int, a arrangement, write func(image.Imag
 		return err
 	}
 	defer c.free()
+	aligned := false
 	for i, page := range pages {
 		if page == 0 {
 			continue
@@ -135,10 +153,13 @@ func (e *engine) side(s Sheet, pages []int, a arrangement, write func(image.Imag
 		p := a.places[i]
 		look := Look{Fit: longSide(p.page.Size()), Gray: !s.Color}
 		if s.Roll() && look.Gray && s.DPI <= maxCoarse {
-			look.label = &barcode.Label{Visible: p.clip.Sub(p.page.Min)}
+			look.label = &barcode.Label{Visible: p.clip.Sub(p.page.Min), Hidden: p.hidden, Millimeter: s.dots(100)}
 		}
 		err := e.pages.draw(page, look, func(band image.Image, top int, size image.Point) error {
 			at := p.page.Min
+			for _, area := range p.hidden {
+				draw.Draw(band.(draw.Image), area.Sub(image.Pt(0, top)).Add(band.Bounds().Min), image.White, image.Point{}, draw.Src)
+			}
 			c.put(band, at.Add(image.Pt(0, top)), p.clip.Intersect(image.Rectangle{at, at.Add(size)}))
 			return nil
 		})
@@ -146,8 +167,9 @@ func (e *engine) side(s Sheet, pages []int, a arrangement, write func(image.Imag
 			return err
 		}
 		if look.label != nil && look.label.TooFine {
-			e.tooFine = page
+			e.flaws.TooFine = page
 		}
+		aligned = look.label != nil && look.label.Aligned
 	}
 	switch {
 	case s.BiLevel && !s.Color:
@@ -156,6 +178,9 @@ func (e *engine) side(s Sheet, pages []int, a arrangement, write func(image.Imag
 		}
 		c.saturate(0x7f, 0x80)
 	case s.Roll(): // its dots are so large that a halftone would speckle the paper, and punch holes into bars
+		if gray, is := c.image().(*image.Gray); is && !aligned {
+			tint.Clear(gray, s.dots(100))
+		}
 		c.saturate(nearBlack, nearWhite)
 	}
 	return write(c.image())

@@ -9,6 +9,7 @@ import (
 	"image/png"
 	"io"
 	"math"
+	"unicode/utf8"
 
 	"printq/internal/preview/sketch"
 	"printq/printer/document"
@@ -111,6 +112,9 @@ func sketchText(doc *io.SectionReader, q sketch.Request) (_ *image.Gray, a answe
 		content = []byte("[no text]")
 	}
 	paper := text.Paper{Edition: 1, Width: points(8000), MarginX: 10, MarginY: 10, ReceiptColumns: minColumns}
+	if q.Format != document.ESCPOS && !utf8.Valid(content) {
+		paper.Charset = "ibm437" // the default of these printers
+	}
 	for line := range bytes.Lines(content) {
 		paper.ReceiptColumns = max(paper.ReceiptColumns, min(len(line), maxColumns))
 	}

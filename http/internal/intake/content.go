@@ -16,14 +16,22 @@ func (p *Printer) labelWarnings(r *Request, found document.Found) (warnings []ti
 		return []ticket.Warning{{Code: ticket.Flaw + "stored-once", Message: "only one device of the pool gets the formats, images or fonts " +
 			"that this job stores: send them in the same job or raw connection as the labels, or load them into each device"}}
 	}
-	if found.Label == (document.Dots{}) {
+	if found.Label == (document.Dots{}) && found.Reach == (document.Dots{}) {
 		return nil
 	}
+	var offLabel []ticket.Warning
 	for _, d := range p.Devices {
 		if d.Drawing.Roll() && slices.Contains(d.Reads, found.Format) {
 			on, _ := d.Drawing.On(cmp.Or(r.Options[ticket.Media], p.Defaults[ticket.Media]))
-			warnings = append(warnings, ticket.LabelSize(found.Label, ticket.Stock{Media: on.Media, Width: on.Width, Length: on.Height, DPI: on.DPI})...)
+			stock := ticket.Stock{Media: on.Media, Width: on.Width, Length: on.Height, DPI: on.DPI}
+			warnings = append(warnings, ticket.LabelSize(found.Label, stock)...)
+			if !d.guessesDPI {
+				offLabel = append(offLabel, ticket.OffLabel(found.Reach, stock)...)
+			}
 		}
+	}
+	if len(offLabel) == len(p.Devices) && p.Edition >= queue.TextEdition && !r.Options.Asks(ticket.Raw) {
+		warnings = slices.Concat(offLabel[:min(1, len(offLabel))], warnings)
 	}
 	return warnings
 }

@@ -93,7 +93,7 @@ func (j *Job) merge() error {
 		}
 	}
 	maps.Copy(j.Options, j.wanted)
-	if j.Format != document.Text || p.speaks == nil && j.Options[ticket.Charset] != r.Options[ticket.Charset] && isPlain(j.document.Inline) {
+	if j.Format != document.Text || r.IsUTF8 || p.speaks == nil && j.Options[ticket.Charset] != r.Options[ticket.Charset] && isPlain(j.document.Inline) {
 		delete(j.Options, ticket.Charset)
 	}
 	j.mergeTextOnly()

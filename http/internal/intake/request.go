@@ -29,6 +29,8 @@ type Request struct {
 	Resubmitted bool
 	// TestPage says that the document is a [TestPage]. It never opens a cash drawer, because the till may be unattended.
 	TestPage bool
+	// IsUTF8 says that a text is UTF-8, whatever the printer's default.
+	IsUTF8 bool
 	// PIN says that an option has asked for one, which refuses the job with [ErrPIN].
 	PIN bool
 	// Strict says that the sender sees a refusal. Otherwise the job prints without the option, and has a warning.
@@ -97,6 +99,10 @@ type Document struct {
 func (p *Printer) Receive(r *Request, body io.Reader, store func(io.Reader) (*node.Document, error)) (*Document, error) {
 	implied := r.implied().Options
 	option := func(name string) string { return cmp.Or(r.Options[name], implied[name], p.Defaults[name]) }
+	charset := option(ticket.Charset)
+	if r.IsUTF8 {
+		charset = ""
+	}
 	var beginning head
 	if len(r.Options) > 0 || r.Copies > 1 {
 		body = io.TeeReader(body, &beginning)
@@ -107,7 +113,7 @@ func (p *Printer) Receive(r *Request, body io.Reader, store func(io.Reader) (*no
 		body, store = again, again.keep
 	}
 	stored, found, err := document.Read(body, document.Hints{
-		Edition: p.Edition, Declared: r.Declared, Charset: option(ticket.Charset), Raw: option(ticket.Raw) == "true", Speaks: p.speaks,
+		Edition: p.Edition, Declared: r.Declared, Charset: charset, Raw: option(ticket.Raw) == "true", Speaks: p.speaks,
 		Framed: slices.ContainsFunc(p.Devices, Device.frames), TextOnly: option(ticket.TextOnly) == "true",
 	}, store)
 	if errors.Is(err, document.ErrUnreadable) {

@@ -21,7 +21,7 @@ func (j *Job) settle() error {
 		name, value := u.Option, j.Options[u.Option]
 		offered := u.stored || p.offered(name, value)
 		switch asked := j.request.Options[name] == value; {
-		case asked && j.request.Strict && u.essential && !p.offered(name, value):
+		case asked && (j.request.Strict || name == ticket.PageRanges) && u.essential && !p.offered(name, value):
 			return p.refuse(u, value)
 		case !u.everywhere: // the driver warns, if it can
 		case j.wanted[name] == "" && !j.keepsDefault(name):

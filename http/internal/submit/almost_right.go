@@ -12,14 +12,17 @@ import (
 	"strings"
 	"unicode/utf8"
 
+	"golang.org/x/text/encoding/charmap"
+
 	"printq/http/internal/call"
 	"printq/http/internal/intake"
+	"printq/internal/device/escpos"
 	"printq/internal/ticket"
 	"printq/node"
 	"printq/printer/document"
 )
 
-// A request that is almost right is told the cure. If somebody may have meant it as it is, it prints, with a warning.
+// A request that is almost right is told the cure.
 
 var (
 	// jsonEnvelope matches the beginning of a body that is meant for jobs:json.
@@ -54,34 +57,46 @@ func envelopeOf(head []byte, contentType string) string {
 	return ""
 }
 
-// noteEnvelope adds the cure for such a body to the refusal of its format, if any, or else to the job's warnings. With the
-// parameter format, the client says that it means to print the body.
-func (t *submission) noteEnvelope(r *nethttp.Request, head []byte, refusal error) error {
-	switch cure := envelopeOf(head, r.Header.Get("Content-Type")); {
+// refuseEnvelope refuses such a body, or replaces the refusal of its format. With the parameter format, the client says that it means to
+// print the body.
+func (t *submission) refuseEnvelope(r *nethttp.Request, head []byte, refusal error) error {
+	cure := envelopeOf(head, r.Header.Get("Content-Type"))
+	switch {
 	case cure == "" || r.URL.Query().Has("format"):
+		return refusal
 	case refusal != nil:
 		return fmt.Errorf("%w: %s", node.ErrFormat, cure)
-	default:
-		t.warn("envelope", cure+". It prints as it is; if you mean that, add format=text/plain")
 	}
-	return refusal
+	return t.Refuse(fmt.Errorf("%w: %s; to print it as text, add format=text/plain", node.ErrFormat, cure))
 }
 
-// receiveText is receive for a document that came as a JSON string. It warns if that stands for bytes, which UTF-8 has changed.
-func (h *Handler) receiveText(ctx context.Context, text string, t *submission) (*intake.Document, error) {
+// writtenPulse matches a pulse for a cash drawer whose times were written as characters.
+var writtenPulse = regexp.MustCompile(`\x1bp[\x00\x0101][\x00-\x{ff}]{2}`)
+
+// receiveText is receive for a document that came as a JSON string, and so is UTF-8. If a character stands for a byte of a command, UTF-8
+// has changed it. That is undone in a pulse, and refuses a receipt whose text it has spoiled.
+func (h *Handler) receiveText(ctx context.Context, written string, t *submission) (*intake.Document, error) {
+	t.IsUTF8 = true
+	text := writtenPulse.ReplaceAllStringFunc(written, func(pulse string) string {
+		pulse, _ = charmap.ISO8859_1.NewEncoder().String(pulse) // it has no other characters
+		return pulse
+	})
 	doc, err := h.receive(ctx, strings.NewReader(text), int64(len(text)), t)
-	if err != nil || !strings.ContainsFunc(text, func(r rune) bool { return r >= utf8.RuneSelf }) {
+	if err != nil || !strings.ContainsFunc(writtenPulse.ReplaceAllString(written, ""), func(r rune) bool { return r >= utf8.RuneSelf }) {
 		return doc, err
 	}
-	if format := doc.Format; format == document.PDF || format != document.ZPL && format != document.Text && strings.ContainsAny(text, "\x00\x1b\x1d") {
-		t.warn("binary-as-text", "each character beyond ASCII reaches the printer as two or more bytes of UTF-8, also inside a command: "+
-			"send the bytes in base64, as content of jobs:json")
+	const cure = "each character beyond ASCII reaches the printer as two or more bytes of UTF-8, also inside a command: " +
+		"send the bytes in base64, as content of jobs:json"
+	format := doc.Format
+	mayBeBinary := format == document.PDF || format != document.ZPL && format != document.Text && strings.ContainsAny(text, "\x00\x1b\x1d")
+	switch converted, broken := escpos.IsUTF8([]byte(text), escpos.Next); {
+	case format == document.ESCPOS && broken:
+		err = t.Refuse(fmt.Errorf("%w: %s", node.ErrFormat, cure))
+	case format == document.ESCPOS && converted && !t.Options.Asks(ticket.Raw):
+	case mayBeBinary:
+		t.Warnings = append(t.Warnings, ticket.Warning{Code: ticket.Flaw + "binary-as-text", Message: cure})
 	}
-	return doc, nil
-}
-
-func (t *submission) warn(code, message string) {
-	t.Warnings = append(t.Warnings, ticket.Warning{Code: ticket.Flaw + code, Message: message})
+	return doc, err
 }
 
 // openBody returns the request's body, unless that is compressed. The printer must have been looked up.

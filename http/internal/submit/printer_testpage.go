@@ -19,7 +19,7 @@ func (h *Handler) testPrinter(w *call.Response, r *nethttp.Request) error {
 	}
 	t := &submission{
 		printer: r.PathValue("printer"), key: r.Header.Get(api.HeaderKey), name: "printq test page", user: cause.For,
-		Request: intake.Request{Declared: document.Text, TestPage: true}, priority: queue.DefaultPriority,
+		Request: intake.Request{Declared: document.Text, TestPage: true, IsUTF8: true}, priority: queue.DefaultPriority,
 	}
 	if err := call.CheckKey(t.key); err != nil {
 		return err

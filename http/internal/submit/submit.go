@@ -82,7 +82,7 @@ func (h *Handler) receiveRequest(w *call.Response, r *nethttp.Request, t *submis
 	if err != nil && !errors.Is(err, node.ErrFormat) { // a failed upload may still be reading through first
 		return nil, err
 	}
-	return doc, t.noteEnvelope(r, first.head[:first.n], err)
+	return doc, t.refuseEnvelope(r, first.head[:first.n], err)
 }
 
 // checkPrinter reports a misspelled printer before the client has sent a large document.

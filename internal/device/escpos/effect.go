@@ -46,3 +46,14 @@ func Next(p []byte) (size int, effect Effect) {
 	}
 	return size, Other
 }
+
+// WithoutCommands changes a pixel wherever an image contains the beginning of a real-time command: DLE with EOT, ENQ or DC4.
+// Printers obey these inside of images, too. One of them opens the cash drawer.
+func WithoutCommands(image []byte) []byte {
+	for i := 1; i < len(image); i++ {
+		if b := image[i]; image[i-1] == 0x10 && (b == 0x04 || b == 0x05 || b == 0x14) {
+			image[i] |= 0x02
+		}
+	}
+	return image
+}

@@ -3,12 +3,15 @@ package escpos
 import (
 	"bytes"
 	"strings"
+	"unicode/utf8"
 )
 
-// ReceiptText returns the text of one receipt of a document, numbered from 1, and the number of receipts. The text is in the document's
-// code page. It includes the content of barcodes, and has a line with imageMark in place of images.
+// ReceiptText returns the text of one receipt of a document, numbered from 1, and the number of receipts. The text is in UTF-8, and has
+// the letters that the printer shows. It includes the content of barcodes, and has a line with imageMark in place of images.
 func ReceiptText(document []byte, receipt int, imageMark string) (text []byte, receipts int) {
 	var s Scanner
+	isUTF8, _ := IsUTF8(document, Next)
+	page := CodePages[0].Charmap
 	for len(document) > 0 {
 		n := int64(1)
 		if !s.deselected && strings.IndexByte(Prefixes, document[0]) >= 0 {
@@ -17,8 +20,17 @@ func ReceiptText(document []byte, receipt int, imageMark string) (text []byte, r
 		if n > int64(len(document)) {
 			break
 		}
-		if s.cuts == receipt-1 && !s.deselected {
-			text = appendText(text, string(document[:n]), imageMark)
+		switch c := string(document[:n]); {
+		case s.deselected:
+		case strings.HasPrefix(c, "\x1bt"):
+			page = pageOf(c[2])
+		case c == Reset:
+			page = CodePages[0].Charmap
+		case s.cuts != receipt-1:
+		case c[0] >= utf8.RuneSelf && !isUTF8:
+			text = utf8.AppendRune(text, page.DecodeByte(c[0]))
+		default:
+			text = appendText(text, c, imageMark)
 		}
 		_, _ = s.Write(document[:n])
 		document = document[n:]

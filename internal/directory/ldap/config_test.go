@@ -8,8 +8,9 @@ import (
 	"strings"
 	"testing"
 
+	"golang.org/x/text/encoding/unicode"
+
 	"printq/internal/directory/ldap/ldaptest"
-	"printq/internal/text/typed"
 )
 
 func TestConfig(t *testing.T) {
@@ -49,7 +50,7 @@ func TestConfig(t *testing.T) {
 }
 
 func TestSavedFiles(t *testing.T) {
-	for _, saved := range append(typed.Encodings(password), password+"\r\n") {
+	for _, saved := range append(savedAs(password), password+"\r\n") {
 		if got, err := (&Config{PasswordFile: save(t, saved)}).secret(); got.password != password {
 			t.Errorf("%q: got %q, %v", saved, got.password, err)
 		}
@@ -60,7 +61,7 @@ func TestSavedFiles(t *testing.T) {
 		t.Fatal(err)
 	}
 	block, _ := pem.Decode(text)
-	for _, saved := range append(typed.Encodings(string(text)), string(block.Bytes)) {
+	for _, saved := range append(savedAs(string(text)), string(block.Bytes)) {
 		if got, err := (&Config{CAFile: save(t, saved)}).roots(); !got.Equal(want.RootCAs) {
 			t.Errorf("%.20q: %v", saved, err)
 		}
@@ -85,4 +86,11 @@ func TestBinaryIDs(t *testing.T) {
 			t.Errorf("%s %s: got %q, want %q", c.attribute, c.text, got, c.want)
 		}
 	}
+}
+
+// savedAs returns a text as Notepad saves it in each of its Unicode encodings.
+func savedAs(text string) []string {
+	little, _ := unicode.UTF16(unicode.LittleEndian, unicode.UseBOM).NewEncoder().String(text)
+	big, _ := unicode.UTF16(unicode.BigEndian, unicode.UseBOM).NewEncoder().String(text)
+	return []string{text, "\ufeff" + text, little, big}
 }

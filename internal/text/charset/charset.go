@@ -1,13 +1,11 @@
-// Package charset resolves the names of character sets, and finds out which one a text is in.
-//
-// The result decides where the pages of a text break, so it must be the same on every member. A change to [Sniff] or [Detect]
-// needs a new edition of the layout (see text.Paper).
+// Package charset resolves the names of character sets. It guesses nothing.
 package charset
 
 import (
+	"bytes"
+	"cmp"
 	"regexp"
 	"strings"
-	"sync"
 
 	"golang.org/x/text/encoding"
 	"golang.org/x/text/encoding/htmlindex"
@@ -15,113 +13,69 @@ import (
 	"golang.org/x/text/encoding/unicode/utf32"
 )
 
-// charsets has a line for each supported charset: its canonical name, and then its other spellings, as fold returns them.
-// Numbers are the code pages of IBM and Windows. Canonical names are stored in the log, so none may go.
-const charsets = `us-ascii ascii 367 20127
-utf-8 utf8bom utf8sig utf8mb4 1208 65001
-utf-16 ucs2 unicode
-utf-16le ucs2le 1200
-utf-16be ucs2be 1201
-utf-32 ucs4
-utf-32le 12000
-utf-32be 12001
-ibm037 ebcdic
-ibm1047
-ibm01140
-ibm437
-ibm850
-ibm852
-ibm855
-ibm00858
-ibm860
-ibm862
-ibm863
-ibm865
-ibm866
-iso-8859-1 latin1 819 28591
-iso-8859-2 latin2 28592
-iso-8859-3 latin3 28593
-iso-8859-4 latin4 28594
-iso-8859-5 28595
-iso-8859-6 28596
-iso-8859-7 28597
-iso-8859-8 88598i 28598
-iso-8859-9 latin5 28599
-iso-8859-10 latin6
-iso-8859-13 latin7 28603
-iso-8859-14 latin8
-iso-8859-15 latin9 28605
-iso-8859-16 latin10
-koi8-r 20866
-koi8-u 21866
-macintosh macroman 10000
-windows-874 tis620
-windows-1250
-windows-1251
-windows-1252
-windows-1253
-windows-1254
-windows-1255
-windows-1256
-windows-1257
-windows-1258
-shift_jis sjis 932
-euc-jp 20932 51932
-iso-2022-jp 50220
-euc-kr uhc 949 51949
-gbk gb2312 euccn 936
-gb18030 54936
-big5 950`
+// utf32s are not in IANA's index. Their names are stored in the log, like all canonical names.
+var utf32s = map[string]encoding.Encoding{
+	"utf-32":   utf32.UTF32(utf32.LittleEndian, utf32.UseBOM),
+	"utf-32le": utf32.UTF32(utf32.LittleEndian, utf32.IgnoreBOM),
+	"utf-32be": utf32.UTF32(utf32.BigEndian, utf32.IgnoreBOM),
+}
 
-// Lookup returns the charset with a name such as "windows-1250", "CP850", "850" or "latin2". Case and punctuation do not
-// matter. The canonical name is the one that IANA prefers, in lower case, and resolves to itself.
+// aliases has the common names and the numbers of code pages that no index lists.
+var aliases = map[string]string{
+	"ascii": "us-ascii", "utf-8-sig": "utf-8", "utf-8-bom": "utf-8", "utf8mb4": "utf-8", "65001": "utf-8", "1208": "utf-8",
+	"utf16": "utf-16", "utf16le": "utf-16le", "utf16be": "utf-16be", "1200": "utf-16le", "1201": "utf-16be", "utf32": "utf-32",
+	"latin-1": "latin1", "latin-2": "latin2", "ebcdic": "ibm037", "932": "shift_jis", "936": "gbk", "949": "euc-kr", "950": "big5",
+}
+
+var codePage = regexp.MustCompile(`^(?:ccsid|cp|dos|ibm|oem|pc|windows|win)?[-_ ]?0*(\d+)$`)
+
+// Lookup returns the charset with a name that IANA or WHATWG lists, or the number of a code page, such as "CP850" or "850".
+// The canonical name is the one that IANA prefers, in lower case, and resolves to itself.
 func Lookup(name string) (canonical string, e encoding.Encoding, ok bool) {
-	if canonical, ok = spellings()[fold(name)]; !ok {
-		if canonical, ok = spellings()[fold(registered(name))]; !ok {
-			return "", nil, false
-		}
+	name = strings.ToLower(strings.Trim(name, ` "'`))
+	names := []string{cmp.Or(aliases[name], name)}
+	if m := codePage.FindStringSubmatch(name); m != nil {
+		names = []string{aliases[m[1]], "windows-" + m[1], "cp" + m[1], "ibm" + m[1], "ibm0" + m[1], "ibm00" + m[1]}
 	}
-	switch canonical {
-	case "utf-32":
-		e = utf32.UTF32(utf32.BigEndian, utf32.UseBOM)
-	case "utf-32be":
-		e = utf32.UTF32(utf32.BigEndian, utf32.IgnoreBOM)
-	case "utf-32le":
-		e = utf32.UTF32(utf32.LittleEndian, utf32.IgnoreBOM)
-	default:
-		e, _ = ianaindex.MIME.Encoding(canonical)
+	if e := utf32s[names[0]]; e != nil {
+		return names[0], e, true
 	}
-	return canonical, e, true
-}
-
-// spellings maps folded names to canonical ones.
-var spellings = sync.OnceValue(func() map[string]string {
-	m := map[string]string{}
-	for line := range strings.Lines(charsets) {
-		names := strings.Fields(line)
+	for _, index := range []func(string) (encoding.Encoding, error){ianaindex.MIME.Encoding, htmlindex.Get} {
 		for _, name := range names {
-			m[fold(name)] = names[0]
+			e, _ := index(name)
+			if canonical, err := ianaindex.MIME.Name(e); e != nil && err == nil {
+				return strings.ToLower(canonical), e, true
+			}
 		}
 	}
-	return m
-})
-
-var (
-	punctuation = regexp.MustCompile(`[-_\s"']`)
-	vendor      = regexp.MustCompile(`^(?:ccsid|codepage|cp|dos|ebcdic|ibm|iso|ms|oem|pc|windows|win|x)*0*(\d)`)
-)
-
-// fold drops case, punctuation and what stands before the number of a code page.
-func fold(name string) string {
-	return vendor.ReplaceAllString(punctuation.ReplaceAllString(strings.ToLower(name), ""), "$1")
+	return "", nil, false
 }
 
-// registered resolves an alias that IANA or WHATWG lists. It returns "" for any other name.
-func registered(alias string) string {
-	e, _ := ianaindex.MIME.Encoding(alias)
-	if e == nil {
-		e, _ = htmlindex.Get(alias)
+// HeadLen is how many bytes [Of] needs.
+const HeadLen = 4
+
+// Of returns the charset of a text that begins with head: that of its byte order mark, or else the declared one, or else UTF-8.
+// declared is a canonical name, or empty.
+func Of(head []byte, declared string) string {
+	for _, m := range [...]struct{ mark, name string }{
+		{"\xef\xbb\xbf", "utf-8"},
+		{"\xff\xfe\x00\x00", "utf-32le"},
+		{"\x00\x00\xfe\xff", "utf-32be"},
+		{"\xff\xfe", "utf-16le"},
+		{"\xfe\xff", "utf-16be"},
+	} {
+		if bytes.HasPrefix(head, []byte(m.mark)) {
+			return m.name
+		}
 	}
-	name, _ := ianaindex.MIME.Name(e)
-	return name
+	if declared == "utf-16" { // only Windows writes it without a mark
+		return "utf-16le"
+	}
+	return cmp.Or(declared, "utf-8")
+}
+
+// ExtendsASCII reports whether the control characters and commands of ASCII mean the same in a charset.
+func ExtendsASCII(name string) bool {
+	return !strings.HasPrefix(name, "utf-16") && !strings.HasPrefix(name, "utf-32") &&
+		name != "ibm037" && name != "ibm1047" && name != "ibm01140" && name != "iso-2022-jp"
 }

@@ -2,7 +2,6 @@ package typed
 
 import (
 	"bytes"
-	"slices"
 	"testing"
 	"time"
 )
@@ -27,29 +26,14 @@ func TestText(t *testing.T) {
 	for _, saved := range []string{
 		"a\né\n", "a\r\né\r\n", "a\ré\r", "\ufeffa\né\n", "\ufeffa\r\n\ufeffé\r\n",
 		"\xff\xfea\x00\r\x00\n\x00\xe9\x00\r\x00\n\x00", "\xfe\xff\x00a\x00\n\x00\xe9\x00\n",
-		"a\x00\n\x00\xe9\x00\n\x00", "\x00a\x00\n\x00\xe9\x00\n",
 	} {
 		if got := Text([]byte(saved)); string(got) != "a\né\n" {
 			t.Errorf("%q is read as %q", saved, got)
 		}
 	}
-	const password = "head://h \ufeff\xe9"
+	const password = "head://h \xe9"
 	if got := Text([]byte(password)); string(got) != password {
 		t.Errorf("%q became %q", password, got)
-	}
-}
-
-func TestEncodings(t *testing.T) {
-	same := []string{"AB", "\ufeffAB", "\xff\xfeA\x00B\x00", "\xfe\xff\x00A\x00B", "\xfe\xff\x00A\x00B\x00", "A\x00B\x00"}
-	for _, own := range same {
-		for _, other := range same {
-			if !slices.Contains(Encodings(own), other) {
-				t.Errorf("%q does not accept %q", own, other)
-			}
-		}
-	}
-	if slices.Contains(Encodings("\ufeff"), "") {
-		t.Error("a byte order mark alone accepts the empty secret")
 	}
 }
 
@@ -62,7 +46,7 @@ func FuzzTyped(f *testing.F) {
 		if want, strict := time.ParseDuration(s); strict == nil && (d != want || err != nil) || strict != nil && d < 0 {
 			t.Errorf("Duration: %v, %v", d, err)
 		}
-		if text := Text([]byte(s)); bytes.ContainsRune(text, '\r') || bytes.HasPrefix(text, []byte(bom)) || 2*len(text) > 3*len(s) {
+		if text := Text([]byte(s)); bytes.ContainsRune(text, '\r') || 2*len(text) > 3*len(s)+6 {
 			t.Errorf("Text: %q", text)
 		}
 	})

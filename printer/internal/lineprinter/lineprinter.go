@@ -12,12 +12,14 @@ import (
 	"strings"
 	"unicode/utf8"
 
+	"golang.org/x/text/encoding/unicode"
+
 	"printq/internal/text/charset"
 )
 
 // Options say how a text is to be read.
 type Options struct {
-	// Charset is the canonical name of the declared charset. If it is empty, the charset is guessed.
+	// Charset is the canonical name of the declared charset. A byte order mark overrides it. If it is empty, the text is UTF-8.
 	Charset string
 	// ASA says that the first character of each line moves the paper, as in Fortran.
 	ASA bool
@@ -35,9 +37,8 @@ const maxColumns = 1000
 
 // A Summary describes a text that has been read.
 type Summary struct {
-	// Charset is the one in which the text was read. Guessed says that neither the sender nor the bytes made it certain.
+	// Charset is the one in which the text was read.
 	Charset string
-	Guessed bool
 	// Invalid are the bytes that mean nothing in Charset. They are printed as U+FFFD.
 	Invalid Count
 	// BadASA are the lines that begin with something other than a supported carriage control character.
@@ -76,10 +77,12 @@ func (c *Count) add(line int) {
 // Print reads a text, and calls put with one piece of its output after another. Its errors are those of r.
 func Print(r io.ReaderAt, size int64, o Options, put func(string, Style)) (*Summary, error) {
 	s := &Summary{}
-	in := input{r: r, size: size}
-	if err := in.detect(o.Charset, s); err != nil {
+	head, err := io.ReadAll(io.NewSectionReader(r, 0, min(size, charset.HeadLen)))
+	if err != nil {
 		return nil, err
 	}
+	s.Charset = charset.Of(head, o.Charset)
+	in := input{r, size, s.Charset}
 	ends := "\n\f\u0085\u2028\u2029"
 	if !hasLineFeed(in.open(&Summary{})) {
 		ends += "\r"
@@ -90,7 +93,11 @@ func Print(r io.ReaderAt, size int64, o Options, put func(string, Style)) (*Summ
 	lines.Split(splitAfter(ends))
 	for lines.Scan() {
 		line := strings.TrimRight(lines.Text(), ends)
-		c.print(line, string(lines.Bytes()[len(line):]))
+		end := string(lines.Bytes()[len(line):])
+		if sign := currencySigns[s.Charset]; sign != "" {
+			line = strings.ReplaceAll(line, `\`, sign)
+		}
+		c.print(line, end)
 	}
 	if c.open {
 		c.endRow("")
@@ -98,43 +105,32 @@ func Print(r io.ReaderAt, size int64, o Options, put func(string, Style)) (*Summ
 	return s, lines.Err()
 }
 
+// currencySigns are what fonts show for the byte of the backslash in some charsets.
+var currencySigns = map[string]string{"shift_jis": "¥", "euc-kr": "₩"}
+
 // An input is a text that can be read several times.
 type input struct {
-	r    io.ReaderAt
-	size int64
-	// The parameters of commands are bytes, so most charsets are decoded after the commands are gone. Those in which ASCII
-	// bytes mean something else are decoded before. One of the two names is empty.
-	before, after string
+	r       io.ReaderAt
+	size    int64
+	charset string
 }
 
-// detect finds the charset.
-func (in *input) detect(declared string, s *Summary) error {
-	head, err := io.ReadAll(io.NewSectionReader(in.r, 0, min(in.size, charset.HeadLen)))
-	if err != nil {
-		return err
+// open returns the text in UTF-8, with its commands replaced as a [filter] does. The parameters of commands are bytes, so most
+// charsets are decoded after the commands are gone.
+func (in input) open(s *Summary) io.Reader {
+	name := in.charset
+	if name == "iso-8859-1" {
+		name = "windows-1252" // a superset, which is often sent under this name
 	}
-	if s.Charset, s.Guessed = charset.Sniff(head, declared); s.Charset != "" {
-		in.before = s.Charset
-		return nil
+	_, e, ok := charset.Lookup(name)
+	if !ok {
+		e = unicode.UTF8
 	}
-	s.Charset, s.Guessed, err = charset.Detect(in.open(&Summary{}), declared)
-	if in.after = s.Charset; in.after == "iso-8859-1" {
-		in.after = "windows-1252" // a superset, which is often sent under this name
+	r := io.NewSectionReader(in.r, 0, in.size)
+	if charset.ExtendsASCII(name) {
+		return e.NewDecoder().Reader(&filter{in: bufio.NewReader(r), summary: s})
 	}
-	return err
-}
-
-// open returns the text in UTF-8, with its commands replaced as a [filter] does.
-func (in *input) open(s *Summary) io.Reader {
-	r := decode(io.NewSectionReader(in.r, 0, in.size), in.before)
-	return decode(&filter{in: bufio.NewReader(r), summary: s}, in.after)
-}
-
-func decode(r io.Reader, name string) io.Reader {
-	if _, e, ok := charset.Lookup(name); ok {
-		return e.NewDecoder().Reader(r)
-	}
-	return r
+	return &filter{in: bufio.NewReader(e.NewDecoder().Reader(r)), summary: s}
 }
 
 // hasLineFeed leaves errors to whoever reads the text next.

@@ -2,6 +2,7 @@ package prepare
 
 import (
 	"bufio"
+	"context"
 	"io"
 	"regexp"
 
@@ -18,10 +19,10 @@ var printableCommand = regexp.MustCompile(`(?i:\^XA|~[A-Z]{2})|(?:^|[\r\n\f])\s*
 
 // handleCommands deals with the printer commands in a text or a receipt. With the option text-only, no command may reach the printer.
 // The renderer skips commands, so only a text that is sent unrendered has to change.
-func (r *Reader) handleCommands(q *Request) error {
+func (r *Reader) handleCommands(ctx context.Context, q *Request) error {
 	switch {
 	case language.Of(q.Work.Format).Paper == language.Receipts:
-		return r.blankCommands(q)
+		return r.blankCommands(ctx, q)
 	case !ticket.Options(q.Work.Options).Asks(ticket.TextOnly):
 		if q.rendering().Format == "" && !q.Target.Stores && !q.Target.RawText && r.quotesCommand(q.Work) {
 			return device.ErrLanguage

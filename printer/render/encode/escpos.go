@@ -4,6 +4,8 @@ import (
 	"bufio"
 	"bytes"
 	"slices"
+
+	"printq/internal/device/escpos"
 )
 
 // escPOS writes ESC/POS, the language of receipt printers (Epson, ESC/POS Command Reference). The paper comes from a roll, and a
@@ -61,7 +63,7 @@ func (l escPOS) writeColumns(w *bufio.Writer, bits []byte, width int) {
 			}
 		}
 		_, _ = w.Write([]byte{0x1b, '*', mode, byte(width), byte(width >> 8)})
-		_, _ = w.Write(withoutCommands(columns))
+		_, _ = w.Write(escpos.WithoutCommands(columns))
 		_ = w.WriteByte('\n')
 	}
 	_, _ = w.WriteString("\x1b2") // the default spacing
@@ -78,16 +80,5 @@ func (l escPOS) bitmap(p *picture) []byte {
 	if l.Columns { // the printer gets these dots in other bytes
 		return p.inkedLines()
 	}
-	return withoutCommands(p.inkedLines())
-}
-
-// withoutCommands changes a pixel wherever an image contains the beginning of a real-time command: DLE with EOT, ENQ or DC4.
-// Printers obey these inside of images, too. One of them opens the cash drawer.
-func withoutCommands(image []byte) []byte {
-	for i := 1; i < len(image); i++ {
-		if b := image[i]; image[i-1] == 0x10 && (b == 0x04 || b == 0x05 || b == 0x14) {
-			image[i] |= 0x02
-		}
-	}
-	return image
+	return escpos.WithoutCommands(p.inkedLines())
 }

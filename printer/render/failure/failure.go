@@ -20,6 +20,7 @@ const (
 	Form     Code = "document-form"   // an XFA form, whose only page says "Please wait…"
 	NoPage   Code = "no-such-page"    // the document has fewer pages
 	TooLarge Code = "page-too-large"  // it takes more memory than a renderer may have
+	TooLong  Code = "text-too-long"
 	TooSlow  Code = "page-too-slow"   // it takes more time
 	Broken   Code = "renderer-broken" // the renderer ended or cannot start, for a reason of its own
 )

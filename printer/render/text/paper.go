@@ -16,7 +16,7 @@ type Paper struct {
 	// ignores the fields below. Edition 1 reads a text as a line printer does, and takes a Width of 0 for text that runs
 	// along a roll.
 	Edition int
-	// Charset is the IANA name of the declared charset, in lower case. If it is empty, the charset is guessed.
+	// Charset is the IANA name of the declared charset, in lower case. If it is empty, the text is UTF-8.
 	Charset string
 	// ASA says that the first character of each line is carriage control, as in Fortran.
 	ASA bool

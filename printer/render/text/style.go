@@ -39,7 +39,7 @@ func (d *Document) print(data []byte) (*lineprinter.Summary, error) {
 		}
 	})
 	if full() {
-		return nil, failure.TooLarge
+		return nil, failure.TooLong
 	}
 	// Blank lines at the end begin no page. On a roll, they feed the paper.
 	d.text = text.String()

@@ -31,14 +31,14 @@ type Document struct {
 // maxSize is how long a text may be, in bytes. It has about 10,000 pages then.
 const maxSize = 32 << 20
 
-// Read reads a text and lays it out. A form feed ends a page. Its errors are those of r, and failure.TooLarge.
+// Read reads a text and lays it out. A form feed ends a page. Its errors are those of r, and failure.TooLong.
 func Read(r io.Reader, p Paper) (*Document, error) {
 	data, err := io.ReadAll(io.LimitReader(r, maxSize+1))
 	if err != nil {
 		return nil, err
 	}
 	if len(data) > maxSize {
-		return nil, failure.TooLarge
+		return nil, failure.TooLong
 	}
 	d := &Document{paper: p, shaper: newShaper()}
 	var grids []grid
@@ -60,7 +60,7 @@ func Read(r io.Reader, p Paper) (*Document, error) {
 		}
 	}
 	if len(d.pages) > maxPages {
-		return nil, failure.TooLarge
+		return nil, failure.TooLong
 	}
 	return d, nil
 }

@@ -175,7 +175,7 @@ func TestSamePagesAsCounted(t *testing.T) {
 
 func TestTooLarge(t *testing.T) {
 	for name, s := range map[string]string{"a long line": strings.Repeat("x", 33<<20), "many pages": strings.Repeat("\f", 1<<20)} {
-		if _, err := text.Read(strings.NewReader(s), text.A4); !errors.Is(err, failure.TooLarge) {
+		if _, err := text.Read(strings.NewReader(s), text.A4); !errors.Is(err, failure.TooLong) {
 			t.Errorf("%s: %v", name, err)
 		}
 	}

@@ -7,9 +7,7 @@ import (
 	"io"
 	"regexp"
 	"slices"
-	"unicode/utf8"
-
-	"golang.org/x/text/encoding/charmap"
+	"strings"
 
 	"printq/internal/text/typed"
 )
@@ -92,30 +90,15 @@ func (l *List) Read(file string, r io.Reader) error {
 	case bytes.HasPrefix(saved, []byte("PK\x03\x04")), bytes.HasPrefix(saved, []byte("\xd0\xcf\x11\xe0")):
 		return fmt.Errorf("%s is a workbook or an archive: save the sheet as CSV", file)
 	}
-	text := l.decode(file, saved)
+	text := strings.TrimRight(string(typed.Text(saved)), "\x1a") // the end-of-file mark of DOS
 	if cupsFile.MatchString(text) {
-		l.readCUPS(file, text)
+		l.readCUPS(file, strings.ToValidUTF8(text, "?"))
 		return nil
 	}
-	return l.readCSV(file, text)
-}
-
-// decode returns a file in UTF-8. Lines that are in no Unicode encoding are read as Excel writes them in Western countries.
-func (l *List) decode(file string, saved []byte) string {
-	var text []byte
-	number, warned := 0, false
-	for line := range bytes.Lines(typed.Text(saved)) {
-		number++
-		if !utf8.Valid(line) {
-			line, _ = charmap.Windows1252.NewDecoder().Bytes(line) // cannot fail: it replaces what is undefined
-			if !warned {
-				l.warn(Place{File: file, Line: number}, "this is not UTF-8, and was read as Windows-1252: if letters look wrong, save the file as UTF-8")
-			}
-			warned = true
-		}
-		text = append(text, line...)
+	if at := strings.IndexAny(text, "\x00\ufffd"); at >= 0 { // an invalid byte also matches U+FFFD
+		return fmt.Errorf(`%s:%d: this line is not UTF-8: save the file as "CSV UTF-8"`, file, 1+strings.Count(text[:at], "\n"))
 	}
-	return string(bytes.TrimRight(text, "\x1a")) // the end-of-file mark of DOS
+	return l.readCSV(file, text)
 }
 
 func sortRemarks(remarks []Remark) {

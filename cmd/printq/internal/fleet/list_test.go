@@ -35,7 +35,7 @@ func TestSpreadsheets(t *testing.T) {
 		"plain":            plain,
 		"byte order mark":  "\ufeff" + plain,
 		"UTF-16 with tabs": utf16,
-		"Windows-1252":     "name;device;location\r\na;tray:/a;\"K\xfcche, 2; \x80\"\r\n",
+		"semicolons":       "name;device;location\r\na;tray:/a;\"Küche, 2; €\"\r\n",
 		"sep line":         "sep=:\nname:device:location\na:\"tray:/a\":Küche, 2; €\n",
 		"titles":           "Our \"printers,,\nname, as of today\n,,\n" + plain + ",,\n\n# the end\nname,device,location\n",
 		"spellings":        "Location ,Notes, Printer Name,DEVICE-URI,\n\"Küche, 2; €\",\"two\n\nlines\", a ,tray:/a\u00a0,\n",
@@ -125,5 +125,13 @@ func TestSharedDeviceGetsAllOptions(t *testing.T) {
 	l.shareDevices(nil)
 	if l.Rows[0].Cells[deviceColumn] != "socket://h?snmp=off&speaks=zpl" || l.Rows[1].Cells[aliasColumn] != "a" || len(l.Problems) != 1 || l.Problems[0].Name != "c" {
 		t.Errorf("%v, %v, problems %v", l.Rows[0], l.Rows[1], l.Problems)
+	}
+}
+
+func TestFileInACodePageIsRefused(t *testing.T) {
+	for _, text := range []string{"name;location\r\na;P\xf8\xedjem zbo\x9e\xed\r\n", "name\n\x00a\x00\n\x00"} {
+		if err := new(List).Read("f", strings.NewReader(text)); err == nil || err.Error() != `f:2: this line is not UTF-8: save the file as "CSV UTF-8"` {
+			t.Errorf("%q: %v", text, err)
+		}
 	}
 }

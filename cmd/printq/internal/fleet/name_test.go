@@ -26,7 +26,7 @@ func TestEncodingsOfPowerShell(t *testing.T) {
 		table = "\"Description\",\"Name\",\"Comment\",\"PortName\"\r\n,\"Küche 1\",,\"IP_192.0.2.1\"\r\n"
 	)
 	utf16, _ := unicode.UTF16(unicode.LittleEndian, unicode.UseBOM).NewEncoder().String(kind + table)
-	for _, text := range []string{table, "\ufeff" + kind + table, utf16, kind + strings.NewReplacer(",", ";", "ü", "\xfc").Replace(table)} {
+	for _, text := range []string{table, "\ufeff" + kind + table, utf16, kind + strings.ReplaceAll(table, ",", ";")} {
 		l := read(t, text)
 		_ = l.resolveAddresses(nil, nil) // only a detector can fail
 		if len(l.Rows) != 1 || l.Rows[0].Name != "Kuche-1" || l.Rows[0].Cells[infoColumn] != "Küche 1" || l.Rows[0].Cells[deviceColumn] != "socket://192.0.2.1" {

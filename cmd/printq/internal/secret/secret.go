@@ -106,12 +106,9 @@ func read(path string) (string, error) {
 	return text, nil
 }
 
-// check returns the secret in a text. Bytes that are one word already are not decoded: see [typed.Encodings].
+// check returns the secret in a text.
 func check(text string) (string, error) {
-	words := strings.Fields(text)
-	if len(words) != 1 {
-		words = strings.Fields(typed.Word([]byte(text)))
-	}
+	words := strings.Fields(typed.Word([]byte(text)))
 	if len(words) != 1 || len(words[0]) < minLength {
 		return "", fmt.Errorf("a cluster's secret is one word of at least %d characters: make one with `printq secret`", minLength)
 	}

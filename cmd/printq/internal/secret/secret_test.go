@@ -92,7 +92,7 @@ func TestAsEditorsSaveIt(t *testing.T) {
 	for saved, want := range map[string]string{
 		"\xff\xfe" + strings.Join(strings.Split(word+"\r\n", ""), "\x00") + "\x00": word,
 		word + "\r":              word,
-		"\ufeff" + word + "\r\n": "\ufeff" + word, // what a released member with the same file expects
+		"\ufeff" + word + "\r\n": word,
 	} {
 		if got, err := check(saved); got != want {
 			t.Errorf("%q: %q, %v", saved, got, err)

@@ -35,7 +35,8 @@ func TestAlign(t *testing.T) {
 	}{
 		{"shrinks around its middle", example, 40, 2.2, 50, 2},
 		{"grows around its middle", example, 60, 1.8, 50, 2},
-		{"grows away from the edge", example, 22, 1.8, 20, 2},
+		{"grows away from the edge", example, 22, 1.8, 22, 2},
+		{"keeps the modules of a narrow quiet zone", example, 9, 1.8, 10, 2},
 		{"has no room to grow", example, 10, 2.8, 10, 2.8},
 		{"would change too much", example, 70, 1.5, 70, 1.5},
 		{"an ornament", strings.Repeat("211232", 9) + "1", 40, 2.2, 40, 2.2},
@@ -62,9 +63,9 @@ func TestFineBarsOnALabel(t *testing.T) {
 	}{
 		{"grows around its middle", example, 80, all, image.Rectangle{}, 50, 2, false},
 		{"its quiet zone grows too", example, 14, all, image.Rectangle{}, 20, 2, false},
-		{"keeps away from text", example, 80, all, image.Rect(250, 47, 252, 49), 30, 2, false},
+		{"keeps away from text", example, 80, all, image.Rect(250, 47, 252, 49), 28, 2, false},
 		{"has no room beside text", example, 80, all, image.Rect(239, 47, 241, 49), 80, 1.4, true},
-		{"stays on the label", example, 80, image.Rect(55, 0, 400, 60), image.Rectangle{}, 75, 2, false},
+		{"stays on the label", example, 80, image.Rect(55, 0, 400, 60), image.Rectangle{}, 77, 2, false},
 		{"has no room on the label", example, 80, image.Rect(40, 0, 270, 60), image.Rectangle{}, 80, 1.4, true},
 		{"is not on the label", example, 80, image.Rect(0, 52, 300, 60), image.Rectangle{}, 80, 1.4, false},
 		{"may be a part of a barcode", example, 80, all, image.Rect(74, 47, 76, 49), 80, 1.4, true},
@@ -90,7 +91,7 @@ func TestModulesOfThreeToFourDots(t *testing.T) {
 		left, module, wantLeft, wantModule float64
 	}{
 		{"shrinks", 300, 50, 3.38, 60, 3},
-		{"grows", 300, 50, 3.6, 40, 4},
+		{"grows", 300, 50, 3.6, 44, 4},
 		{"its quiet zone grows too", 300, 36, 3.6, 40, 4},
 		{"shrinks if the quiet zones cannot grow", 280, 36, 3.6, 52, 3},
 		{"is not on a label", 0, 50, 3.38, 50, 3.38},
@@ -107,8 +108,17 @@ func TestModulesOfThreeToFourDots(t *testing.T) {
 	}
 }
 
+func TestWideBarsOfTwoAndAHalfModules(t *testing.T) {
+	digits := strings.NewReplacer("1", "2", "2", "5", "3", "5", "4", "2").Replace(example)
+	page, probe := striped(digits, 40, 0.7)
+	Align(page, probe, &Label{Visible: page.Rect})
+	if want, _ := striped(digits, 22, 1); !bytes.Equal(page.Pix, want.Pix) {
+		t.Errorf("edges: %v", edges(page.Pix[30*300:31*300], 0))
+	}
+}
+
 func TestFineBarsThatCannotBeRedrawn(t *testing.T) {
-	page, probe := striped(strings.NewReplacer("1", "2", "2", "5", "3", "5", "4", "2").Replace(example), 40, 0.7) // wide bars of 2.5 modules
+	page, probe := striped(strings.NewReplacer("1", "2", "2", "5", "3", "7", "4", "2").Replace(example), 40, 0.7) // 1, 2.5 and 3.5 modules
 	before, label := bytes.Clone(page.Pix), &Label{Visible: page.Rect}
 	if Align(page, probe, label); !bytes.Equal(page.Pix, before) || !label.TooFine {
 		t.Errorf("too fine: %t, edges: %v", label.TooFine, edges(page.Pix[30*300:31*300], 0))

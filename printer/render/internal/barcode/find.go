@@ -1,7 +1,8 @@
-// Package barcode redraws the linear barcodes of a rendered page so that all modules have the same whole number of dots.
+// Package barcode redraws the barcodes of a rendered page so that all modules have the same whole number of dots.
 //
 // It works on pixels, so it makes no difference whether a document has its bars as paths, as an image or as a font. It decodes
-// nothing: a barcode is a row of equally long bars that, like their spaces, are one to four modules wide.
+// nothing: a linear barcode is a row of equally long bars that, like their spaces, are whole modules wide, and a two-dimensional
+// code is a grid with a finder pattern.
 package barcode
 
 import (
@@ -43,7 +44,7 @@ type row struct{ left, right, y int }
 func Align(page *image.Gray, probe Probe, label *Label) []image.Rectangle {
 	visible := page.Rect
 	if label != nil {
-		visible = visible.Intersect(label.Visible)
+		visible, label.Aligned = visible.Intersect(label.Visible), true
 	}
 	w, h := page.Rect.Dx(), page.Rect.Dy()
 	upright := view{page.Pix, w, h, 1, page.Stride, visible, label}
@@ -69,9 +70,12 @@ func (v view) align(probe func(row) []byte) (found []image.Rectangle) {
 				return found
 			}
 			seen := []image.Rectangle{v.extent(r)}
-			for _, c := range codes(edges(probe(r), r.left)) {
-				if !c.inexact || v.label != nil {
-					seen = append(seen, v.redraw(c, y))
+			if v.label != nil {
+				r = v.withAddOn(seen[0])
+			}
+			for _, c := range codes(edges(probe(r), r.left), v.label != nil) {
+				if (!c.inexact || v.label != nil) && done[int(c.left+c.right)/2] <= r.y {
+					seen = append(seen, v.redraw(c, r.y))
 				}
 			}
 			found = append(found, seen[1:]...)
@@ -102,7 +106,7 @@ func (v view) stripes(line []byte, y int, done []int) (found []row) {
 	var first, begun, last, bars int // where the first bar and the latest one begin, and where that one ends
 	end := func() {
 		if bars >= minBars {
-			found = append(found, row{max(0, v.outermost(first, y, -1)-2), min(v.width, v.outermost(last, y, 1)+3), y})
+			found = append(found, row{max(0, v.outermost(first, y, -1, maxSpace)-2), min(v.width, v.outermost(last, y, 1, maxSpace)+3), y})
 		}
 		bars = 0
 	}

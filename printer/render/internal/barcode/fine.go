@@ -3,16 +3,29 @@ package barcode
 import (
 	"cmp"
 	"image"
+	"image/draw"
 )
 
 // A Label is a page that prints on a label or receipt, whose dots can be too coarse for a barcode.
 type Label struct {
 	// Visible is the part of the page that prints. No barcode grows beyond it.
 	Visible image.Rectangle
+	// Hidden are areas inside Visible that do not print. Millimeter is the number of dots in one.
+	Hidden     []image.Rectangle
+	Millimeter int
+	// Aligned is set by Align.
+	Aligned bool
 	// TooFine is set by Align if a barcode needs wider bars, but has no room to grow.
 	TooFine bool
 	// finest is the narrowest module of the barcodes that Align has found, in dots, or 0.
 	finest float64
+}
+
+// Hide makes the hidden areas of a page white.
+func (l *Label) Hide(page *image.Gray) {
+	for _, area := range l.Hidden {
+		draw.Draw(page, area, image.White, image.Point{}, draw.Src)
+	}
 }
 
 // TooFineAt reports whether Align has found a barcode that would be too fine if the page were scaled by a factor.
@@ -21,7 +34,7 @@ func (l *Label) TooFineAt(factor float64) bool { return l.finest > 0 && l.finest
 const (
 	fineDots  = 2   // the dots that each module of a fine barcode gets
 	minUneven = 1.8 // in dots; finer modules often do not scan unless they are whole dots
-	maxSpace  = 4   // the widest space inside a barcode, in modules
+	maxSpace  = 4   // the widest space inside most barcodes, in modules
 	maxAddOn  = 12  // the widest space between an EAN or UPC and its add-on, in modules
 )
 
@@ -48,7 +61,7 @@ func (v view) report(c code, area image.Rectangle) {
 func (v view) widen(c code, old image.Rectangle) (left, dots int, ok bool) {
 	before, freeBefore := v.room(c, old, old.Min.X-1, -1)
 	after, freeAfter := v.room(c, old, old.Max.X, 1)
-	width, from, to := fineDots*c.modules, old.Min.X-before, old.Max.X+after
+	width, from, to := c.length(fineDots), old.Min.X-before, old.Max.X+after
 	return c.centered(width, from, to), fineDots, freeBefore && freeAfter && width <= to-from
 }
 
@@ -62,7 +75,7 @@ func (v view) room(c code, old image.Rectangle, x, step int) (dots int, free boo
 		return blank - quietZone*maxModule, modules > maxAddOn
 	}
 	atEdge := x < v.visible.Min.X || x >= v.visible.Max.X
-	return blank - quietZone*fineDots, atEdge || modules > maxSpace
+	return blank - max(quietZone*fineDots, c.quiet(float64(blank), fineDots)), atEdge || modules > maxSpace
 }
 
 // hasBars reports whether several bars follow from column x on, in the rows of an area.
@@ -84,9 +97,17 @@ func (v view) hasBars(area image.Rectangle, x, step int) bool {
 	return false
 }
 
-// outermost returns the last column of the bars that continue beyond column x of row y. Fine bars can be too pale for stripes.
-func (v view) outermost(x, y, step int) int {
-	for next := x + step; v.label != nil && 0 <= next && next < v.width && (next-x)*step <= maxSpace*fineDots+1; next += step {
+// withAddOn returns the middle row of some bars, as far as an add-on may reach. The upper rows cross only the digits of an add-on.
+func (v view) withAddOn(bars image.Rectangle) row {
+	y := min(max((bars.Min.Y+bars.Max.Y)/2, minHeight/2), v.height-minHeight/2-1)
+	left, right := v.outermost(bars.Min.X+2, y, -1, maxAddOn), v.outermost(bars.Max.X-3, y, 1, maxAddOn)
+	return row{max(0, left-2), min(v.width, right+3), y}
+}
+
+// outermost returns the last column of the bars that continue beyond column x of row y, with spaces of up to so many fine modules.
+// Fine bars can be too pale for stripes.
+func (v view) outermost(x, y, step, space int) int {
+	for next := x + step; v.label != nil && 0 <= next && next < v.width && (next-x)*step <= space*fineDots+1; next += step {
 		if !white(next, *v.at(next, y)) && v.upright(next, y) {
 			x = next
 		}

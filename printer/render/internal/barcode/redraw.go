@@ -6,7 +6,8 @@ import (
 )
 
 const (
-	quietZone = 10 // the white that a barcode that grows leaves on either side, in modules
+	quietZone = 10 // the white that most barcodes need on either side, in modules
+	maxQuiet  = 11 // what an EAN-13 needs on its left
 	maxDigits = 16 // the height of the digits between the guard bars of an EAN or UPC, in modules
 )
 
@@ -36,11 +37,11 @@ func (v view) redraw(c code, y int) image.Rectangle {
 		v.report(c, old)
 		return old
 	}
-	area := old.Union(image.Rect(left, old.Min.Y, left+dots*c.modules, old.Max.Y))
+	area := old.Union(image.Rect(left, old.Min.Y, left+c.length(dots), old.Max.Y))
 	line := make([]byte, area.Dx())
 	for y := area.Min.Y; y < area.Max.Y; y++ {
 		if y == bars.Min.Y { // the other rows of the bars are the same
-			c.paint(line, left-area.Min.X, dots)
+			c.paint(line, left-area.Min.X, c.unit(dots))
 		} else if y < bars.Min.Y || y >= bars.Max.Y {
 			for i := range line { // stretch the row
 				line[i] = 0xff
@@ -58,13 +59,14 @@ func (v view) redraw(c code, y int) image.Rectangle {
 
 // agrees reports whether row y has the measured bars. A wrong barcode would be worse than an uneven one.
 func (v view) agrees(c code, y int) bool {
-	modules := make([]byte, c.modules)
-	c.paint(modules, 0, 1)
-	for i, want := range modules {
-		middle := c.left + (float64(i)+0.5)*c.module()
-		near := image.Rect(max(0, int(middle-0.5)), y, min(v.width, int(middle+1.5)), y+1)
-		if v.all(near, func(_ int, shade byte) bool { return alike(shade, ^want) }) {
-			return false
+	for i, width := range c.widths {
+		want := byte(i % 2 * 0xff)
+		for module := range width {
+			middle := c.edges[i] + (float64(module)+0.5)*(c.edges[i+1]-c.edges[i])/float64(width)
+			near := image.Rect(max(0, int(middle-0.5)), y, min(v.width, int(middle+1.5)), y+1)
+			if v.all(near, func(_ int, shade byte) bool { return alike(shade, ^want) }) {
+				return false
+			}
 		}
 	}
 	return true
@@ -103,22 +105,26 @@ func (v view) place(c code, old image.Rectangle) (left, dots int, ok bool) {
 		change = 0.2
 	}
 	for _, whole := range []float64{math.Round(c.module()), math.Floor(c.module())} {
-		if math.Abs(whole/c.module()-1) > change {
+		if math.Abs(whole/c.module()-1) > change || c.halved && whole != fineDots {
 			continue
 		}
 		dots = int(whole)
-		width, quiet := dots*c.modules, dots*quietZone
-		least := 0 // of the room on each side
-		if medium && whole/c.module() > 1+slight {
-			least = -quiet // wider modules need a wider quiet zone, so the barcode may have to move away
-		}
-		from := old.Min.X - max(least, v.margin(old, old.Min.X-1, -1)-quiet)
-		to := old.Max.X + max(least, v.margin(old, old.Max.X, 1)-quiet)
+		width := c.length(dots)
+		before, after := v.margin(old, old.Min.X-1, -1), v.margin(old, old.Max.X, 1)
+		from := old.Min.X - before + c.quiet(c.left-float64(old.Min.X-before), dots)
+		to := old.Max.X + after - c.quiet(float64(old.Max.X+after)-c.right, dots)
 		if width <= to-from {
 			return c.centered(width, from, to), dots, true
 		}
 	}
 	return 0, 0, false
+}
+
+// quiet returns the white that a barcode keeps on a side on which it had so many dots, once its module has the given number of dots.
+// That is as many modules as before, up to maxQuiet.
+func (c code) quiet(had float64, dots int) int {
+	const rounding = 0.5 // dots
+	return int(math.Ceil(min(had/c.module(), maxQuiet)*float64(dots) - rounding))
 }
 
 // centered returns where the barcode begins at a new width: as near to its old middle as the columns from and to allow.

@@ -13,13 +13,19 @@ const (
 )
 
 // Omits reports whether Render leaves out something of the completed page: the style of a line annotation, a shape or text in an
-// invalid color, an unreadable image, content stream or resource, a letter, or all text in a Type 3 font.
+// invalid color, an unreadable content stream or resource, a letter, or all text in a Type 3 font.
 // A far path that could not be shortened counts, too, as do a stamp without an appearance and text below an overprinting object.
 // It also reports true if a check stopped at a limit.
 func (d *Document) Omits() bool {
-	return d.flawed || d.omitsContent() || d.omitsPath() || d.omitsText() || d.anyImage(d.unreadable) || d.omitsPaint() ||
+	return d.flawed || d.omitsContent() || d.omitsPath() || d.omitsText() || d.omitsPaint() ||
 		d.overprintHidesText() || d.unchecked
 }
+
+// LacksImage reports whether the completed page has an image whose headers cannot be read.
+func (d *Document) LacksImage() bool { return d.anyImage(d.unreadable) }
+
+// Unchecked reports whether a check of the page has stopped at a limit.
+func (d *Document) Unchecked() bool { return d.unchecked }
 
 // within reports whether a check may continue with an amount of work. If not, the page gets the warning.
 func (d *Document) within(amount, limit int) bool {

@@ -95,8 +95,8 @@ func lacksTiles(b []byte) bool {
 }
 
 // truncatedJPEG reports whether a JPEG ends early. Some programs omit only the end marker, so a file without it is decoded to find out.
-// If that would take too much memory, the file counts as truncated.
-func truncatedJPEG(file []byte) bool {
+// If that would take too much memory, the page counts as unchecked.
+func (d *Document) truncatedJPEG(file []byte) bool {
 	const (
 		start, end    = "\xff\xd8", "\xff\xd9"
 		firstMetadata = 0xe0    // APP0
@@ -111,8 +111,8 @@ func truncatedJPEG(file []byte) bool {
 		return false
 	}
 	config, err := jpeg.DecodeConfig(bytes.NewReader(file))
-	if err != nil || int64(config.Width)*int64(config.Height) > maxPixels {
-		return true
+	if err != nil || !d.within(config.Width*config.Height, maxPixels) {
+		return err != nil
 	}
 	_, err = jpeg.Decode(io.MultiReader(bytes.NewReader(file), strings.NewReader(end)))
 	return err != nil && !errors.As(err, new(jpeg.UnsupportedError))

@@ -50,7 +50,7 @@ func (d *Document) lacksSamples(o object) bool {
 		return d.checkData(o.handle, func(data []byte) bool { return !inflate(io.Discard, data, int64(size)) })
 	case "DCTDecode", "DCT":
 		// Unusable tables stop PDFium's decoder before the first line, but the image still gets a bitmap in the cache.
-		broken := func(file []byte) bool { return baseline.BrokenTables(file) || truncatedJPEG(file) }
+		broken := func(file []byte) bool { return baseline.BrokenTables(file) || d.truncatedJPEG(file) }
 		return width*height > maxJPEGPixels || d.checkData(o.handle, broken)
 	case "CCITTFaxDecode", "CCF", "JBIG2Decode": // only a decoder can tell where the rows end
 		return false

@@ -1,14 +1,12 @@
-// Package shipping finds the shipping label on a picture of an office page, among instructions, cut lines and receipts.
+// Package shipping finds the shipping labels on a picture of an office page, among instructions, cut lines and receipts.
 //
-// The label is the frame around the largest barcode, or else all ink on that barcode's side of the cut lines. Blank space never ends
-// a label, because it also divides the parts of a packing slip, and losing those is worse than a small printout.
+// A label is the frame around a barcode, or else all ink on that barcode's side of the lines that cross the page. Blank space ends
+// a label only on a sheet of labels, because it also divides the parts of a packing slip.
 // The package works on pixels and decodes nothing, so it treats scans like any other page.
 package shipping
 
 import (
-	"cmp"
 	"image"
-	"math"
 	"slices"
 )
 
@@ -20,8 +18,6 @@ type Label struct {
 	Clear image.Rectangle
 	// CodeLength is the longer side of the block with the largest barcode, unless that block is a frame.
 	CodeLength int
-	// LeavesCode says that the page has a barcode outside the label.
-	LeavesCode bool
 }
 
 // Sizes of upright labels and of lines, in cells.
@@ -29,7 +25,7 @@ const (
 	leastWidth, leastLength = 85 / cellSize, 125 / cellSize  // the ink of a parcel label is seldom smaller
 	usualWidth, usualLength = 110 / cellSize, 160 / cellSize // 4 x 6 in and A6 fit
 	widest, longest         = 140 / cellSize, 212 / cellSize // half of a Letter page and 100 x 210 mm fit
-	thickestCutLine         = 8 / cellSize                   // with its scissors
+	thickestLine            = 8 / cellSize                   // with its scissors
 	maxClear                = 30 / cellSize
 	maxBlocks               = 2000
 )
@@ -37,38 +33,29 @@ const (
 // leastCodePercent is how much of an unusually large label its barcodes must cover. They cover less of a form's heading.
 const leastCodePercent = 10
 
-// Find returns the label on a page whose bounds begin at the origin, and which has the given number of pixels in a millimeter.
-// It returns false if the page has no barcode, or if the barcode is not plainly on a label.
-func Find(page *image.Gray, perMillimeter float64) (Label, bool) {
-	g := newGrid(page, min(max(4, int(math.Round(cellSize*perMillimeter))), maxSide))
-	blocks := g.blocks()
-	slices.SortStableFunc(blocks, func(a, b block) int { return cmp.Compare(b.codes, a.codes) })
-	if len(blocks) == 0 || len(blocks) > maxBlocks || blocks[0].codes == 0 {
-		return Label{}, false
-	}
-	area := enclose(blocks[0].Rectangle, blocks)
-	isFrame := slices.ContainsFunc(blocks, func(b block) bool { return b.Rectangle == area })
-	if !isFrame || !g.isLabel(area) {
-		area = g.withinCutLines(area, blocks)
-	}
-	if !g.isLabel(area) {
-		return Label{}, false
-	}
+// label describes the label in an area of the page.
+func (g grid) label(page *image.Gray, area image.Rectangle, blocks []block) Label {
 	l := Label{Ink: inkIn(page, g.pixels(area)), Clear: g.pixels(clearAround(area, blocks))}
 	l.Quiet = l.Ink
 	if first := blocks[0]; 2*first.codes > first.Dx()*first.Dy() {
 		l.CodeLength = g.side * max(first.Dx(), first.Dy())
 	}
-	for p := range g.points(g.Rectangle) {
-		switch c := g.at(p); {
-		case !c.code || c.ink <= speck:
-		case p.In(area):
+	for p := range g.points(area) {
+		if c := g.at(p); c.code && c.ink > speck {
 			l.Quiet = l.Quiet.Union(g.pixels(image.Rect(p.X-1, p.Y-1, p.X+2, p.Y+2)))
-		case c.sure:
-			l.LeavesCode = true
 		}
 	}
-	return l, true
+	return l
+}
+
+// hasCode reports whether an area has a barcode that does not also look like text.
+func (g grid) hasCode(area image.Rectangle) bool {
+	for p := range g.points(area) {
+		if c := g.at(p); c.sure && c.ink > speck {
+			return true
+		}
+	}
+	return false
 }
 
 // isLabel reports whether an area has the size of a parcel label. If it is larger than usual, it must also have large barcodes.
@@ -86,11 +73,11 @@ func (g grid) isLabel(area image.Rectangle) bool {
 	return width <= usualWidth && length <= usualLength || 100*codes >= leastCodePercent*width*length
 }
 
-// isCutLine reports whether a block is a dashed line across the page, which may have a pair of scissors or a few words.
-// A solid rule and a long line of text are not cut lines.
-func (g grid) isCutLine(b block) bool {
-	if min(b.Dx(), b.Dy()) > thickestCutLine || max(b.Dx(), b.Dy()) <= usualLength {
-		return false
+// isLine reports whether a block is a line across the page, which may have a pair of scissors or a few words. A long line of text
+// is not. A dashed line is a cut line.
+func (g grid) isLine(b block) (is, dashed bool) {
+	if min(b.Dx(), b.Dy()) > thickestLine || max(b.Dx(), b.Dy()) <= usualLength {
+		return false, false
 	}
 	lines, columns := g.profiles(b.Rectangle)
 	if len(lines) > len(columns) {
@@ -99,34 +86,7 @@ func (g grid) isCutLine(b block) bool {
 	length := len(columns)
 	lines = slices.DeleteFunc(lines, func(dark int) bool { return dark < length/8 })
 	isThin := len(lines) > 0 && len(lines) <= g.side/3
-	return isThin && slices.Max(lines) < length*9/10
-}
-
-// withinCutLines enlarges an area to all blocks that no cut line separates from it.
-func (g grid) withinCutLines(area image.Rectangle, blocks []block) image.Rectangle {
-	part := g.Rectangle
-	var contents []block
-	for _, b := range blocks {
-		isHorizontal := b.Dx() > b.Dy()
-		switch {
-		case !g.isCutLine(b):
-			contents = append(contents, b)
-		case isHorizontal && b.Min.Y >= area.Max.Y:
-			part.Max.Y = min(part.Max.Y, b.Min.Y)
-		case isHorizontal && b.Max.Y <= area.Min.Y:
-			part.Min.Y = max(part.Min.Y, b.Max.Y)
-		case !isHorizontal && b.Min.X >= area.Max.X:
-			part.Max.X = min(part.Max.X, b.Min.X)
-		case !isHorizontal && b.Max.X <= area.Min.X:
-			part.Min.X = max(part.Min.X, b.Max.X)
-		}
-	}
-	for _, b := range contents {
-		if b.Overlaps(part) {
-			area = area.Union(b.Rectangle)
-		}
-	}
-	return enclose(area, blocks)
+	return isThin, isThin && slices.Max(lines) < length*9/10
 }
 
 // enclose enlarges an area until it cuts through no block.

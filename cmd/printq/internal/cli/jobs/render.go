@@ -50,7 +50,7 @@ sheet from an office printer. The first run takes a few seconds to prepare the r
 
 The preview of a ZPL label is approximate, and has one pixel for each printer dot. For other label and
 receipt languages, the preview shows only the text. The languages of office printers have no preview.`,
-		Example: `  printq render label.pdf -p labels -O crop=ink
+		Example: `  printq render label.pdf -p labels
   printq render label.zpl
   printq render report.txt -O landscape
   printq render report.pdf --page 3 --width 400 -o page.png`,
@@ -82,14 +82,26 @@ receipt languages, the preview shows only the text. The languages of office prin
 	return c
 }
 
+// renderFile fails if the job would be held, but still saves a picture of what would print after its release.
 func renderFile(ctx context.Context, a *cli.App, name string, f *renderFlags) error {
 	p, err := previewFile(ctx, a, name, f)
 	if err == nil {
 		err = describePreview(a, name, p, f)
 	}
-	switch {
-	case err != nil:
+	if err != nil {
 		return fmt.Errorf("%s: %w", name, err)
+	}
+	if p.Failure == "" || p.PNG != nil {
+		err = savePreview(a, name, p, f)
+	}
+	if err == nil && p.Failure != "" {
+		return fmt.Errorf("%s: the job would be held: %s", name, p.Failure)
+	}
+	return err
+}
+
+func savePreview(a *cli.App, name string, p *api.Preview, f *renderFlags) error {
+	switch {
 	case p.PNG == nil && f.file != "":
 		return fmt.Errorf("%s: there is no preview to write", name)
 	case p.PNG == nil:
@@ -112,7 +124,7 @@ func renderFile(ctx context.Context, a *cli.App, name string, f *renderFlags) er
 	if err := os.WriteFile(f.file, p.PNG, 0o600); err != nil { // as private as the document
 		return err
 	}
-	_, err = fmt.Fprintln(a.Stdout, f.file)
+	_, err := fmt.Fprintln(a.Stdout, f.file)
 	return err
 }
 

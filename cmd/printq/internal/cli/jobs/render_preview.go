@@ -7,6 +7,7 @@ import (
 	"io"
 	"net/http"
 	"net/url"
+	"slices"
 	"strconv"
 	"strings"
 	"time"
@@ -39,11 +40,11 @@ func previewAt(ctx context.Context, a *cli.App, doc *document, f *renderFlags) (
 	}, nil, p)
 }
 
-// describePreview writes all but the picture to standard error. It fails if the job would be held.
+// describePreview writes all but the picture to standard error.
 func describePreview(a *cli.App, name string, p *api.Preview, f *renderFlags) error {
-	a.Warn(name, p.Warnings)
-	if p.Failure != "" {
-		return fmt.Errorf("the job would be held: %s", p.Failure)
+	a.Warn(name, slices.DeleteFunc(slices.Clone(p.Warnings), func(w api.Warning) bool { return w.Message == p.Failure }))
+	if p.Failure != "" && p.PNG == nil {
+		return nil
 	}
 	w := cli.NewTabWriter(a.Stderr)
 	cli.Fact(w, "format", p.Format)

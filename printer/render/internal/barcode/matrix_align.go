@@ -1,0 +1,149 @@
+package barcode
+
+import (
+	"cmp"
+	"image"
+	"image/draw"
+	"math"
+)
+
+// An AreaProbe renders an area of the page again, zoom times as large. It returns nil if it cannot.
+type AreaProbe func(area image.Rectangle, zoom int) *image.Gray
+
+const (
+	matrixZoom = 6
+	// maxMatrixModule is in dots. Wider modules scan although they are uneven.
+	maxMatrixModule = 2.3
+	// patchCell is the side of the cells, in dots, whose ink counts as connected. It bridges a light module of a fine code.
+	patchCell = 3
+	// maxMatrixProbes limits the time that is spent on bold text and pictures.
+	maxMatrixProbes = 24
+)
+
+// AlignMatrices gives the fine two-dimensional codes on a label two dots for each module, and returns where they are.
+func AlignMatrices(page *image.Gray, probe AreaProbe, label *Label) (found []image.Rectangle) {
+	v := view{page.Pix, page.Rect.Dx(), page.Rect.Dy(), 1, page.Stride, page.Rect.Intersect(label.Visible), label}
+	probes := 0
+	for _, patch := range v.patches() {
+		if !v.mayBeMatrix(patch) {
+			continue
+		}
+		if probes++; probes > maxMatrixProbes {
+			break
+		}
+		area := patch.Inset(-1).Intersect(page.Rect)
+		picture := probe(area, matrixZoom)
+		if picture == nil {
+			break
+		}
+		m, ok := readMatrix(picture, darkArea(picture))
+		if m.width, m.height = m.width/matrixZoom, m.height/matrixZoom; ok && min(m.width, m.height) < maxMatrixModule {
+			found = append(found, v.redrawMatrix(page, m, patch))
+		}
+	}
+	return found
+}
+
+// patches returns the bounds of the areas of ink that the visible part of the page has.
+func (v view) patches() (patches []image.Rectangle) {
+	columns := v.width/patchCell + 3 // with a blank cell all around
+	cells := make([]image.Rectangle, columns*(v.height/patchCell+3))
+	for y := v.visible.Min.Y; y < v.visible.Max.Y; y++ {
+		for i, shade := range v.pix[y*v.dy:][v.visible.Min.X:v.visible.Max.X] {
+			if x := v.visible.Min.X + i; shade < 0xc0 {
+				cell := &cells[(y/patchCell+1)*columns+x/patchCell+1]
+				*cell = cell.Union(image.Rect(x, y, x+1, y+1))
+			}
+		}
+	}
+	var todo []int
+	for first := range cells {
+		var patch image.Rectangle
+		for todo = append(todo, first); len(todo) > 0; {
+			i := todo[len(todo)-1]
+			if todo = todo[:len(todo)-1]; !cells[i].Empty() {
+				patch, cells[i] = patch.Union(cells[i]), image.Rectangle{}
+				todo = append(todo, i-columns-1, i-columns, i-columns+1, i-1, i+1, i+columns-1, i+columns, i+columns+1)
+			}
+		}
+		if !patch.Empty() {
+			patches = append(patches, patch)
+		}
+	}
+	return patches
+}
+
+// mayBeMatrix reports whether about half of a patch is dark, and it has as many edges as a fine code in both directions.
+func (v view) mayBeMatrix(patch image.Rectangle) bool {
+	const maxSide = maxModules * maxMatrixModule
+	if min(patch.Dx(), patch.Dy()) < minModules || max(patch.Dx(), patch.Dy()) > maxSide {
+		return false
+	}
+	var ink, across, down int
+	for y := patch.Min.Y + 1; y < patch.Max.Y; y++ {
+		for x := patch.Min.X + 1; x < patch.Max.X; x++ {
+			shade, left, above := *v.at(x, y), *v.at(x-1, y), *v.at(x, y-1)
+			ink += int(^shade)
+			across += int(max(shade, left) - min(shade, left))
+			down += int(max(shade, above) - min(shade, above))
+		}
+	}
+	percent := func(sum int) int { return 100 * sum / 0xff / ((patch.Dx() - 1) * (patch.Dy() - 1)) }
+	return 40 <= percent(ink) && percent(ink) <= 80 && percent(max(across, down)) >= 15 && percent(min(across, down)) >= 3
+}
+
+// darkArea returns the bounds of the dark pixels of a picture.
+func darkArea(picture *image.Gray) (area image.Rectangle) {
+	for y := range picture.Rect.Dy() {
+		for x, shade := range picture.Pix[y*picture.Stride:][:picture.Rect.Dx()] {
+			if black(x, shade) {
+				area = area.Union(image.Rect(x, y, x+1, y+1))
+			}
+		}
+	}
+	return area
+}
+
+// redrawMatrix replaces a code if there is room, and returns the area that it has or had. A module that is too fine is reported.
+func (v view) redrawMatrix(page *image.Gray, m matrix, patch image.Rectangle) image.Rectangle {
+	module := min(m.width, m.height)
+	dots := image.Pt(int(math.Round(fineDots*m.width/module)), int(math.Round(fineDots*m.height/module)))
+	size := image.Pt(dots.X*len(m.rows[0]), dots.Y*len(m.rows))
+	old := patch.Inset(-1).Intersect(page.Rect)
+	v.label.finest = min(module, cmp.Or(v.label.finest, maxModule))
+	area, ok := v.roomFor(size, old, fineDots*m.quietZone())
+	if !ok {
+		v.label.TooFine = v.label.TooFine || module < minUneven
+		return patch
+	}
+	draw.Draw(page, old, image.White, image.Point{}, draw.Src)
+	for y := range size.Y {
+		for x := range size.X {
+			*v.at(area.Min.X+x, area.Min.Y+y) = (m.rows[y/dots.Y][x/dots.X] - '0') - 1 // 1 becomes black, and 0 white
+		}
+	}
+	return area
+}
+
+// roomFor returns the area of the given size that is nearest to the old one. A code that grows needs a white quiet zone around it.
+func (v view) roomFor(size image.Point, old image.Rectangle, quiet int) (image.Rectangle, bool) {
+	centered := image.Rectangle{Max: size}.Add(old.Min.Add(old.Max).Sub(size).Div(2))
+	if centered.In(old) {
+		return centered, true
+	}
+	isFree := func(area image.Rectangle) bool {
+		above := image.Rect(area.Min.X, area.Min.Y, area.Max.X, old.Min.Y)
+		below := image.Rect(area.Min.X, old.Max.Y, area.Max.X, area.Max.Y)
+		left := image.Rect(area.Min.X, area.Min.Y, old.Min.X, area.Max.Y)
+		right := image.Rect(old.Max.X, area.Min.Y, area.Max.X, area.Max.Y)
+		isWhite := func(side image.Rectangle) bool { return v.all(side.Intersect(area), white) }
+		return area.In(v.visible) && isWhite(above) && isWhite(below) && isWhite(left) && isWhite(right)
+	}
+	away := size.Sub(old.Size()).Div(2).Add(image.Pt(quiet, quiet)) // from a neighbor that touches the old area
+	for _, step := range []image.Point{{}, {1, 0}, {-1, 0}, {0, 1}, {0, -1}, {1, 1}, {-1, 1}, {1, -1}, {-1, -1}} {
+		if area := centered.Add(image.Pt(step.X*away.X, step.Y*away.Y)); isFree(area.Inset(-quiet)) {
+			return area, true
+		}
+	}
+	return image.Rectangle{}, false
+}
