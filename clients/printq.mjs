@@ -1,4 +1,4 @@
-// A client for printq that prints exactly once. Copy this file: it needs only Node.js 20 or later, or a browser.
+// A client for printq that prints exactly once. Copy this file: it needs only Node.js 26 or later, or a browser.
 // The guides are docs/programming.md and docs/printing/web-pages.md in printq's sources.
 // To trust the cluster's certificate in Node.js, set NODE_EXTRA_CA_CERTS.
 
@@ -141,7 +141,7 @@ export class Client {
   async *watch(printer, { signal } = {}) {
     const path = `/v1/printers/${encodeURIComponent(printer)}`;
     let failingSince = Infinity;
-    for (let last = ""; !signal?.aborted; ) {
+    for (let last = ""; !signal?.aborted;) {
       const member = this.#current;
       let text = last;
       try {
@@ -185,7 +185,7 @@ export class Client {
     const request = { method, body: raw ? body : JSON.stringify(body), headers: new Headers(this.#headers) };
     request.headers.set("Content-Type", raw ? "application/octet-stream" : "application/json");
     if (key) request.headers.set("Idempotency-Key", latin1(new TextEncoder().encode(key)));
-    for (const began = now(); now() - began < this.#timeout; ) {
+    for (const began = now(); now() - began < this.#timeout;) {
       const member = this.#current;
       const limit = Math.floor(3 + (now() - began) / 2); // short for a member that hangs, then longer for a slow network
       request.headers.set("Prefer", `wait=${limit - 1}`);
@@ -333,7 +333,7 @@ export class Client {
     try {
       const response = await unlessSilent(this.#open(member, path, { headers: this.#headers, signal: connection.signal }));
       const reader = response.body?.pipeThrough(new TextDecoderStream()).getReader();
-      for (let rest = ""; reader; ) {
+      for (let rest = ""; reader;) {
         const { done, value } = await unlessSilent(reader.read());
         if (done) return;
         const texts = (rest + value).split("\n");

@@ -233,7 +233,7 @@ export async function addPrinter(site = "") {
     await post(`${path}/describe`, { info: draft.info, location: draft.location });
     if (draft.site) limits = await windowsLimits(made);
   };
-  for (let added = false; !added; ) {
+  for (let added = false; !added;) {
     /** @type {Detection | undefined} */
     let found;
     const yes = signal("Find printer");

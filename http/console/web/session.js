@@ -248,7 +248,7 @@ export async function signOut() {
   ending.value = { why: "signing-out" };
   await sleep(0); // the page goes, and sends an answer that could still have been taken back
   tabs.postMessage({ signOut: { wait: underWay.value > 0 ? grace : 0 } });
-  for (const end = performance.now() + grace; underWay.value > 0 && performance.now() < end; ) await sleep(50);
+  for (const end = performance.now() + grace; underWay.value > 0 && performance.now() < end;) await sleep(50);
   await finishSignOut(0);
 }
 
