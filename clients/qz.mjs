@@ -375,7 +375,8 @@ const asciiForms = Object.entries({ " ": /\p{Zs}/u, "'": /[‘’‚‛‹›ʼ]
 
 /** @param {string} text @param {string} name */
 function encode(text, name) {
-  if (simple(name) === "legacy") throw new Error('printq cannot tell the code page of this computer: name it, as in qz.configs.setDefaults({ encoding: "Cp1252" })');
+  if (simple(name) === "legacy")
+    throw new Error('printq cannot tell the code page of this computer: name it, as in qz.configs.setDefaults({ encoding: "Cp1252" })');
   // biome-ignore lint/suspicious/noControlCharactersInRegex: the times of a drawer pulse are bytes in every encoding
   const pieces = text.split(/(\x1bp[\0\x0101][\0-\xff]{2})/);
   return bytesOf(pieces.map((piece, index) => (index % 2 === 1 ? piece : encodeText(piece, name))).join(""));

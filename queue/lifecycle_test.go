@@ -190,6 +190,9 @@ func failureRows() (rows string) {
 	for _, code := range slices.Sorted(maps.Keys(failures)) {
 		rows += tableRow(asCode(code), strings.ReplaceAll(failures[code], "%s", "…"))
 	}
+	for _, m := range misprints {
+		rows += tableRow(asCode(m.code), m.text+"; a release prints it anyway")
+	}
 	return rows
 }
 

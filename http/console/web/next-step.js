@@ -23,6 +23,7 @@ export function nextStepOf(job) {
   const p = printers.value.get(job.printer);
   if (job.ended || job.state === "processing") return "";
   if (job.reason === "in-doubt") return step(mayAnswer(job) ? "answer" : "ask");
+  if (job.wait_cause === "misprint") return step(job.wait_cause);
   if (job.failure) return afterFailure(job);
   if (job.restored) return step(needsCount(job) ? "count" : "restored");
   if (job.wait_cause === "adoption" || job.wait_cause === "clock") return step(job.wait_cause);

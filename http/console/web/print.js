@@ -42,7 +42,7 @@ export function Print() {
   const { data: settings } = useFetched(p ? `/v1/printers/${encodeURIComponent(p.name)}` : null);
   const shown = usePreview(file, p?.name, asked, JSON.stringify([settings?.changed, settings?.status.map((d) => d.formats)]));
   const follow = () => { if (form.current?.checkValidity()) setAsked(String(optionsOf(form.current))); };
-  const [warnings, moreOptions] = useRemedies(key.current, shown.preview?.warnings);
+  const [warnings, moreOptions] = useRemedies(key.current, shown.preview?.warnings, shown.preview?.reason);
   useLayoutEffect(follow); // fields also come and go with the printer and the file
   if (!offered.length) return html`<div class="head"><div><h1>${t("frame.print")}</h1><p>${t("print.noPrinter")}</p></div></div>`;
 
@@ -123,7 +123,7 @@ function Choices({ choices: { sides = [], media = [] } = {}, defaults = {} }) {
 function Obstacle({ preview, problem }) {
   if (!problem && !preview?.failure) return null;
   const refused = [400, 409, 415, 422].includes(problem?.status) && !problem.type.endsWith("no-picture");
-  return html`<div class="problem" role="alert"><p>${t(problem && !refused ? "print.noPreview" : "print.refused")}</p>
+  return html`<div class="problem" role="alert"><p>${t(problem && !refused ? "print.noPreview" : preview?.png ? "print.misprint" : "print.refused")}</p>
     <p>${problem ? failure(problem, "shown")[1] : failureOf(preview)}</p>
     ${preview?.reason === unknownLanguage && html`<p><${Language} printer=${preview.printer}/></p>`}</div>`;
 }

@@ -49,6 +49,7 @@ function held(job) {
 /** @param {Job} job */
 function afterFailure(job) {
   if (!job.remedies) return job.waits && untranslated(job.waits);
+  if (job.wait_cause === "misprint") return says("anyway", { from: resumption(job) });
   if (job.remedies.includes("release")) return says("retries", { from: resumption(job) });
   return job.remedies.includes("start-over") ? says("startOver") : inRow(says("futile"), nextStepOf(job));
 }

@@ -40,8 +40,9 @@ function advise(warning) {
  * An option joins the first part once a warning names it, and stays when it has helped. One that is shown does not move.
  * @param {string | undefined} file Names the file. Both parts begin anew with another one.
  * @param {Warning[]} warnings
+ * @param {string} [reason] The code of the warning that would hold the job. The page explains that one itself.
  */
-export function useRemedies(file, warnings = []) {
+export function useRemedies(file, warnings = [], reason = "") {
   const [opened, setOpened] = useState();
   const named = useMemo(() => new Set(), [file]);
   if (!file) return [];
@@ -51,7 +52,7 @@ export function useRemedies(file, warnings = []) {
   /** @param {boolean} wanted */
   const fields = (wanted) => Object.keys(remedies).map((name) => named.has(name) === wanted && html`<${Remedy} key=${`${file} ${name}`} name=${name}/>`);
   return [
-    html`<div class="warnings" role="status">${warnings.map(advise)}</div>${fields(true)}`,
+    html`<div class="warnings" role="status">${warnings.filter(({ code }) => code !== reason).map(advise)}</div>${fields(true)}`,
     all ? fields(false) : html`<p><button class="word" type="button" onClick=${() => setOpened(file)}>${t("option.more")}</button></p>`,
   ];
 }

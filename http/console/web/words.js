@@ -180,7 +180,7 @@ export function notice(p) {
 }
 
 /** Names the kind of a warning, the most exact name first. */
-export const kindOfWarning = ({ code, option = "" }) => (/^content-(charset|invalid-char)/.test(code) ? ["letters"] : [`${code} ${option}`, code]);
+export const kindOfWarning = ({ code, option = "" }) => (code === "content-invalid-characters" ? ["letters"] : [`${code} ${option}`, code]);
 
 /** A warning as [what is wrong, the servers' words]. */
 export const warningOf = (warning) => [t("warning", { kind: kindOfWarning(warning) }), sentence(warning.message)];
