@@ -79,14 +79,30 @@ func newRootCmd(a *cli.App) *cobra.Command {
 	return root
 }
 
-// trimUsage leaves out of usage texts what does not apply: running a command that only has subcommands, and the global
-// flags of commands that talk to no server.
+// trimUsage leaves out of usage texts what does not apply: running a command that only has subcommands, the values of switches, and
+// the global flags of commands that talk to no server.
 func trimUsage(root *cobra.Command, local ...*cobra.Command) {
 	text := strings.Replace(root.UsageTemplate(), "{{if .Runnable}}", "{{if or (not .HasAvailableSubCommands) (ne .Use .Name)}}", 1)
+	cobra.AddTemplateFunc("flagUsages", flagUsages)
+	text = strings.ReplaceAll(text, ".FlagUsages |", " | flagUsages |")
 	root.SetUsageTemplate(text)
 	for _, c := range local {
 		c.SetUsageTemplate(strings.Replace(text, "{{if .HasAvailableInheritedFlags}}", "{{if false}}", 1))
 	}
+}
+
+// flagUsages lists flags as pflag does, but without "[=true|false]" after each switch.
+func flagUsages(flags *pflag.FlagSet) string {
+	plain := pflag.NewFlagSet("", pflag.ContinueOnError)
+	plain.SortFlags = flags.SortFlags
+	flags.VisitAll(func(f *pflag.Flag) {
+		shown := *f
+		if f.Value.Type() == "bool" && f.DefValue == "false" {
+			shown.Value = struct{ pflag.Value }{f.Value} // hides IsBoolFlag
+		}
+		plain.AddFlag(&shown)
+	})
+	return plain.FlagUsages()
 }
 
 // checkUsage makes a wrong number of arguments and an unknown command usage errors, in c and all commands below it.

@@ -219,7 +219,7 @@ func TestPageRangesAppliedOnce(t *testing.T) {
 		"text":                     {document: text, option: "page-ranges=2-2", printed: "two\n\f", want: goipp.StatusOk},
 		"text, and the device can": {report(t, boolean("page-ranges-supported", true)), text, "page-ranges=2-2", "two\n\f", goipp.StatusOk},
 		"PDF":                      {document: "%PDF-1.4\n", option: "page-ranges=2-2", printed: "%PDF-1.4\n", want: goipp.StatusOk},
-		"PCL":                      {device: report(t, boolean("page-ranges-supported", false)), document: "\x1bE1\f2", want: goipp.StatusErrorBadRequest},
+		"PCL":                      {device: report(t, boolean("page-ranges-supported", false)), document: "\x1bE1\f2", want: goipp.StatusErrorAttributesOrValues},
 		"PCL, and the device can":  {report(t, boolean("page-ranges-supported", true)), "\x1bE1\f2", "page-ranges=2-2", "\x1bE1\f2", goipp.StatusOk},
 	} {
 		t.Run(name, func(t *testing.T) {

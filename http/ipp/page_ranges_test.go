@@ -32,7 +32,7 @@ func TestPageRanges(t *testing.T) {
 	}{
 		{"text", "1\f2\f3\f4", document.Text, attrs{ranges(2, 2, 4, 9)}, true, goipp.StatusOk, "2\f4"},
 		{"PDF", "%PDF-1.4", document.PDF, attrs{ranges(2, 2)}, true, goipp.StatusOk, "%PDF-1.4"},
-		{"PCL", "\x1bE1\f2", document.PCL, attrs{ranges(2, 2)}, false, goipp.StatusOkIgnoredOrSubstituted, "\x1bE1\f2"},
+		{"PCL", "\x1bE1\f2", document.PCL, attrs{ranges(2, 2)}, false, goipp.StatusErrorAttributesOrValues, ""},
 		{"PCL with fidelity", "\x1bE1\f2", document.PCL, attrs{ranges(2, 2)}, true, goipp.StatusErrorAttributesOrValues, ""},
 		{"beyond the end", "1\f2", document.Text, attrs{ranges(3, 9)}, false, goipp.StatusErrorBadRequest, ""},
 		{"out of order", "1\f2", document.Text, attrs{ranges(2, 2, 1, 1)}, false, goipp.StatusOk, "1\f2"},

@@ -74,6 +74,7 @@ var statuses = []struct {
 	{queue.ErrDocumentGone, goipp.StatusErrorNotPossible},
 	{queue.ErrNoUpload, goipp.StatusErrorTemporary},
 	{intake.ErrPIN, goipp.StatusErrorAttributesOrValues}, // after a bad request, a CUPS queue would send the job for ever
+	{intake.ErrPageRanges, goipp.StatusErrorAttributesOrValues},
 	{queue.ErrInvalid, goipp.StatusErrorBadRequest},
 }
 

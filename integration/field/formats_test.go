@@ -101,7 +101,7 @@ func TestLabelsAsThePrinterCounts(t *testing.T) {
 func TestOddFilesOnPostScript(t *testing.T) {
 	q := newSite(t).speaking(t, "ps")
 	for request, want := range map[string]int{
-		"nul-bytes.txt": 1, "condensed.txt": 1, "enc-cp1251-dense.txt": 1, "mentions-pdf.txt": 1, "dos-eof.txt": 2, "junk-compressed.pdf": 3,
+		"nul-bytes.txt": 1, "condensed.txt": 1, "enc-cp1251-dense.txt?charset=cp1251": 1, "mentions-pdf.txt": 1, "dos-eof.txt": 2, "junk-compressed.pdf": 3,
 		"pjl-long-ps.prn": 3, "pjl-long-pdf.prn": 3, "three.ps?page-ranges=1,3": 2, "three.ps?page-ranges=2-&sides=two-sided-long-edge": 2,
 	} {
 		name, parameters, _ := strings.Cut(request, "?")

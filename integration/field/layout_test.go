@@ -54,7 +54,7 @@ func TestLabelLayout(t *testing.T) {
 		{band, "wristband.pdf", "", "^PW295^LL3295", image.Pt(210, 712), "", ""}, // as Ghostscript draws it
 		{roll, "label-2x1-203dpi.png", "", "^PW406^LL203", image.Pt(406, 203), "", ""},
 		{parcel, "label-2x1-203dpi.png", "print-scaling=none", "^PW812^LL1218", image.Pt(406, 203), "", ""},
-		{parcel, "label-on-letter.pdf", "", "^PW812^LL1218", image.Pt(560, 369), "", "47%: crop=ink\ntoo fine for 203 dpi"},
+		{parcel, "label-on-letter.pdf", "", "^PW812^LL1218", image.Pt(784, 1190), tracking, ""},
 		{parcel, "label-on-letter.pdf", "crop=ink", "^PW812^LL1218", image.Pt(784, 1190), tracking, ""},
 		{parcel, "carrier-1400x800.gif", "", "^PW812^LL1218", image.Pt(772, 1172), tracking, ""},
 		{parcel, "label-4x6.pdf", "media=A4", "^PW812^LL1218", image.Pt(784, 1190), tracking, "media"},
@@ -151,7 +151,7 @@ func TestFormLayout(t *testing.T) {
 		{laser, "cheque-letter.pdf", "media=Letter", letter, frame, ""},
 		{laser, "cheque-letter.pdf", "", a4, frame.Add(image.Pt(-8, 25)), ""},
 		{laser, "cheque-letter.pdf", "print-scaling=fit", a4, image.Rect(45, 85, 516, 219), ""},
-		{laser, "cheque-letter.pdf", "media=A5&position=top-left", image.Pt(420, 595), image.Rect(36, 36, 408, 180), "cut off"},
+		{laser, "cheque-letter.pdf", "media=A5&position=top-left&print-scaling=none", image.Pt(420, 595), image.Rect(36, 36, 408, 180), "cut off"},
 		{laser, "cheque-strip.pdf", "print-scaling=none&position=top-left", a4, frame, ""},
 		{laser, "cheque-strip.pdf", "media=Custom.8.5x3.5in", image.Pt(612, 252), frame, ""},
 	} {

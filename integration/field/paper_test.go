@@ -200,17 +200,15 @@ func TestMisprintsWaitForARelease(t *testing.T) {
 }
 
 // A release accepts only what the person has been told.
-func TestChangedJobIsJudgedAgain(t *testing.T) {
+func TestMovedJobIsJudgedAgain(t *testing.T) {
 	s := newSite(t)
-	q := s.addFile(t, "labels", "speaks=zpl&media=4x2in", nil)
-	job := q.hold(t, []byte("Cr\xe8me"), "", "content-invalid-characters")
-	for _, c := range [][2]string{{"us-ascii", "held"}, {"windows-1252", "completed"}} {
-		change := map[string]any{"options": map[string]string{"charset": c[0]}}
-		if err := s.Call(s.ctx, http.MethodPatch, fmt.Sprint("/v1/jobs/", job.ID), change, nil); err != nil {
-			t.Fatal(err)
-		}
+	s.addFile(t, "smaller", "speaks=zpl&media=40x20mm", nil)
+	s.addFile(t, "parcel", "speaks=zpl&media=4x6in", nil)
+	job := s.addFile(t, "small", "speaks=zpl&media=50x25mm", nil).hold(t, Input(t, "paper/4x8.pdf"), "", "content-")
+	for _, c := range [][2]string{{"smaller", "held"}, {"parcel", "completed"}} {
+		s.act(t, job, "move", map[string]string{"printer": c[0]})
 		if job = s.release(t, job); job.State != c[1] || c[1] == "completed" && len(job.Warnings) > 0 {
-			t.Fatalf("in %s, the job is %s: %v", c[0], job.State, job.Warnings)
+			t.Fatalf("at the printer %s, the job is %s: %v", c[0], job.State, job.Warnings)
 		}
 	}
 }
@@ -404,5 +402,29 @@ func TestWhatIsNoDocumentIsRefused(t *testing.T) {
 	job := q.hold(t, bytes.Repeat([]byte("é\f"), 100_001), "", "text-too-long")
 	if !strings.Contains(job.Failure, "100,000 pages") {
 		t.Error(job.Failure)
+	}
+}
+
+// The second of three labels has no room for its barcode. Only rendering shows that.
+func TestMisprintInTheMiddleOfAJob(t *testing.T) {
+	q := newSite(t).addFile(t, "labels", "speaks=zpl&media=4x2in", nil)
+	bars, x := "45 35 48 50 re S ", 50.0
+	for i, digit := range "2112322122221221321321311131233112222412111141132331112" {
+		width := float64(digit-'0') * 0.4
+		if i%2 == 0 {
+			bars += fmt.Sprintf("%f 40 %f 40 re f ", x, width)
+		}
+		x += width
+	}
+	job, err := q.submit(rendertest.PDF("9 9 20 20 re f", bars, "9 9 40 40 re f"), "", "")
+	if err != nil {
+		t.Fatal(err)
+	}
+	if job = q.settled(t, job.ID); job.Reason != "content-barcode-too-fine" || job.Printed > 1 || !strings.Contains(job.Failure, "page 2") {
+		t.Fatalf("the job is %s (%s) after %d labels", job.State, job.Reason, job.Printed)
+	}
+	job = q.release(t, job)
+	if labels := bytes.Count(q.output(t), []byte("^GF")); job.State != "completed" || labels != 3 {
+		t.Errorf("the job is %s (%s), and %d labels have printed", job.State, job.Reason, labels)
 	}
 }

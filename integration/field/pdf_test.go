@@ -10,6 +10,7 @@ import (
 	"github.com/makiuchi-d/gozxing"
 	"github.com/makiuchi-d/gozxing/oned"
 
+	"printq/http/api"
 	"printq/printer/render/rendertest"
 )
 
@@ -25,7 +26,13 @@ func TestPDFContent(t *testing.T) {
 			"form-no-acroform":      {image.Rect(250, 42, 350, 66)},
 			"form-print-flags":      {image.Rect(250, 82, 350, 106)},
 		} {
-			job, out := office.print(t, Input(t, "office/"+name+".pdf"), "")
+			print := office.print
+			if name == "fonts" {
+				print = func(t *testing.T, document []byte, parameters string) (*api.Job, []byte) {
+					return office.printAnyway(t, document, parameters, "content-font-replaced")
+				}
+			}
+			job, out := print(t, Input(t, "office/"+name+".pdf"), "")
 			if strings.Contains(fmt.Sprint(job.Warnings), "MICRE13B") != (name == "fonts") {
 				t.Errorf("%s has the warnings %v", name, job.Warnings)
 			}

@@ -45,7 +45,7 @@ func TestPreviewHasThePrintersDots(t *testing.T) {
 		{labels, "labels/label-on-letter.pdf", "", 1, 1},
 		{labels, "labels/label-on-letter.pdf", "crop=ink", 1, 1},
 		{labels, "labels/carrier-1400x800.gif", "", 1, 1},
-		{office, "office/enc-cp850.txt", "landscape", 1, 1},
+		{office, "office/enc-cp850.txt", "landscape&charset=cp850", 1, 1},
 		{office, "office/six.pdf", "pages=2-5&duplex", 2, 2},
 	} {
 		t.Run(c.input+"?"+c.options, func(t *testing.T) {

@@ -103,6 +103,16 @@ func (q *queue) print(t *testing.T, document []byte, parameters string) (*api.Jo
 	return job, q.output(t)
 }
 
+// printAnyway is like print for a document that is held as a misprint, and released.
+func (q *queue) printAnyway(t *testing.T, document []byte, parameters, reason string) (*api.Job, []byte) {
+	t.Helper()
+	job := q.release(t, q.hold(t, document, parameters, reason))
+	if job.State != "completed" {
+		t.Fatalf("job %d is %s: %s %s", job.ID, job.State, job.Reason, job.Failure)
+	}
+	return job, q.output(t)
+}
+
 // endOfPJL ends a connection on which printq has begun a PJL job. It may be written after the job has completed.
 const endOfPJL = pjl.UEL + "@PJL\r\n" + pjl.UEL
 

@@ -56,7 +56,7 @@ func TestTable(t *testing.T) {
 	formats := map[string][]byte{
 		"pdf":   rendertest.PDF("9 9 50 20 re f", "9 9 60 30 re f", "9 9 70 40 re f"),
 		"ascii": []byte(" one\r\n0more\r\n\f two\r\n\f three\r\n"),
-		"text":  []byte(" d\xe9j\xe0\n0more\n\f two\n\f three\n"),
+		"text":  []byte(" déjà\n0more\n\f two\n\f three\n"),
 		"png":   cornerPNG(t),
 		"zpl":   Input(t, "labels/template.zpl"),
 		"ps":    Input(t, "office/three.ps"),

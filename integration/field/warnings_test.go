@@ -6,6 +6,7 @@ import (
 	"strings"
 	"testing"
 
+	"printq/http/api"
 	"printq/internal/device/pjlline"
 	"printq/printer/render/rendertest"
 )
@@ -48,7 +49,6 @@ func TestWarningsAboutDocuments(t *testing.T) {
 		{"epl", epl + ",3\n", "copies=3", multiplied},
 		{"tspl", tspl + "2\r\n", "copies=3", multiplied},
 
-		{"ps", "%comment\n1 0 obj\n<< /Type /Catalog /Pages 2 0 R >>\nendobj\n%%EOF\n", "", "document-pdf-source"},
 		{"ps", string(offPalette), "", "content-left-out"},
 		{"zpl&media=4x6in", fineBars(""), "", ""},
 		{"zpl&media=4x6in", fineBars("40 30 70 60 re S"), "", "content-barcode-too-fine"},
@@ -68,7 +68,13 @@ func TestWarningsAboutDocuments(t *testing.T) {
 		{"tspl", tspl, "", unfinished},
 		{"tspl", tspl + "\r\n", "", ""},
 	} {
-		job, _ := s.addFile(t, fmt.Sprint("p", i), "speaks="+c.speaks, nil).print(t, []byte(c.document), c.options)
+		q := s.addFile(t, fmt.Sprint("p", i), "speaks="+c.speaks, nil)
+		var job *api.Job
+		if c.code == "document-portfolio" {
+			job, _ = q.printAnyway(t, []byte(c.document), c.options, c.code)
+		} else {
+			job, _ = q.print(t, []byte(c.document), c.options)
+		}
 		if len(job.Warnings) != min(len(c.code), 1) || c.code != "" && job.Warnings[0].Code != c.code {
 			t.Errorf("%d: %.60q with %q has the warnings %v, want %q", i, c.document, c.options, job.Warnings, c.code)
 		}

@@ -129,6 +129,10 @@ func qzCommands(ctx context.Context, t *testing.T, p *qzPage) {
 		`["\x80\xfa"], { encoding: "ISO-8859-1" }`:                                          "\x80\xfa",
 		`["Чек"], { encoding: "Cp866" }`:                                                    "\x97\xa5\xaa",
 		`["中文"], { encoding: "GBK" }`:                                                       "\xd6\xd0\xce\xc4",
+		`["¥5 〜"], { encoding: "Shift_JIS" }`:                                               "\x5c5 \x81\x60",
+		`["者十"], { encoding: "Big5" }`:                                                      "\xaa\xcc\xa4\x51",
+		`["é\x1bp\x00\x19\xfa"]`:                                                            "é\x1bp\x00\x19\xfa",
+		`[logo({ language: "ZPL" })], { rotation: 180 }`:                                    "^XA^GFA,4,4,2,00008180^FS^XZ",
 		`["円ｱ"], { encoding: "Shift_JIS" }`:                                                 "\x89\x7e\xb1",
 	} {
 		p.want(t, "await send("+arguments+")", "")
@@ -175,6 +179,7 @@ func qzDocuments(ctx context.Context, t *testing.T, p *qzPage) {
 		`[pdf()], { duplex: true, printerTray: 2 }`:                       {"sides": "two-sided-long-edge", "media-source": "tray-2"},
 		`[pdf()], { duplex: "tumble", orientation: "reverse-landscape" }`: {"sides": "two-sided-short-edge", "orientation-requested": "5"},
 		`[pdf()], { colorType: "blackwhite", scaleContent: false }`:       {"print-color-mode": "monochrome", "print-scaling": "none"},
+		`[pdf()], { duplex: "none" }`:                                     {"sides": "one-sided"},
 		`[pdf({ pageRanges: "1" })], { duplex: "one-sided" }`:             {"page-ranges": "1", "sides": "one-sided"},
 	} {
 		p.want(t, "await send("+arguments+")", "")
@@ -201,6 +206,8 @@ func qzRefusals(ctx context.Context, t *testing.T, p *qzPage) {
 		`send(["^XA", { type: "raw", format: "image", data: "logo.png" }, "^XZ"])`:       "the language ESCPOS or ZPL",
 		`send(["N", logo({ language: "EPL" }), "P1"])`:                                   "one image of the type pixel",
 		`send([logo({ language: "ESCPOS", dotDensity: "triple" })])`:                     "use single or double",
+		`send(["é"], { encoding: "legacy" })`:                                            "Cp1252",
+		`send([logo({ language: "ZPL" })], { rotation: 45 })`:                            "a multiple of 90",
 		`send([logo({ language: "ZPL" }, 4097)])`:                                        "at most 4096",
 		`send([{ ...logo({ language: "ZPL" }), data: "/" }])`:                            "cannot read the raw image",
 		`send([pdf(), { ...pdf(), data: "missing.pdf" }])`:                               "status 404",

@@ -563,8 +563,10 @@ type Job struct {
 	// The printer's name.
 	Printer string `protobuf:"bytes,2,opt,name=printer,proto3" json:"printer,omitempty"`
 	// A queue.JobState, and why the job is in it: a keyword of RFC 8011 section 5.3.8 where there is one.
-	State  uint32 `protobuf:"varint,3,opt,name=state,proto3" json:"state,omitempty"`
-	Reason string `protobuf:"bytes,4,opt,name=reason,proto3" json:"reason,omitempty"`
+	State uint32 `protobuf:"varint,3,opt,name=state,proto3" json:"state,omitempty"`
+	// The misprints in spite of which a person has released the job, with a bit for each kind.
+	Accepted uint32 `protobuf:"varint,361,opt,name=accepted,proto3" json:"accepted,omitempty"`
+	Reason   string `protobuf:"bytes,4,opt,name=reason,proto3" json:"reason,omitempty"`
 	// What was submitted.
 	Name   string `protobuf:"bytes,5,opt,name=name,proto3" json:"name,omitempty"`
 	User   string `protobuf:"bytes,6,opt,name=user,proto3" json:"user,omitempty"`
@@ -719,9 +721,7 @@ type Job struct {
 	// Its client was told that the document has not arrived, so it raises no alarm if the document never does.
 	ToldToResend bool `protobuf:"varint,300,opt,name=told_to_resend,json=toldToResend,proto3" json:"told_to_resend,omitempty"`
 	// From the Reprint. Such a job stays at its printer, and keeps its options.
-	AsOperator bool `protobuf:"varint,340,opt,name=as_operator,json=asOperator,proto3" json:"as_operator,omitempty"`
-	// The misprints in spite of which a person has released the job, with a bit for each kind.
-	Accepted      uint32 `protobuf:"varint,361,opt,name=accepted,proto3" json:"accepted,omitempty"`
+	AsOperator    bool `protobuf:"varint,340,opt,name=as_operator,json=asOperator,proto3" json:"as_operator,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -773,6 +773,13 @@ func (x *Job) GetPrinter() string {
 func (x *Job) GetState() uint32 {
 	if x != nil {
 		return x.State
+	}
+	return 0
+}
+
+func (x *Job) GetAccepted() uint32 {
+	if x != nil {
+		return x.Accepted
 	}
 	return 0
 }
@@ -1391,13 +1398,6 @@ func (x *Job) GetAsOperator() bool {
 		return x.AsOperator
 	}
 	return false
-}
-
-func (x *Job) GetAccepted() uint32 {
-	if x != nil {
-		return x.Accepted
-	}
-	return 0
 }
 
 // Sender is what is known about a client that sent a job without saying who it is. The name that it claimed is Job.user.
@@ -4571,7 +4571,8 @@ const file_records_proto_rawDesc = "" +
 	"\x03Job\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\x04R\x02id\x12\x18\n" +
 	"\aprinter\x18\x02 \x01(\tR\aprinter\x12\x14\n" +
-	"\x05state\x18\x03 \x01(\rR\x05state\x12\x16\n" +
+	"\x05state\x18\x03 \x01(\rR\x05state\x12\x1b\n" +
+	"\baccepted\x18\xe9\x02 \x01(\rR\baccepted\x12\x16\n" +
 	"\x06reason\x18\x04 \x01(\tR\x06reason\x12\x12\n" +
 	"\x04name\x18\x05 \x01(\tR\x04name\x12\x12\n" +
 	"\x04user\x18\x06 \x01(\tR\x04user\x12\x16\n" +
@@ -4675,8 +4676,7 @@ const file_records_proto_rawDesc = "" +
 	"\x04asks\x18\xc5\x01 \x01(\bR\x04asks\x12%\n" +
 	"\x0etold_to_resend\x18\xac\x02 \x01(\bR\ftoldToResend\x12 \n" +
 	"\vas_operator\x18\xd4\x02 \x01(\bR\n" +
-	"asOperator\x12\x1b\n" +
-	"\baccepted\x18\xe9\x02 \x01(\rR\bacceptedB\f\n" +
+	"asOperatorB\f\n" +
 	"\n" +
 	"_key_owner\"@\n" +
 	"\x06Sender\x12\x18\n" +

@@ -4,9 +4,10 @@ import { distinctName } from "./doubt-facts.js";
 import { useFetched } from "./fetched.js";
 import { html } from "./html.js";
 import { aboutUnits, holdUp, stateOf } from "./job-words.js";
+import { readLines } from "./lines.js";
 import { t } from "./messages.js";
 import { versionOfLines } from "./report.js";
-import { call, mayAnswer, readLines } from "./server.js";
+import { call, mayAnswer } from "./server.js";
 import { printers } from "./watch.js";
 import { doubtOf, nameBesidePlace, total, unitOf } from "./words.js";
 

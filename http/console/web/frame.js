@@ -61,8 +61,6 @@ function switchTheme() {
 export function kept(name) { try { return localStorage.getItem(name); } catch { return null; } }
 export function keep(name, value) { try { localStorage.setItem(name, value); } catch { /* a private window */ } }
 
-/** The printer at which the user has printed last. Most people print at the same place. */
-export const lastPrinter = () => ((kept("printer-user") ?? "") === me.value.name ? kept("printer") : null);
 export function keepPrinter(printer, user = me.value.name) { keep("printer", printer); keep("printer-user", user); }
 afterVisit(() => keepPrinter("", ""));
 

@@ -6,6 +6,7 @@ import { t } from "./messages.js";
 import { claimOf, personOf } from "./sender.js";
 import { changesIn } from "./setting-words.js";
 import { taskOf } from "./tasks.js";
+import { parse } from "./text.js";
 import { titleOf } from "./watch.js";
 import { clock, lower, number, plural } from "./words.js";
 
@@ -196,3 +197,6 @@ export function sentenceOf(line, { name, here } = {}) {
  * @param {Line} line
  */
 export const remarksOf = (line) => [claimOf(line), line.why && line.type !== "void" && t("line.reason", { why: line.why })].filter(Boolean).join(", ");
+
+/** Reads a response that has one JSON object in each line. */
+export const readLines = async (answer) => (await answer.text()).split("\n").filter(Boolean).map(parse);

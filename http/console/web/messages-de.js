@@ -215,7 +215,6 @@ export default {
     "option-ignored": "Eine Option wird ignoriert",
     "option-unsupported": "Eine Option wird ignoriert",
     "content-scaled": "Der Ausdruck wird verkleinert",
-    "content-scaled crop": "Der Ausdruck wird sehr klein",
     "content-cut-off": "Ein Teil wird abgeschnitten",
     letters: "Einige Zeichen können falsch sein",
     "content-lines-wrapped": "Lange Zeilen werden umbrochen",

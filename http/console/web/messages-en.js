@@ -203,7 +203,6 @@ export default {
     "option-ignored": "An option is ignored",
     "option-unsupported": "An option is ignored",
     "content-scaled": "Scaled down to fit",
-    "content-scaled crop": "Content is scaled down",
     "content-cut-off": "Content is cut off",
     letters: "Some characters may be wrong",
     "content-lines-wrapped": "Long lines are wrapped",

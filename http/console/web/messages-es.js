@@ -212,7 +212,6 @@ export default {
     "option-ignored": "Se omite una opción",
     "option-unsupported": "Se omite una opción",
     "content-scaled": "Saldrá reducido",
-    "content-scaled crop": "Saldrá muy pequeño",
     "content-cut-off": "Una parte saldrá cortada",
     letters: "Algunos caracteres pueden salir mal",
     "content-lines-wrapped": "Las líneas largas se dividen",

@@ -213,7 +213,6 @@ export default {
     "option-ignored": "Une option est ignorée",
     "option-unsupported": "Une option est ignorée",
     "content-scaled": "L’impression sera réduite",
-    "content-scaled crop": "L’impression sera très petite",
     "content-cut-off": "Une partie sera coupée",
     letters: "Certains caractères sont peut-être faux",
     "content-lines-wrapped": "Les lignes longues passent à la ligne",

@@ -15,12 +15,6 @@ import { isAway, trouble } from "./words.js";
 export const needOf = (p, cause) => p?.needs_person?.find((need) => need.cause === cause);
 
 /**
- * Whether nothing is heard of the printer.
- * @param {Printer & {waits_for_site?: object, reason?: string}} p
- */
-export const isSilent = (p) => isAway(p) || Boolean(p.waits_for_site) || p.reason === "no-server";
-
-/**
  * Why a printer does not print, and what this user can do about it.
  * @param {Printer & {name: string, reason?: string, never_answered?: boolean}} p
  * @returns {[string, any]}

@@ -1,6 +1,7 @@
 // All pages but the first one, which a browser shows before it loads the others.
 
 import { catalogs, completeCatalog } from "./messages.js";
+import "./upload.js"; // now, because the server may not answer when a file is to be sent
 import later from "./messages-en-later.js";
 
 export { addPrinter } from "./add-printer.js";

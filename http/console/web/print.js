@@ -3,7 +3,7 @@
 import { useLayoutEffect, useRef, useState } from "preact/hooks";
 import { failure } from "./dialog.js";
 import { useFetched } from "./fetched.js";
-import { keepPrinter, lastPrinter } from "./frame.js";
+import { keepPrinter, kept } from "./frame.js";
 import { html } from "./html.js";
 import { paperName } from "./job-words.js";
 import { AskLanguage, unknownLanguage } from "./language.js";
@@ -17,6 +17,9 @@ import { useRemedies } from "./warnings.js";
 import { printers } from "./watch.js";
 import { WhoAnswers } from "./who-answers.js";
 import { byName, failureOf, isAway, notice, trouble } from "./words.js";
+
+/** The printer at which the user has printed last. Most people print at the same place. */
+const lastPrinter = () => ((kept("printer-user") ?? "") === me.value.name ? kept("printer") : null);
 
 /** The field for pages also takes the word for all of them. */
 const optionsOf = (form) => new URLSearchParams([...new FormData(form)].filter(([name, value]) => value && !(name === "page-ranges" && /^\p{L}/u.test(value))));

@@ -9,7 +9,7 @@ import { html } from "./html.js";
 import { Key, linkOf, NextStep, Progress, State } from "./jobs.js";
 import { AskLanguage, withoutLanguage } from "./language.js";
 import { readerLanguage, t } from "./messages.js";
-import { isSilent, troubleFor } from "./needs.js";
+import { troubleFor } from "./needs.js";
 import { outageInWords } from "./outages.js";
 import { PauseNotice, RestartNotice } from "./pause-notice.js";
 import { testPage } from "./printer-actions.js";
@@ -26,6 +26,11 @@ import { Levels } from "./levels.js";
 import { isolate } from "./text.js";
 import { jobs, printers } from "./watch.js";
 import { isAway, jobName, lower, nameBesidePlace, nextOf, notice, siteRemedy, trouble } from "./words.js";
+
+/**
+ * Whether nothing is heard of the printer.
+ */
+const isSilent = (p) => isAway(p) || Boolean(p.waits_for_site) || p.reason === "no-server";
 
 // The top of the page is in the reader's language. The settings and the devices are in English.
 const says = translated((kind, values) => t("printer.page", { kind, ...values }));

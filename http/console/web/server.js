@@ -97,8 +97,6 @@ export async function call(method, path, options = {}) {
 }
 
 const readJSON = async (answer) => (answer.status === 204 ? null : parse(await answer.text()));
-/** Reads a response that has one JSON object in each line. */
-export const readLines = async (answer) => (await answer.text()).split("\n").filter(Boolean).map(parse);
 
 async function repeat(request) {
   const left = () => request.deadline + margin - earliest();

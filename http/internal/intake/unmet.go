@@ -10,6 +10,9 @@ import (
 	"printq/queue"
 )
 
+// ErrPageRanges refuses a job whose pages nobody can select. It is a queue.ErrInvalid.
+var ErrPageRanges error = refusal{queue.ErrInvalid, "page-ranges cannot be carried out"}
+
 // settle refuses, leaves out or warns of the options that are not carried out.
 func (j *Job) settle() error {
 	p := j.printer
@@ -97,7 +100,7 @@ func (p *Printer) refuse(u *unmet, value string) error {
 	case ticket.Media:
 		return invalid("%s must be %s for printer %s, got %q", o.Name, o.Takes, p.Name, value)
 	case ticket.PageRanges:
-		return invalid("%s: send it as a PDF, or leave the option out", u.refusal)
+		return refusal{ErrPageRanges, u.refusal + ": send it as a PDF, or leave the option out"}
 	}
 	return invalid("printer %s cannot do %s=%s: leave it out, or choose a printer with an ipp: device", p.Name, u.Option, value)
 }

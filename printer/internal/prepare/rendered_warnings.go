@@ -41,7 +41,7 @@ func (r *Reader) renderedWarnings(q *Request) (warnings []ticket.Warning) {
 	}
 	option, orCrop := "", ""
 	if f.HasLabel {
-		option, orCrop = ticket.Crop, "set crop=label to print only its shipping label, or "
+		option, orCrop = ticket.Crop, "submit it again with crop=label to print only its shipping label, or "
 	}
 	if f.TooSmall != 0 {
 		warn(queue.MisprintTooSmall, option, "page %d is too small to read at %d%% of its size: %sprint it on larger paper", f.TooSmall, f.Percent, orCrop)

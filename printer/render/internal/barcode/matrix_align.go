@@ -5,6 +5,7 @@ import (
 	"image"
 	"image/draw"
 	"math"
+	"slices"
 )
 
 // An AreaProbe renders an area of the page again, zoom times as large. It returns nil if it cannot.
@@ -23,9 +24,9 @@ const (
 // AlignMatrices gives the fine two-dimensional codes on a label two dots for each module, and returns where they are.
 func AlignMatrices(page *image.Gray, probe AreaProbe, label *Label) (found []image.Rectangle) {
 	v := view{page.Pix, page.Rect.Dx(), page.Rect.Dy(), 1, page.Stride, page.Rect.Intersect(label.Visible), label}
-	probes := 0
-	for _, patch := range v.patches() {
-		if !v.mayBeMatrix(patch) {
+	probes, patches := 0, v.patches()
+	for _, patch := range slices.Concat(patches, rowsOf(patches), transposeAll(rowsOf(transposeAll(patches)))) {
+		if slices.ContainsFunc(found, patch.Overlaps) || !v.mayBeMatrix(patch) {
 			continue
 		}
 		if probes++; probes > maxMatrixProbes {
@@ -71,6 +72,32 @@ func (v view) patches() (patches []image.Rectangle) {
 		}
 	}
 	return patches
+}
+
+// rowsOf joins the patches that are equally high and close beside each other. The spaces of a low PDF417 can run through all its rows.
+func rowsOf(patches []image.Rectangle) (rows []image.Rectangle) {
+	const widestSpace = 6 * fineDots
+	patches = slices.DeleteFunc(slices.Clone(patches), func(p image.Rectangle) bool { return p.Dy() < minModules })
+	slices.SortFunc(patches, func(a, b image.Rectangle) int { return a.Min.X - b.Min.X })
+	for i, first := range patches {
+		row := first
+		for j := i + 1; !first.Empty() && j < len(patches) && patches[j].Min.X <= row.Max.X+widestSpace; j++ {
+			if next := patches[j]; !next.Empty() && next.Union(first).Dy() <= min(next.Dy(), first.Dy())+2 {
+				row, patches[j].Max = row.Union(next), next.Min
+			}
+		}
+		if row != first {
+			rows = append(rows, row)
+		}
+	}
+	return rows
+}
+
+func transposeAll(areas []image.Rectangle) (all []image.Rectangle) {
+	for _, area := range areas {
+		all = append(all, transpose(area))
+	}
+	return all
 }
 
 // mayBeMatrix reports whether about half of a patch is dark, and it has as many edges as a fine code in both directions.

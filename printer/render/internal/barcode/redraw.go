@@ -88,7 +88,7 @@ func (c code) paint(line []byte, x, dots int) {
 // beyond returns how many rows from y on belong to the bars: their soft ends, or guard bars and digits. They end at a white row,
 // a bearer bar or the edge of the page. If they do not, the bars are a part of something else.
 func (v view) beyond(c code, bars image.Rectangle, y, step int) (rows int, ends bool) {
-	for ; float64(rows) <= maxDigits*c.module(); rows, y = rows+1, y+step {
+	for ; float64(rows) <= maxDigits*max(c.module(), fineDots); rows, y = rows+1, y+step {
 		if r := image.Rect(bars.Min.X+2, y, bars.Max.X-2, y+1); y < 0 || y >= v.height || v.all(r, white) || v.all(r, black) {
 			return rows, true
 		}
