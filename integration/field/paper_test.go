@@ -408,9 +408,9 @@ func TestWhatIsNoDocumentIsRefused(t *testing.T) {
 // The second of three labels has no room for its barcode. Only rendering shows that.
 func TestMisprintInTheMiddleOfAJob(t *testing.T) {
 	q := newSite(t).addFile(t, "labels", "speaks=zpl&media=4x2in", nil)
-	bars, x := "45 35 48 50 re S ", 50.0
+	bars, x := "45 35 58 50 re S ", 50.0
 	for i, digit := range "2112322122221221321321311131233112222412111141132331112" {
-		width := float64(digit-'0') * 0.4
+		width := float64(digit-'0') * 0.48
 		if i%2 == 0 {
 			bars += fmt.Sprintf("%f 40 %f 40 re f ", x, width)
 		}

@@ -70,7 +70,7 @@ func TestWarningsAboutDocuments(t *testing.T) {
 	} {
 		q := s.addFile(t, fmt.Sprint("p", i), "speaks="+c.speaks, nil)
 		var job *api.Job
-		if c.code == "document-portfolio" {
+		if c.code == "document-portfolio" || c.code == "content-barcode-too-fine" {
 			job, _ = q.printAnyway(t, []byte(c.document), c.options, c.code)
 		} else {
 			job, _ = q.print(t, []byte(c.document), c.options)
