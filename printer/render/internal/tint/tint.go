@@ -42,21 +42,36 @@ func Clear(picture *image.Gray, millimeter int) {
 	before.Pix = bytes.Clone(picture.Pix)
 	p := &page{Gray: &before, result: picture.Pix, millimeter: millimeter}
 	p.visits, p.backgrounds = make([]int32, len(p.Pix)), make([]bool, len(p.Pix))
+	p.solidifyOnPaper()
 	work := 0
-	for i := range p.Pix {
-		if p.backgrounds[i] || !isFlat(p.Gray, i) {
+	for i, shade := range p.Pix {
+		if shade == 0xff || p.backgrounds[i] || !isFlat(p.Gray, i) {
 			continue
 		}
-		shade := p.Pix[i]
 		area, bounds := p.fill(i, p.Rect, func(at int) bool { return p.Pix[at] == shade })
 		for _, at := range area {
 			p.backgrounds[at] = true
 		}
+		isFrame := 4*len(area) < bounds.Dx()*bounds.Dy()
+		if isFrame || min(bounds.Dx(), bounds.Dy()) < 2*millimeter {
+			continue
+		}
 		if work += bounds.Dx() * bounds.Dy(); work > maxWork*len(p.Pix) {
 			return
 		}
-		if min(bounds.Dx(), bounds.Dy()) >= 2*millimeter {
-			p.clearAround(area, bounds)
+		p.clearAround(area, bounds)
+	}
+}
+
+// solidifyOnPaper makes the marks on white paper solid. It skips those without a tint, and so most of a page.
+func (p *page) solidifyOnPaper() {
+	for i, shade := range p.Pix {
+		if shade <= dark || shade >= light || p.visits[i] != 0 || !isFlat(p.Gray, i) {
+			continue
+		}
+		shape, area := p.fill(i, p.Rect, func(at int) bool { return p.Pix[at] != 0xff })
+		if ink, is := p.markOf(shape, area, 0xff); is {
+			p.paint(shape, image.Rectangle{}, 0, 0xff, ink)
 		}
 	}
 }
