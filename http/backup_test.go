@@ -38,6 +38,7 @@ func withSnapshot(text string, then func() error) func(*Options) {
 }
 
 func TestOnlyAnEncryptedBackupHasTheAuthority(t *testing.T) {
+	//lint:ignore SA1019 Most owners have such keys.
 	key, err := age.GenerateX25519Identity()
 	if err != nil {
 		t.Fatal(err)

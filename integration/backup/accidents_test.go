@@ -36,6 +36,7 @@ func load(t *testing.T, file string) []byte {
 }
 
 func newKey(t *testing.T) (recipient, file string) {
+	//lint:ignore SA1019 Most owners have such keys.
 	key, err := age.GenerateX25519Identity()
 	if err != nil {
 		t.Fatal(err)

@@ -181,6 +181,7 @@ func TestMisprintsWaitForARelease(t *testing.T) {
 		{"speaks=ps&dpi=72&media=a6", Input(t, "paper/square-no-scaling.pdf"), "content-off-paper", "print-scaling=fit"},
 		{parcel, []byte("Cr\xe8me"), "content-invalid-characters", "--default charset="},
 		{"speaks=zpl&media=100x50mm&dpi=203", []byte("^XA^PW1200^LL1800^FO900,1500^FDfar^FS^XZ"), "document-off-label", "paper size"},
+		{"speaks=zpl&media=57x32mm&dpi=203", []byte("^XA^FO20,270^FDTake one daily^FS^XZ"), "document-off-label", "paper size"},
 	} {
 		q := s.addFile(t, fmt.Sprint("printer", i), c.options, nil)
 		if p, err := q.preview(c.document, ""); err != nil || !strings.HasPrefix(p.Reason, c.reason) || p.PNG == nil {
@@ -426,5 +427,30 @@ func TestMisprintInTheMiddleOfAJob(t *testing.T) {
 	job = q.release(t, job)
 	if labels := bytes.Count(q.output(t), []byte("^GF")); job.State != "completed" || labels != 3 {
 		t.Errorf("the job is %s (%s), and %d labels have printed", job.State, job.Reason, labels)
+	}
+}
+
+func TestSheetsOfLabels(t *testing.T) {
+	label := func(x, y int, frame string) string {
+		content := fmt.Sprintf("q 1 0 0 1 %d %d cm %s 5 330 60 6 re 5 200 230 2 re 5 5 40 4 re ", x, y, frame)
+		for bar := 0; bar < 200; bar += 5 {
+			content += fmt.Sprintf("%d 60 %d 80 re ", 20+bar, 1+bar*bar/5%3)
+		}
+		return content + "f Q "
+	}
+	const frame, cut = "0 0 240 345 re S", "q [4 3] 0 d 10 420 m 585 420 l S Q "
+	q := newSite(t).addFile(t, "parcel", "speaks=zpl&media=4x6in", nil)
+	for name, c := range map[string]struct {
+		content string
+		labels  int
+	}{
+		"frames that nearly touch": {label(10, 480, frame) + label(255, 480, frame) + label(10, 130, frame), 3},
+		"no frames":                {label(10, 480, "") + label(260, 480, "") + label(10, 120, "") + label(260, 120, ""), 4},
+		"instructions":             {label(10, 480, "") + cut + "20 380 200 3 re 20 370 90 3 re f", 1},
+		"a customs form":           {label(10, 480, frame) + cut + "20 100 340 230 re S", 2},
+	} {
+		if n := len(q.printLabels(t, onePage("/MediaBox [0 0 595 842]", c.content), 812, 1218)); n != c.labels {
+			t.Errorf("%s: %d labels, want %d", name, n, c.labels)
+		}
 	}
 }

@@ -54,7 +54,8 @@ func LabelSize(label document.Dots, s Stock) []Warning {
 // OffLabel warns of ZPL with a field that begins beyond the stock. reach is the greatest origin of a field. Many printers center narrow
 // labels, so a field may be anywhere under the print head.
 func OffLabel(reach document.Dots, s Stock) []Warning {
-	if s.Media == "" || s.DPI == 0 || share(reach.Width, max(s.Width, headWidth), s.DPI) <= overhang && share(reach.Length, s.Length, s.DPI) <= overhang {
+	const edge = 1.03 // labels of 100 x 150 mm and of 4 x 6 in are taken for each other
+	if s.Media == "" || s.DPI == 0 || max(share(reach.Width, max(s.Width, headWidth), s.DPI), share(reach.Length, s.Length, s.DPI)) <= edge {
 		return nil
 	}
 	millimeters := func(dots int) float64 { return float64(dots) * 25.4 / float64(s.DPI) }

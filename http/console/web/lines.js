@@ -198,5 +198,5 @@ export function sentenceOf(line, { name, here } = {}) {
  */
 export const remarksOf = (line) => [claimOf(line), line.why && line.type !== "void" && t("line.reason", { why: line.why })].filter(Boolean).join(", ");
 
-/** Reads a response that has one JSON object in each line. */
+/** Reads a response that has one JSON object in each line. @param {Response} answer */
 export const readLines = async (answer) => (await answer.text()).split("\n").filter(Boolean).map(parse);

@@ -5,7 +5,9 @@ import (
 	"maps"
 	"slices"
 	"strings"
+	"unicode/utf8"
 
+	"printq/internal/device/language"
 	"printq/internal/ticket"
 	"printq/printer/document"
 	"printq/queue"
@@ -93,11 +95,22 @@ func (j *Job) merge() error {
 		}
 	}
 	maps.Copy(j.Options, j.wanted)
+	j.warnOfUnusedCharset()
 	if j.Format != document.Text || r.IsUTF8 || p.speaks == nil && j.Options[ticket.Charset] != r.Options[ticket.Charset] && isPlain(j.document.Inline) {
 		delete(j.Options, ticket.Charset)
 	}
 	j.mergeTextOnly()
 	return j.mergeTill()
+}
+
+// warnOfUnusedCharset warns if the request names a code page for a label or receipt that has letters beyond ASCII.
+func (j *Job) warnOfUnusedCharset() {
+	name, paper := j.request.Options[ticket.Charset], language.Of(j.Format).Paper
+	hasLetters := slices.ContainsFunc(j.document.beginning(), func(b byte) bool { return b >= utf8.RuneSelf })
+	if name != "" && name != "utf-8" && (paper == language.Labels || paper == language.Receipts) && hasLetters {
+		j.Warnings = append(j.Warnings, ticket.Warning{Option: ticket.Charset, Code: ticket.Ignored, Message: ticket.Charset +
+			" is ignored: a document in the printer's language must be UTF-8, or select its code page with a command"})
+	}
 }
 
 // mergeTextOnly leaves the option text-only on a job only if its document was read that way. The option then overrides raw.

@@ -34,6 +34,7 @@ func read(file []byte, identities ...age.Identity) ([]byte, error) {
 }
 
 func newKey(t testing.TB) *age.X25519Identity {
+	//lint:ignore SA1019 Most owners have such keys.
 	key, err := age.GenerateX25519Identity()
 	if err != nil {
 		t.Fatal(err)

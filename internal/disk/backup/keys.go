@@ -23,6 +23,7 @@ func Recipients(keys []string) (list []age.Recipient, err error) {
 		if strings.Contains(key, "AGE-SECRET-KEY-") {
 			return nil, fmt.Errorf("recipient %d is a secret key: give the public one, which begins with age1", i+1)
 		}
+		//lint:ignore SA1019 Backups must keep working with the X25519 keys that owners have. Post-quantum keys work, too.
 		parsed, err := age.ParseRecipients(strings.NewReader(strings.TrimSpace(key)))
 		if err != nil || len(parsed) != 1 {
 			return nil, fmt.Errorf("recipient %d is not an age public key: it begins with age1, and age-keygen prints it", i+1)

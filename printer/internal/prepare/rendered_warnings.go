@@ -39,17 +39,17 @@ func (r *Reader) renderedWarnings(q *Request) (warnings []ticket.Warning) {
 	case f.Cropped != 0:
 		warn(warningLeftOut, ticket.Crop, "crop=label leaves out text or a barcode on page %d: to print all of it, leave that option out", f.Cropped)
 	}
-	option, orCrop := "", ""
+	option, orCrop, orFit := "", "", " (print-scaling=fit enlarges a page that is smaller than the paper)"
 	if f.HasLabel {
-		option, orCrop = ticket.Crop, "submit it again with crop=label to print only its shipping label, or "
+		option, orCrop, orFit = ticket.Crop, "submit it again with crop=label to print only its shipping label, or ", ""
 	}
 	if f.TooSmall != 0 {
 		warn(queue.MisprintTooSmall, option, "page %d is too small to read at %d%% of its size: %sprint it on larger paper", f.TooSmall, f.Percent, orCrop)
 	} else if f.TooFine != 0 {
 		const twoDots = 2 * 25.4 // millimeters at 1 dpi
 		warn(queue.MisprintTooFine, option, "a barcode on page %d is too fine to scan at %d dpi, and has no room to grow: "+
-			"%sprint it larger, so that its narrowest bar is %.2f mm wide, or use a printer with a higher resolution",
-			f.TooFine, q.Drawing.DPI, orCrop, twoDots/float64(q.Drawing.DPI))
+			"%sprint it larger, so that its narrowest bar is %.2f mm wide%s, or use a printer with a higher resolution",
+			f.TooFine, q.Drawing.DPI, orCrop, twoDots/float64(q.Drawing.DPI), orFit)
 	}
 	return warnings
 }

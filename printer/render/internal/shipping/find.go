@@ -22,7 +22,7 @@ type Label struct {
 
 // Sizes of upright labels and of lines, in cells.
 const (
-	leastWidth, leastLength = 85 / cellSize, 125 / cellSize  // the ink of a parcel label is seldom smaller
+	leastWidth, leastLength = 76 / cellSize, 110 / cellSize  // the ink of a parcel label is seldom smaller
 	usualWidth, usualLength = 110 / cellSize, 160 / cellSize // 4 x 6 in and A6 fit
 	widest, longest         = 140 / cellSize, 212 / cellSize // half of a Letter page and 100 x 210 mm fit
 	thickestLine            = 8 / cellSize                   // with its scissors

@@ -11,7 +11,7 @@ type Parts struct {
 	// Labels are in reading order.
 	Labels []Label
 	// Rest is the smallest rectangle with the other ink that must not be lost. It may overlap the labels, and is empty if all other ink
-	// lies beyond a cut line and has no barcode.
+	// lies beyond a cut line, and has neither a barcode nor a large frame.
 	Rest image.Rectangle
 }
 
@@ -32,21 +32,29 @@ func Find(page *image.Gray, perMillimeter float64) (parts Parts) {
 		return parts
 	}
 	l := g.layoutOf(blocks)
-	areas := l.labels()
-	if len(areas) < 2 {
-		if tiles := l.tiles(); tiles != nil {
-			areas = tiles
+	var areas []image.Rectangle
+	tried := map[image.Rectangle]bool{}
+	for _, b := range l.contents {
+		if b.codes == 0 || len(parts.Labels) >= maxLabels {
+			break
+		}
+		if slices.ContainsFunc(areas, b.Overlaps) {
+			continue
+		}
+		area, labels := l.sheetAround(page, b, tried)
+		if labels == nil {
+			area, labels = l.labelAround(page, b)
+		}
+		if labels != nil && !slices.ContainsFunc(areas, area.Overlaps) {
+			areas, parts.Labels = append(areas, area), append(parts.Labels, labels...)
 		}
 	}
-	slices.SortFunc(areas, func(a, b image.Rectangle) int {
-		if a.Max.Y <= b.Min.Y || b.Max.Y <= a.Min.Y {
-			return a.Min.Y - b.Min.Y
+	slices.SortFunc(parts.Labels, func(a, b Label) int {
+		if a.Ink.Max.Y <= b.Ink.Min.Y || b.Ink.Max.Y <= a.Ink.Min.Y {
+			return a.Ink.Min.Y - b.Ink.Min.Y
 		}
-		return a.Min.X - b.Min.X
+		return a.Ink.Min.X - b.Ink.Min.X
 	})
-	for _, area := range areas {
-		parts.Labels = append(parts.Labels, g.label(page, area, blocks))
-	}
 	if len(areas) > 0 {
 		parts.Rest = inkIn(page, g.pixels(l.rest(areas)))
 	}
@@ -56,11 +64,11 @@ func Find(page *image.Gray, perMillimeter float64) (parts Parts) {
 // A layout sorts the blocks of a page into the lines that divide it, and its contents. Each list is ordered by the size of the barcodes.
 type layout struct {
 	grid
-	contents, cuts, rules []block
+	all, contents, cuts, rules []block
 }
 
 func (g grid) layoutOf(blocks []block) layout {
-	l := layout{grid: g}
+	l := layout{grid: g, all: blocks}
 	for _, b := range blocks {
 		switch isLine, isDashed := g.isLine(b); {
 		case !isLine:
@@ -74,61 +82,26 @@ func (g grid) layoutOf(blocks []block) layout {
 	return l
 }
 
-// labels returns the areas of the labels that a frame or a line sets off.
-func (l layout) labels() (areas []image.Rectangle) {
-	for _, b := range l.contents {
-		if b.codes == 0 || len(areas) == maxLabels {
-			break
-		}
-		if slices.ContainsFunc(areas, b.Overlaps) {
-			continue
-		}
-		if area, found := l.labelAround(b); found && !slices.ContainsFunc(areas, area.Overlaps) {
-			areas = append(areas, area)
-		}
-	}
-	return areas
-}
-
-// labelAround returns the label that contains a block with a barcode.
-func (l layout) labelAround(code block) (image.Rectangle, bool) {
+// labelAround returns the label that contains a block with a barcode, if a frame or a line sets it off.
+func (l layout) labelAround(page *image.Gray, code block) (image.Rectangle, []Label) {
 	inked := slices.Concat(l.contents, l.rules)
 	frame := enclose(code.Rectangle, inked)
-	section := inkWithin(l.between(frame, l.cuts), inked)
-	if slices.ContainsFunc(inked, func(b block) bool { return b.Rectangle == frame }) && l.isLabel(frame) {
-		if growth := section.Size().Sub(frame.Size()); max(growth.X, growth.Y) <= maxCaption {
-			return section, true
-		}
-		return frame, true
+	area := inkWithin(l.between(frame, l.cuts), inked)
+	isFramed := slices.ContainsFunc(inked, func(b block) bool { return b.Rectangle == frame }) && l.isLabel(frame)
+	switch growth := area.Size().Sub(frame.Size()); {
+	case isFramed && max(growth.X, growth.Y) > maxCaption:
+		area = frame
+	case !isFramed && !l.isLabel(area):
+		area = inkWithin(l.between(frame, slices.Concat(l.cuts, l.rules)), l.contents)
 	}
-	if !l.isLabel(section) {
-		section = inkWithin(l.between(frame, slices.Concat(l.cuts, l.rules)), l.contents)
+	if !isFramed && !l.isLabel(area) {
+		return area, nil
 	}
-	return section, l.isLabel(section)
+	return area, []Label{l.label(page, area, l.all)}
 }
 
-// tiles returns the labels of a page that has one in each of its halves or quarters, or leaves that part blank.
-func (l layout) tiles() []image.Rectangle {
-	for _, division := range []image.Point{{2, 2}, {1, 2}, {2, 1}} {
-		areas := make([]image.Rectangle, division.X*division.Y)
-		for _, b := range l.contents {
-			middle := b.Min.Add(b.Max).Div(2)
-			tile := middle.Y*division.Y/l.Dy()*division.X + middle.X*division.X/l.Dx()
-			areas[tile] = areas[tile].Union(b.Rectangle)
-		}
-		areas = slices.DeleteFunc(areas, image.Rectangle.Empty)
-		fits := len(areas) > 1
-		for i, area := range areas {
-			fits = fits && l.isLabel(area) && l.hasCode(area) && !slices.ContainsFunc(areas[:i], area.Overlaps)
-		}
-		if fits {
-			return areas
-		}
-	}
-	return nil
-}
-
-// rest returns the area of the contents outside the labels, without those that cut lines separate from all barcodes.
+// rest returns the area of the contents outside the labels, without those that cut lines separate from all barcodes and
+// from all large frames, such as that of a customs form.
 func (l layout) rest(labels []image.Rectangle) (rest image.Rectangle) {
 	kept := map[image.Rectangle]bool{}
 	for _, b := range l.contents {
@@ -138,13 +111,28 @@ func (l layout) rest(labels []image.Rectangle) (rest image.Rectangle) {
 		}
 		section := l.between(b.Rectangle, l.cuts)
 		if _, known := kept[section]; !known {
-			kept[section] = slices.ContainsFunc(labels, section.Overlaps) || l.hasCode(section)
+			kept[section] = slices.ContainsFunc(labels, section.Overlaps) || l.hasCode(section) || l.hasFrame(section)
 		}
 		if kept[section] {
 			rest = rest.Union(b.Rectangle)
 		}
 	}
 	return rest
+}
+
+// hasFrame reports whether a part of the page has a solid frame around a label or a form.
+func (l layout) hasFrame(part image.Rectangle) bool {
+	isClosed := func(dark []int, length int) bool {
+		end := 2 * l.side
+		return 10*min(slices.Max(dark[:end]), slices.Max(dark[len(dark)-end:])) >= 9*length
+	}
+	return slices.ContainsFunc(l.contents, func(b block) bool {
+		if !b.In(part) || min(b.Dx(), b.Dy()) < leastWidth*2/3 {
+			return false
+		}
+		rows, columns := l.profiles(b.Rectangle)
+		return isClosed(rows, len(columns)) && isClosed(columns, len(rows))
+	})
 }
 
 // between returns the part of the page around an area that the nearest lines bound.

@@ -8,13 +8,14 @@ package tint
 import (
 	"bytes"
 	"image"
+	"slices"
 )
 
 const (
 	// Shades up to dark and from light on print without a halftone.
 	dark, light = 0x30, 0xf0
-	// minContrast is between a mark and its background. A fainter mark is a watermark or an ornament.
-	minContrast = 0x40
+	// A mark on a background from pale on needs the larger contrast, because a fainter one is a watermark or an ornament.
+	pale, minContrast, minPaleContrast = 0xd0, 0x18, 0x40
 	// noise is how far a pixel may be from the shade of its mark or background.
 	noise = 0x10
 	// Sizes in millimeters: the thickest stroke of a mark, and the background that is cleared around it.
@@ -35,6 +36,7 @@ type page struct {
 
 // Clear changes a picture whose bounds begin at the origin, and which has the given number of pixels in a millimeter.
 func Clear(picture *image.Gray, millimeter int) {
+	whitenPaper(picture)
 	if !hasTint(picture) {
 		return
 	}
@@ -72,6 +74,27 @@ func (p *page) solidifyOnPaper() {
 		shape, area := p.fill(i, p.Rect, func(at int) bool { return p.Pix[at] != 0xff })
 		if ink, is := p.markOf(shape, area, 0xff); is {
 			p.paint(shape, image.Rectangle{}, 0, 0xff, ink)
+		}
+	}
+}
+
+// whitenPaper makes the paper of a scan white, if most of the picture has about one light shade. Its noise would print as specks.
+func whitenPaper(picture *image.Gray) {
+	const darkest, spread, step = 0xd8, 8, 13
+	var counts [0x100 + spread]int
+	for i := 0; i < len(picture.Pix); i += step {
+		counts[picture.Pix[i]]++
+	}
+	paper, near := darkest+slices.Index(counts[darkest:], slices.Max(counts[darkest:])), 0
+	for _, n := range counts[paper-spread : paper+spread+1] {
+		near += n
+	}
+	if paper == 0xff || 2*near*step < len(picture.Pix) {
+		return
+	}
+	for i, shade := range picture.Pix {
+		if int(shade) >= paper-3*noise {
+			picture.Pix[i] = 0xff
 		}
 	}
 }
@@ -141,7 +164,7 @@ func (p *page) markOf(shape []int, area image.Rectangle, background byte) (ink b
 		}
 	}
 	contrast := distance(ink, background)
-	if contrast < minContrast || !area.In(p.Rect.Inset(1)) {
+	if contrast < minContrast || background >= pale && contrast < minPaleContrast || !area.In(p.Rect.Inset(1)) {
 		return ink, false
 	}
 	var inked, outline, blurred int

@@ -25,6 +25,7 @@ func TestMarks(t *testing.T) {
 	for _, c := range []struct{ background, ink, wantAround, wantInk byte }{
 		{0xd0, 0x00, 0xff, 0x00},
 		{0x60, 0xff, 0x00, 0xff},
+		{0x22, 0x3d, 0x22, 0xff},
 		{0xff, 0x80, 0xff, 0x00},
 		{0xff, 0xd8, 0xff, 0xd8}, // a watermark
 	} {
@@ -48,5 +49,16 @@ func TestPhotosAndPlainAreasStay(t *testing.T) {
 	before := bytes.Clone(p.Pix)
 	if Clear(p, millimeter); !bytes.Equal(p.Pix, before) {
 		t.Error("the picture has changed")
+	}
+}
+
+func TestPaperOfAScanBecomesWhite(t *testing.T) {
+	p, random := paper(), rand.New(rand.NewPCG(1, 2))
+	for i := range p.Pix {
+		p.Pix[i] = byte(0xe6 + random.IntN(8))
+	}
+	paint(p, image.Rect(60, 80, 72, 120), 0x10)
+	if Clear(p, millimeter); bytes.Count(p.Pix, []byte{0xff}) != len(p.Pix)-12*40 {
+		t.Error("the paper is not white, or the ink is")
 	}
 }
