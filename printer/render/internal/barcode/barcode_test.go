@@ -162,3 +162,11 @@ func FuzzAlign(f *testing.F) {
 		}
 	})
 }
+
+func TestTwoWidthsScanWithoutGrowing(t *testing.T) {
+	page, probe := striped(strings.NewReplacer("2", "3", "4", "1").Replace(example), 60, 1.4)
+	label := &Label{Visible: image.Rect(40, 0, 250, 60)}
+	if Align(page, probe, label); label.TooFine {
+		t.Error("the code is reported as too fine")
+	}
+}
