@@ -43,7 +43,7 @@ func (m *router) ServeHTTP(w nethttp.ResponseWriter, r *nethttp.Request) {
 		w.Header().Set("Allow", strings.Join(m.allowed(r), ", "))
 		nethttp.Error(w, "Method Not Allowed", nethttp.StatusMethodNotAllowed)
 	case match == nil && m.match(r.Method, clean+"/") != nil:
-		redirect(w, r, cleanPath(r.URL.Path)+"/")
+		redirect(w, r, clean+"/")
 	case clean != escaped && r.Method != nethttp.MethodConnect:
 		redirect(w, r, clean)
 	case match == nil:
@@ -89,8 +89,9 @@ func (m *router) allowed(r *nethttp.Request) (methods []string) {
 }
 
 // redirect sends the client to another path with the same method, body and query.
-func redirect(w nethttp.ResponseWriter, r *nethttp.Request, path string) {
-	to := url.URL{Path: path, RawQuery: r.URL.RawQuery}
+func redirect(w nethttp.ResponseWriter, r *nethttp.Request, escaped string) {
+	path, _ := url.PathUnescape(escaped) // the server has parsed it
+	to := url.URL{Path: path, RawPath: escaped, RawQuery: r.URL.RawQuery}
 	nethttp.Redirect(w, r, to.String(), nethttp.StatusTemporaryRedirect)
 }
 
