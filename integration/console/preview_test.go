@@ -61,20 +61,24 @@ func (b *browser) savePicture(name string) {
 	}
 }
 
-// The preview shows what is wrong and follows the remedy. A warning that was not heeded stays with the job.
+// The preview shows what is wrong and follows the remedy. Without it the job is held, and if it is released, the warning stays with it.
 func TestConsolePreview(t *testing.T) {
 	t.Parallel()
+	const flawless = "form:not(:has(.problem)) .preview[aria-busy=false] img"
 	ctx, b, h := atConsole(t)
 	h.add(ctx, "dispatch", "Dispatch labels", "Gate B", "file:"+filepath.Join(h.Dir, "labels.prn")+"?speaks=zpl&media=4x6in")
 	b.reads("Dispatch labels")
 	b.choose("Print a file")
 	b.printAt("Dispatch")
 	b.upload("labels/label-on-letter.pdf")
-	b.reads("Content is scaled down")
 	b.reads("Sheet 1 of 1, 102 × 152 mm")
-	b.usableAtAnyWidth("preview")
+	b.sees(flawless)
+	b.choose("More options")
+	b.pick("Blank margins", "Keep")
+	b.reads("This file would print wrongly")
+	b.usableAtAnyWidth("misprint")
 	b.pick("Blank margins", "Crop")
-	b.sees("form:has(.warnings:empty) .preview[aria-busy=false] img")
+	b.sees(flawless)
 	b.choose("Print")
 	b.reads("All of it was sent")
 	if job := h.job(ctx, 1); job.Options["crop"] != "ink" || job.Warnings != nil {
@@ -89,12 +93,17 @@ func TestConsolePreview(t *testing.T) {
 	b.upload("labels/gif.base64")
 	b.reads("This file cannot be printed")
 	b.upload("office/enc-cp850.txt")
+	b.reads("Some letters would be wrong")
 	b.reads("Character set")
+	b.usableAtAnyWidth("preview")
 	b.choose("Enlarge")
 	b.sees("dialog[open] img")
 	b.usableAtAnyWidth("enlarged")
 	b.choose("Close")
 	b.choose("Print")
+	b.reads("Release prints it anyway")
+	b.usableAtAnyWidth("job-misprint")
+	b.choose("Release")
 	b.reads("All of it was sent")
 	b.reads("Some characters may be wrong")
 	b.usableAtAnyWidth("job-warning")

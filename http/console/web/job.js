@@ -44,6 +44,7 @@ export function Job({ id }) {
   if (!job) return problem && html`<div class="head"><h1>${t("job.name", { id })}</h1></div><${Unread} problem=${problem}/>`;
   const at = job.prints_at ?? job.printer, p = printers.value.get(job.printer), actions = jobActions.filter(([, verb]) => own && !job.from_log && (!job.checks_device || verb === "cancel") && (verb !== "move" || may("operate", job.printer)));
   const shown = sawItLive.current ? actions : actions.filter(([, verb]) => !obstacle(job, verb, reprintBy));
+  const warnings = job.warnings?.filter(({ message }) => message !== job.failure); // the story says why the job is held
   return html`<div class="head">
       <div><h1>${jobName(job)}</h1><p>${summary(job, p, html`<a href=${`#/printers/${at}`}>${titleOf(at)}</a>`)}${job.prints_at && `. ${says("submittedTo", { printer: titleOf(job.printer) })}`}</p></div>
       <div class="btns" hidden=${!shown.length}>${shown.map(([name, verb, act]) => {
@@ -52,7 +53,7 @@ export function Job({ id }) {
       })}${mayStartOver(job) && html`<button class="btn" type="button" onClick=${() => startOver(job)}>${labelOf("start-over")}</button>`}</div>
       ${actions.length > 0 && !shown.length && reprintBy && !job.checks_device && html`<p class="note">${obstacle(job, "reprint")}.</p>`}
     </div>
-    ${job.warnings && html`<${Warnings} warnings=${job.warnings}/>`}
+    ${warnings?.length > 0 && html`<${Warnings} warnings=${warnings}/>`}
     <${HeldForRelease} job=${job}/><${Others} job=${job}/>
     ${job.checks_device && !job.ended && html`<p class="said-last">${says("check")}</p>`}
     ${job.from_log && html`<p class="said-last">${says("logged")}</p>`}

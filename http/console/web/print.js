@@ -126,8 +126,9 @@ function Choices({ choices: { sides = [], media = [] } = {}, defaults = {} }) {
 function Obstacle({ preview, problem }) {
   if (!problem && !preview?.failure) return null;
   const refused = [400, 409, 415, 422].includes(problem?.status) && !problem.type.endsWith("no-picture");
+  const inContent = preview?.reason?.startsWith("content-"); // the server's advice for these is about a job that was already sent
   return html`<div class="problem" role="alert"><p>${t(problem && !refused ? "print.noPreview" : preview?.png ? "print.misprint" : "print.refused")}</p>
-    <p>${problem ? failure(problem, "shown")[1] : failureOf(preview)}</p>
+    <p>${problem ? failure(problem, "shown")[1] : inContent ? t("problem", { kind: preview.reason }) : failureOf(preview)}</p>
     ${preview?.reason === unknownLanguage && html`<p><${Language} printer=${preview.printer}/></p>`}</div>`;
 }
 
