@@ -83,13 +83,15 @@ func newRootCmd(a *cli.App) *cobra.Command {
 // the global flags of commands that talk to no server.
 func trimUsage(root *cobra.Command, local ...*cobra.Command) {
 	text := strings.Replace(root.UsageTemplate(), "{{if .Runnable}}", "{{if or (not .HasAvailableSubCommands) (ne .Use .Name)}}", 1)
-	cobra.AddTemplateFunc("flagUsages", flagUsages)
 	text = strings.ReplaceAll(text, ".FlagUsages |", " | flagUsages |")
 	root.SetUsageTemplate(text)
 	for _, c := range local {
 		c.SetUsageTemplate(strings.Replace(text, "{{if .HasAvailableInheritedFlags}}", "{{if false}}", 1))
 	}
 }
+
+// cobra keeps the functions of templates in a global map.
+func init() { cobra.AddTemplateFunc("flagUsages", flagUsages) }
 
 // flagUsages lists flags as pflag does, but without "[=true|false]" after each switch.
 func flagUsages(flags *pflag.FlagSet) string {
