@@ -11,6 +11,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"io"
 	"net"
 	"net/http"
 	"net/url"
@@ -270,6 +271,8 @@ func (d *Device) do(r *http.Request, answer any) error {
 		}
 		return nil
 	case status == http.StatusUnauthorized:
+		// net/http would read the rest in the background, and the connection could then outlast CloseIdleConnections.
+		_, _ = io.CopyN(io.Discard, resp.Body, maxJSON)
 		return fmt.Errorf("%w: %s %w: set the right one with --device-secrets", device.ErrUnreachable, where, device.ErrSecret)
 	}
 	var p Problem

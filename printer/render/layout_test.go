@@ -115,6 +115,9 @@ func TestPlacement(t *testing.T) {
 		"cropped and rotated":           {"612 792", "72 72 432 288 re f", cropped, image.Pt(812, 1218)},
 		"cropped, two on a side":        {"612 792", "144 144 72 72 re f", twoUp, image.Pt(406, 203)},
 	} {
+		if testing.Short() && c.ink.Y > 10000 {
+			continue // .ci/race uses -short, and the detector's own memory counts for the renderer's limit
+		}
 		d := open(r, rendertest.Assemble("/Root 1 0 R", "<< /Type /Catalog /Pages 2 0 R >>", "<< /Type /Pages /Count 1 /Kids [3 0 R] >>",
 			"<< /Type /Page /Parent 2 0 R /Contents 4 0 R /MediaBox [0 0 "+c.box+"] >>",
 			fmt.Sprintf("<< /Length %d >>\nstream\n%s\nendstream", len(c.content), c.content)))
