@@ -123,7 +123,7 @@ func (j *job) dropMisprints(match func(code string) bool) {
 	})
 }
 
-// misprintsChanged reports whether a held job has lost its misprints to forgetMisprints.
+// misprintsChanged reports whether forgetMisprints has removed the misprints of a held job.
 func (j *job) misprintsChanged() bool {
 	return !slices.ContainsFunc(WarningsOf(j.Warnings), func(w Warning) bool { return w.bit()&^j.Accepted != 0 })
 }

@@ -141,7 +141,7 @@ func (s Sheet) shrunk(c content, ink box) content {
 	return c
 }
 
-// minLetters is the size in points below which the typical letter of a text is too small to read. It is that of a font of about 3.5 pt.
+// minLetters is the smallest readable size of a typical letter, in points. It corresponds to a font of about 3.5 pt.
 const minLetters = 0.7 * millimeter
 
 // checkLegible notes a page that printq has scaled down so far that its text cannot be read.

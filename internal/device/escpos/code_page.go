@@ -7,7 +7,7 @@ import (
 	"golang.org/x/text/encoding/charmap"
 )
 
-// A CodePage is one that receipt printers have, whoever has made them. They differ in the numbers of all others.
+// A CodePage is a code page that has the same number on receipt printers of every make.
 type CodePage struct {
 	*charmap.Charmap
 	// Epson is its number for ESC t, and Star that for ESC GS t.

@@ -12,7 +12,7 @@ import (
 // warningLeftOut is the code of the warning that a part of a page may be missing.
 const warningLeftOut = ticket.Content + "left-out"
 
-// FromRendering returns those warnings of a job that may be found only when a page is rendered.
+// FromRendering returns the warnings of a job that only rendering a page can reveal.
 func FromRendering(w *queue.Work) []ticket.Warning {
 	codes := []string{warningLeftOut, queue.MisprintPicture, queue.MisprintTooFine, queue.MisprintTooSmall}
 	return slices.DeleteFunc(slices.Clone(w.Warnings), func(x ticket.Warning) bool { return !slices.Contains(codes, x.Code) })
