@@ -23,8 +23,9 @@ import (
 // jobs, so that none lands inside a document. Whenever the printer may have been replaced, the leader first asks for its name, which
 // cannot print. While a job is stuck, it asks for nothing else.
 
-// swapTime is less than it takes to replace a printer and start the new one. A printer that was in use more recently is still the same.
-const swapTime = 15 * time.Second
+// swapTime is the least time that a replacement needs to appear on the network, so a printer that was in use more recently is still the
+// same. Epson's UB-E02 Technical Reference Guide (4.7.5) gives about ten seconds from power-on, without the time to move the cable.
+const swapTime = 10 * time.Second
 
 // A detection is the state of finding out what printer a device is.
 type detection struct {

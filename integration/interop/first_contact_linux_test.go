@@ -274,7 +274,7 @@ func TestReplacedZebraKeepsTheLabelSize(t *testing.T) {
 }
 
 // swapTime is how long it takes a quick person to replace a printer.
-const swapTime = 16 * time.Second
+const swapTime = 11 * time.Second
 
 func TestPrinterIsReplacedByAnotherKind(t *testing.T) {
 	o := newOffice(t)
