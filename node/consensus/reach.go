@@ -167,6 +167,8 @@ func (c *Core) weighEvidence() {
 	}
 	s := &c.lead.survey
 	if !slices.ContainsFunc(c.missed(), c.differenceHasLasted) {
+		// The repeats can take many seconds, and probe only the remaining suspects. Step 3 must not rely on older findings.
+		s.found = map[uint64]map[uint64]*nodepb.Finding{c.id: {}}
 		s.then, s.until = c.askOthers, c.ticks
 		return
 	}

@@ -122,13 +122,17 @@ func TestPrinterThatIsOffMovesNothing(t *testing.T) {
 	}
 }
 
+func (m *member) putAtSite(printer string) {
+	code := make([]byte, 32)
+	m.must(&queuepb.Command{Body: &queuepb.Command_InviteSite{InviteSite: &queuepb.InviteSite{Name: "s", Sha256: code, Expires: 1 << 62}}}, nil)
+	m.must(&queuepb.Command{Body: &queuepb.Command_JoinSite{JoinSite: &queuepb.JoinSite{Sha256: code, Key: code}}}, nil)
+	m.must(setPrinter(printer, "socket://"+printer+"?site=s"), nil)
+}
+
 func TestSiteThatReachesTheLeaderLast(t *testing.T) {
 	for late, moves := range map[time.Duration]bool{10 * time.Second: false, time.Hour: true} {
 		w, leader, a, b := ward(t)
-		code := make([]byte, 32)
-		leader.must(&queuepb.Command{Body: &queuepb.Command_InviteSite{InviteSite: &queuepb.InviteSite{Name: "s", Sha256: code, Expires: 1 << 62}}}, nil)
-		leader.must(&queuepb.Command{Body: &queuepb.Command_JoinSite{JoinSite: &queuepb.JoinSite{Sha256: code, Key: code}}}, nil)
-		leader.must(setPrinter("x", "socket://x?site=s"), nil)
+		leader.putAtSite("x")
 		back := w.now.Steady + 3*time.Second
 		for m, at := range map[*member]time.Duration{a: back, b: back, leader: back + late} {
 			m.misses = func(uri string) bool { return strings.Contains(uri, "site=") && w.now.Steady < at }
@@ -137,6 +141,19 @@ func TestSiteThatReachesTheLeaderLast(t *testing.T) {
 			t.Errorf("the leader's tunnel is %v late, and member %d leads", late, w.leader().id)
 		}
 	}
+}
+
+// A survey about a site takes long. Meanwhile a printer that nobody reached at first comes back, but only for the leader.
+func TestPrinterThatReturnsDuringASurveyIsNotTraded(t *testing.T) {
+	w, leader, a, b := ward(t)
+	leader.putAtSite("x")
+	leader.must(submit("y", "", []byte("e")), []byte("e"))
+	leader.miss("x?site=s", "y")
+	a.miss("y")
+	b.miss("y")
+	w.run(12 * statusTicks)
+	leader.miss("x?site=s")
+	w.staysLeader(leader)
 }
 
 func TestNoPrinterIsTradedForAnother(t *testing.T) {
