@@ -366,6 +366,8 @@ func TestUTF8InPrinterLanguages(t *testing.T) {
 		{labels, "^XA^CI27^FDZoë^FS^XZ", "", ""},
 		{labels, "^XA^FDZo\x89^FS^XZ", "", ""},
 		{labels, "^XA^CI0^XZ^XA^CI0^FDZoë^FS^XZ", "", "^XA^CI0^XZ^XA^CI28^CI0^CI28^FDZoë^FS^CI0^XZ"},
+		{labels, "^XA^JUS^FDZoë^FS^XZ", "", "^XA^JUS^CI28^FDZoë^FS^CI0^XZ"},
+		{labels, "^XA^FDZoë^FS^JUS^XZ", "", "^XA^CI28^FDZoë^FS^CI0^JUS^XZ"},
 		{labels, "^XA^CI0,36,35^FDZoë^FS^XZ", "", ""},
 		{labels, "^XA^FDZo\xeb^FS^FH^FD_B5g_5E^FS^BQN^FDQA,\xeb^FS^XZ", "charset=windows-1252", "^XA^CI28^FDZoë^FS^FH^FDµg_5E^FS^BQN^FDQA,\xeb^FS^CI0^XZ"},
 		{labels, "^XA^FD\x83\x5e^FS^XZ", "charset=shift_jis", "^XA^CI28^FDタ^FS^CI0^XZ"},

@@ -11,7 +11,8 @@ import (
 	"printq/printer/document"
 )
 
-// A printer keeps its character set from one format to the next, and has no query for it (Zebra, ZPL II Programming Guide, ^CI).
+// A printer keeps its character set from one format to the next (Zebra, ZPL II Programming Guide, ^CI). The earlier set cannot be
+// restored: the printer's list of settings (^HZA) does not include it, and ^JUR would discard all other settings that are not saved.
 const selectUTF8, selectDefault = "^CI28", "^CI0"
 
 // WithUTF8 returns a document whose labels select UTF-8, and return to the default character set after their last field. It returns nil
@@ -70,16 +71,24 @@ func (s *fieldScanner) take(c command) bool {
 		s.hasFields = true
 		s.beyondASCII = s.beyondASCII || utf8.Valid(data) && utf8.RuneCount(data) < len(data)
 		return (s.barcode || utf8.Valid(data)) && !c.obscures()
+	case "^JU": // it must not save UTF-8 as the printer's setting
+		s.endFields(c.at)
+		s.starts, s.hasFields = []int64{c.end()}, false
 	case "^XZ":
-		if s.hasFields && !s.stores && s.starts != nil {
-			for _, at := range s.starts {
-				s.edits = append(s.edits, insertion(at, selectUTF8))
-			}
-			s.edits = append(s.edits, insertion(c.at, selectDefault))
-		}
-		s.starts = nil
+		s.endFields(c.at)
 	}
 	return !c.obscures()
+}
+
+// endFields selects UTF-8 for the fields of the current format that come before an offset.
+func (s *fieldScanner) endFields(end int64) {
+	if s.hasFields && !s.stores && s.starts != nil {
+		for _, at := range s.starts {
+			s.edits = append(s.edits, insertion(at, selectUTF8))
+		}
+		s.edits = append(s.edits, insertion(end, selectDefault))
+	}
+	s.starts = nil
 }
 
 func insertion(at int64, text string) edit {
