@@ -4,13 +4,16 @@ import (
 	"bytes"
 	"fmt"
 	"image"
+	"image/jpeg"
 	"image/png"
 	"testing"
 
 	"github.com/makiuchi-d/gozxing"
 	"github.com/makiuchi-d/gozxing/oned"
 	"github.com/makiuchi-d/gozxing/qrcode"
+	"golang.org/x/image/draw"
 
+	"printq/printer/document"
 	"printq/printer/internal/testrenderer"
 	"printq/printer/render/rendertest"
 )
@@ -59,5 +62,50 @@ func TestFineCodesGrowBeyondTheirPage(t *testing.T) {
 	d = open(r, tightPage(withoutMargins(code), 1.3, 100))
 	if labelDots(t, d); d.Flaws().TooFine != 1 {
 		t.Error("a barcode has grown into its quiet zones")
+	}
+}
+
+func TestFineBarsGrowOnContinuousMedia(t *testing.T) {
+	t.Parallel()
+	r, bars := testrenderer.Borrow(t), modulesOf(t, oned.NewCode128Writer(), gozxing.BarcodeFormat_CODE_128)
+	const roll, head = 5800, 10400 // the labels may be narrower than the head
+	for width, grows := range map[int]bool{roll: true, head: false} {
+		d, s := open(r, tightPage(bars, 1.4, 100)), defaultLabel()
+		s.Setup = thermal(document.ZPL, width, 0).Setup
+		dots, _, err := d.Preview(t.Context(), s, 0, 0)
+		if err != nil {
+			t.Fatal(err)
+		}
+		ink := rendertest.Ink(dots.(*image.Gray))
+		if hasGrown := ink.Dx() == 2*bars.Rect.Dx(); hasGrown != grows || (d.Flaws().TooFine == 0) != grows {
+			t.Errorf("on a width of %d, the bars have %d dots; too fine: page %d", width, ink.Dx(), d.Flaws().TooFine)
+		}
+	}
+}
+
+// The modules of a code in a scan or a screenshot have soft edges and round corners.
+func TestFineCodeInJPEGGrows(t *testing.T) {
+	t.Parallel()
+	r, squares := testrenderer.Borrow(t), modulesOf(t, qrcode.NewQRCodeWriter(), gozxing.BarcodeFormat_QR_CODE)
+	const finer = 8
+	for _, pixels := range []float64{2.25, 2.6, 3.3} { // in a module, which shrinks to between 1 and 1.4 dots
+		side := int(finer * pixels * float64(squares.Rect.Dx()))
+		sharp := image.NewGray(image.Rect(0, 0, 100*finer, 100*finer))
+		draw.Draw(sharp, sharp.Rect, image.White, image.Point{}, draw.Src)
+		draw.NearestNeighbor.Scale(sharp, image.Rect(83, 85, 83+side, 85+side), squares, squares.Rect, draw.Src, nil)
+		picture := image.NewGray(image.Rect(0, 0, 1900, 950))
+		draw.Draw(picture, picture.Rect, image.White, image.Point{}, draw.Src)
+		draw.BiLinear.Scale(picture, image.Rect(700, 300, 800, 400), sharp, sharp.Rect, draw.Src, nil)
+		var b bytes.Buffer
+		if err := jpeg.Encode(&b, picture, nil); err != nil {
+			t.Fatal(err)
+		}
+		dots := labelDots(t, open(r, b.Bytes()))
+		ink := rendertest.Ink(dots)
+		modules := image.NewGray(squares.Rect)
+		draw.NearestNeighbor.Scale(modules, modules.Rect, dots, ink, draw.Src, nil)
+		if ink.Size() != squares.Rect.Size().Mul(2) || !bytes.Equal(modules.Pix, squares.Pix) {
+			t.Errorf("with modules of %g pixels, the code has %v dots, or wrong modules", pixels, ink.Size())
+		}
 	}
 }

@@ -8,6 +8,7 @@ import (
 
 	"printq/internal/device/language"
 	"printq/internal/device/ql"
+	"printq/internal/device/quirk"
 	"printq/printer/render/internal/barcode"
 )
 
@@ -82,7 +83,8 @@ func (e *engine) settle(s Sheet) (Sheet, []content, error) {
 		}
 		cut := s.cut(first)
 		if s.MaxHeight == 0 || cut.Height <= s.MaxHeight {
-			return cut, contents, nil
+			cut.Width, err = e.widthForBarcodes(cut, s.Width, model, first)
+			return cut, contents, err
 		}
 		s.Width, s.Height = cut.Width, s.MaxHeight // the page would run over the end of the label
 		return e.settle(s)
@@ -154,8 +156,25 @@ func (e *engine) needsTurn(s Sheet, page int, c content) (bool, error) {
 	if turned.scale <= upright.scale {
 		return false, nil
 	}
-	label := &barcode.Label{Visible: turned.clip.Sub(turned.page.Min)}
-	look := Look{Fit: longSide(turned.page.Size()), Gray: true, label: label}
-	err := e.pages.draw(page, look, func(image.Image, int, image.Point) error { return nil })
+	label, err := e.tryBarcodes(s, page, turned)
 	return label.TooFineAt(upright.scale / turned.scale), err
+}
+
+// widthForBarcodes returns the width of a sheet that was cut from a roll, or that of the roll if a barcode needs room to grow.
+// If only the width of the print head is known, the paper may end with the page.
+func (e *engine) widthForBarcodes(cut Sheet, roll, page int, c content) (int, error) {
+	if cut.Width == roll || !cut.fitsLabels() || quirk.IsHeadWidth(float64(roll)/100) {
+		return cut.Width, nil
+	}
+	label, err := e.tryBarcodes(cut, page, cut.arrange([]content{c}).places[0])
+	if label.TooFine {
+		return roll, err
+	}
+	return cut.Width, err
+}
+
+// tryBarcodes draws a page only to learn whether its barcodes are too fine.
+func (e *engine) tryBarcodes(s Sheet, page int, p place) (*barcode.Label, error) {
+	look := Look{Fit: longSide(p.page.Size()), Gray: true, label: s.labelAt(p)}
+	return look.label, e.pages.draw(page, look, func(image.Image, int, image.Point) error { return nil })
 }

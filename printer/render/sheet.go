@@ -138,6 +138,11 @@ func (e *engine) print(s Sheet, w io.Writer) error {
 	return nil
 }
 
+// labelAt describes the paper around a page on a label or receipt.
+func (s Sheet) labelAt(p place) *barcode.Label {
+	return &barcode.Label{Visible: p.clip.Sub(p.page.Min), Hidden: p.hidden, Millimeter: s.dots(100)}
+}
+
 // side draws one side of a sheet and writes it.
 func (e *engine) side(s Sheet, pages []int, a arrangement, write func(image.Image) error) error {
 	c, err := newCanvas(a.size, a.turns, s.Color)
@@ -153,7 +158,7 @@ func (e *engine) side(s Sheet, pages []int, a arrangement, write func(image.Imag
 		p := a.places[i]
 		look := Look{Fit: longSide(p.page.Size()), Gray: !s.Color}
 		if s.Roll() && look.Gray && s.DPI <= maxCoarse {
-			look.label = &barcode.Label{Visible: p.clip.Sub(p.page.Min), Hidden: p.hidden, Millimeter: s.dots(100)}
+			look.label = s.labelAt(p)
 		}
 		err := e.pages.draw(page, look, func(band image.Image, top int, size image.Point) error {
 			at, hidden := p.page.Min, p.hidden

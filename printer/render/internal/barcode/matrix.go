@@ -52,7 +52,8 @@ func readMatrix(picture *image.Gray, area image.Rectangle) (m matrix, ok bool) {
 
 // countModules returns the least number of modules on whose borders nearly all edges lie, or 0.
 func countModules(edges []float64) int {
-	const tolerance, nearlyAll = 0.25, 0.98
+	const tolerance = 0.25 // of a module
+	const nearlyAll = 0.85 // the round corners in an image are off the grid; a wrong number of modules explains up to three quarters
 	for n := 3; n <= min(maxModules, len(edges)); n++ {
 		var near, all float64
 		for at, count := range edges {

@@ -5,6 +5,8 @@ import (
 	"image/draw"
 	"math"
 	"slices"
+
+	"printq/printer/render/internal/display"
 )
 
 const (
@@ -34,7 +36,7 @@ func AlignMatrices(page *image.Gray, probe Probe, label *Label) (found []image.R
 		if picture == nil {
 			break
 		}
-		m, ok := readMatrix(picture, darkArea(picture))
+		m, ok := readMatrix(picture, display.Darker(picture, picture.Rect, 0x80))
 		if m.width, m.height = m.width/matrixZoom, m.height/matrixZoom; ok && min(m.width, m.height) < maxMatrixModule {
 			found = append(found, v.redrawMatrix(page, m, patch))
 		}
@@ -114,18 +116,6 @@ func (v view) mayBeMatrix(patch image.Rectangle) bool {
 	}
 	percent := func(sum int) int { return 100 * sum / 0xff / ((patch.Dx() - 1) * (patch.Dy() - 1)) }
 	return 40 <= percent(ink) && percent(ink) <= 80 && percent(max(across, down)) >= 15 && percent(min(across, down)) >= 3
-}
-
-// darkArea returns the bounds of the dark pixels of a picture.
-func darkArea(picture *image.Gray) (area image.Rectangle) {
-	for y := range picture.Rect.Dy() {
-		for x, shade := range picture.Pix[y*picture.Stride:][:picture.Rect.Dx()] {
-			if black(x, shade) {
-				area = area.Union(image.Rect(x, y, x+1, y+1))
-			}
-		}
-	}
-	return area
 }
 
 // redrawMatrix replaces a code if there is room, and returns the area that it has or had. A module that is too fine is reported.
