@@ -118,6 +118,7 @@ func TestBrowserHeaderAndFooter(t *testing.T) {
 	t.Parallel()
 	const (
 		skia    = "/Producer (Skia/PDF m156) /Title (Your label)"
+		safari  = "/Creator (Safari) /Title (Your label)"
 		firefox = "/Creator (Mozilla Firefox 115.14.0)"
 		url     = "https://shop.example/label?id=17"
 	)
@@ -126,6 +127,9 @@ func TestBrowserHeaderAndFooter(t *testing.T) {
 	}
 	usual := chrome("1/8/27, 2:13 PM", "Your label", url)
 	corners := lineOfText(10, 18, 764, "Your label") + lineOfText(10, 430, 764, url) + lineOfText(10, 18, 42, "1 of 1") + lineOfText(10, 520, 42, "1/8/27, 14:15")
+	titleFirst := func(title, date string) string {
+		return lineOfText(8, 18, 766, title) + lineOfText(8, 520, 766, date) + lineOfText(8, 18, 20, url) + lineOfText(8, 545, 20, "Page 1 of 1")
+	}
 	r := testrenderer.Borrow(t)
 	printed := func(info, content string) []*image.Gray {
 		return defaultLabels(t, open(r, pdfWithInfo(info, "612 792", content)))
@@ -139,6 +143,9 @@ func TestBrowserHeaderAndFooter(t *testing.T) {
 		{"no frame", skia, usual, bare, false},
 		{"German", skia, chrome("08.01.27, 14:13", "Your label", url), framed, false},
 		{"Firefox", firefox, corners, framed, false},
+		{"Safari", safari, titleFirst("Your label", "1/8/27, 2:13 PM"), framed, false},
+		{"Safari's colon", safari, titleFirst("Your label", `1/8/27, 2\)13 PM`), framed, false},
+		{"a name instead of Safari's title", safari, titleFirst("Jane Doe", "1/8/27, 2:13 PM"), framed, true},
 		{"another program", "/Title (Your label)", usual, framed, true},
 		{"Firefox's layout from another program", skia, corners, framed, true},
 		{"a name instead of the title", skia, chrome("1/8/27, 2:13 PM", "Jane Doe", url), framed, true},
@@ -180,5 +187,31 @@ func TestFineCodeGrowsBelowBoldText(t *testing.T) {
 	lower := dots.SubImage(image.Rect(0, dots.Rect.Dy()/2, dots.Rect.Dx(), dots.Rect.Dy())).(*image.Gray)
 	if got, want := rendertest.Ink(lower).Size(), code.Bounds().Size().Mul(2); got != want {
 		t.Errorf("the code has %v dots, want %v", got, want)
+	}
+}
+
+// A freight carrier prints a label for each pallet, on sheets with six labels of 4 by 3 1/3 inches.
+func TestSheetOfSmallLabels(t *testing.T) {
+	t.Parallel()
+	r := testrenderer.Borrow(t)
+	pallet := func(n int) string {
+		return lineOfText(12, 0, 170, "FROM: Example Works") + lineOfText(12, 0, 120, "TO: Jane Doe") + lineOfText(12, 0, 62, fmt.Sprint("Pallet ", n+1)) +
+			placed("1 0 0 1 0 20", someBars(250, 36)) + lineOfText(12, 0, 0, "NOTES:")
+	}
+	at := func(n int) string { return fmt.Sprintf("1 0 0 1 %d %d", 20+306*(n%2), 570-240*(n/2)) }
+	sheet := placed(at(0), pallet(0))
+	for n := 1; n < 6; n++ {
+		sheet += placed(at(n), pallet(n))
+		if labels := defaultLabels(t, open(r, officePDF("612 792", sheet))); len(labels) != n+1 {
+			t.Errorf("a sheet of %d prints %d labels", n+1, len(labels))
+		}
+	}
+
+	other := lineOfText(12, 0, 170, "Customs") + placed("1 0 0 1 0 90", someBars(250, 36)) + lineOfText(12, 0, 0, "Signature")
+	if labels := defaultLabels(t, open(r, officePDF("612 792", placed(at(0), pallet(0))+placed(at(1), other)))); len(labels) != 1 {
+		t.Errorf("two different parts of a form print %d labels, want 1", len(labels))
+	}
+	if labels := defaultLabels(t, open(r, officePDF("612 792", placed(at(0), pallet(0))+placed(at(2), pallet(0))))); len(labels) != 1 {
+		t.Errorf("a label with two equal halves prints %d labels, want 1", len(labels))
 	}
 }

@@ -72,7 +72,12 @@ func (g grid) isLabel(area image.Rectangle) bool {
 			codes++
 		}
 	}
-	return width <= usualWidth && length <= usualLength || 100*codes >= leastCodePercent*width*length
+	return isUsual(area) || 100*codes >= leastCodePercent*width*length
+}
+
+// isUsual reports whether an area is no larger than a usual label.
+func isUsual(area image.Rectangle) bool {
+	return min(area.Dx(), area.Dy()) <= usualWidth && max(area.Dx(), area.Dy()) <= usualLength
 }
 
 // isLine reports whether a block is a line across the page, which may have a pair of scissors or a few words. A long line of text
