@@ -125,6 +125,8 @@ func (c *Caller) denied(role, printer string) error {
 		return refuse(ErrSignIn, "this needs the role %s: sign in (printq login) with an access token, which an administrator makes with printq token new NAME --role %[1]s", role)
 	}
 	switch {
+	case printer == everywhere && role == queue.RoleOperate: // nothing needs that role for all printers
+		role += ":PRINTER"
 	case printer == everywhere || printer == somewhere:
 	case c.rules.HasPrinter(printer):
 		role += ":" + printer

@@ -57,3 +57,10 @@ func TestSelectorIsNeverImplied(t *testing.T) {
 		w.wantStatus(t, "administrator", "POST /v1/jobs:"+c[0], c[1], 400, c[2])
 	}
 }
+
+func TestRefusedMoveNamesTheNarrowestRole(t *testing.T) {
+	w := newWorld(t)
+	const advice = "printq grant ann operate:PRINTER, for the old and the new printer"
+	w.wantStatus(t, "ann", "POST /v1/jobs:move", `{"jobs":[1],"to":"q"}`, 403, advice)
+	w.wantStatus(t, "ann", "POST /v1/jobs/1/move", `{"printer":"q"}`, 403, advice)
+}

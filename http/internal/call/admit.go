@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	nethttp "net/http"
+	"strings"
 
 	"printq/http/access"
 	"printq/queue"
@@ -46,6 +47,9 @@ func (m *Member) CallerOf(path string, r *nethttp.Request) (*access.Caller, erro
 	if path == LogPath && errors.Is(err, access.ErrDenied) && r.PathValue("printer") == "" && caller.MayAudit("*") {
 		// The usual advice would be to grant the role for all printers.
 		err = fmt.Errorf("%w: your role audit covers only some printers: add --printer '*' (printer=*) for their lines, or use printq job events ID", access.ErrDenied)
+	}
+	if right == access.Operate && errors.Is(err, access.ErrDenied) && strings.HasSuffix(path, "move") {
+		err = fmt.Errorf("%w, for the old and the new printer", err)
 	}
 	if path == detectPath && err != nil {
 		// The route admits an operator, but its handler then asks for admin at the printer that the body names.
