@@ -23,6 +23,7 @@
  * @property {string} [waits] a sentence for a person
  * @property {string} [wait_cause] the same as a keyword, such as "paused"
  * @property {string} [needs_person] set if only a person can make the job move, such as "printer-stopped"
+ * @property {boolean} [needs_attention] set with needs_person, and also at a paused printer or an absent site
  * @property {Doubt} [in_doubt]
  * @property {{code: string, message: string}[]} [warnings]
  */
@@ -154,7 +155,7 @@ export class Client {
       if (inPage) await sleep(Math.min(end - now(), 1));
       const wait = inPage ? 0 : Math.ceil(Math.min(end - now(), 5));
       job = await this.call("GET", `/v1/jobs/${job.id}${inPage ? "" : `?wait=${wait}s&until=${attention ? "attention" : "settled"}`}`, undefined, { wait });
-      if (attention && (job.needs_person || job.wait_cause === "paused" || job.wait_cause === "clock")) break;
+      if (attention && job.needs_attention) break;
     }
     return job;
   }

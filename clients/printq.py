@@ -48,6 +48,7 @@ class Job(TypedDict, total=False):
     waits: str  # a sentence for a person
     wait_cause: str  # the same as a keyword, such as "paused"
     needs_person: str  # set if only a person can make the job move, such as "printer-stopped"
+    needs_attention: bool  # set with needs_person, and also at a paused printer or an absent site
     in_doubt: Doubt
     warnings: list[dict[str, str]]
 
@@ -116,7 +117,7 @@ class Client:
         while job["state"] not in _SETTLED and (left := end - time.monotonic()) > 0:
             wait = math.ceil(min(left, 5))
             job = self.call("GET", f"/v1/jobs/{job['id']}?wait={wait}s&until={'attention' if attention else 'settled'}", wait=wait)
-            if attention and (job.get("needs_person") or job.get("wait_cause") in ("paused", "clock")):
+            if attention and job.get("needs_attention"):
                 break
         return job
 

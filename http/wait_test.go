@@ -101,3 +101,26 @@ func TestWaitForAttentionAtPausedPrinter(t *testing.T) {
 		})
 	}
 }
+
+// The alarm of an absent site covers its jobs, so they have no needs_person.
+func TestWaitForAttentionAtAbsentSite(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		n := nodetest.New()
+		s := newServer(t, n)
+		joinSite(t, s, n, "shop")
+		n.SetPrinter("p", &queuepb.PrinterSettings{Devices: []string{"file:/1?site=shop"}})
+		n.AddJobs("p", "ann", queue.Pending, queue.Pending)
+		n.Start("p")
+		n.Report(1, queue.WaitsForSite) // an agent that only restarts needs nobody
+		time.AfterFunc(20500*time.Millisecond, func() {
+			n.Commit(&queuepb.Command{Body: &queuepb.Command_ObserveSites{ObserveSites: &queuepb.ObserveSites{Absent: []string{"shop"}}}})
+		})
+		start := time.Now()
+		for _, id := range []string{"2", "1"} {
+			job := decodeAs[api.Job](t, ask(s, "GET", "/v1/jobs/"+id+"?wait=1m&until=attention", ""))
+			if took := time.Since(start); !job.NeedsAttention || took != 21*time.Second {
+				t.Errorf("job %s after %v: %+v", id, took, job)
+			}
+		}
+	})
+}

@@ -55,6 +55,11 @@ type wait struct {
 	other   *job
 }
 
+func (w wait) needsAttention() bool {
+	siteAway := w.device != nil && w.device.away()
+	return w.need != "" || w.cause == waitPaused || w.cause == waitClock || siteAway
+}
+
 // Need returns why a job cannot proceed until a person acts. It is empty if the job needs nobody or does not exist.
 func (s *State) Need(job uint64) Need {
 	if j := s.jobs[job]; j != nil {

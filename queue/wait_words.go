@@ -18,6 +18,9 @@ type Wait struct {
 	NextStep string
 	// Need is set if the job cannot proceed until a person acts.
 	Need Need
+	// Attention is set if Need is. It is also set for what needs a person but raises no alarm for the job: a pause, wrong clocks, and
+	// a site that is away.
+	Attention bool
 	// Remedies are keywords for what the sentence proposes. The slice is shared, and must not be changed.
 	Remedies []string
 }
@@ -85,7 +88,7 @@ func (s *State) Wait(id uint64) Wait {
 	}
 	w := s.classify(j)
 	row, host := causes[w.cause], j.printer.host()
-	x := Wait{Cause: w.cause, Summary: row.summary, Need: w.need, Remedies: row.remedies}
+	x := Wait{Cause: w.cause, Summary: row.summary, Need: w.need, Attention: w.needsAttention(), Remedies: row.remedies}
 	x.Sentence, x.NextStep = s.sentence(j, w)
 	switch {
 	case s.mayForce(j):

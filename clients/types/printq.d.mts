@@ -34,6 +34,10 @@ export type Job = {
      * set if only a person can make the job move, such as "printer-stopped"
      */
     needs_person?: string;
+    /**
+     * set with needs_person, and also at a paused printer or an absent site
+     */
+    needs_attention?: boolean;
     in_doubt?: Doubt;
     warnings?: {
         code: string;

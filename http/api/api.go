@@ -51,6 +51,8 @@ type Job struct {
 	// NeedsPerson is set if only a person can make the job move, to the Cause of one of its printer's alarms (see [Need]). It is empty
 	// for a job that somebody has held, or whose printer somebody has paused.
 	NeedsPerson string `json:"needs_person,omitempty"`
+	// NeedsAttention is set if NeedsPerson is, and also if the job waits for a paused printer, an absent site or the members' clocks.
+	NeedsAttention bool `json:"needs_attention,omitempty"`
 	// Failure says in a sentence why a held job could not be printed. It is empty if the job is held for another reason.
 	Failure string `json:"failure,omitempty"`
 	Name    string `json:"name"`

@@ -18,12 +18,6 @@ type Submission struct {
 	Options    map[string]string `json:"options,omitempty"`
 }
 
-// NeedsAttention reports whether only a person can end the wait of a job with this NeedsPerson and WaitCause. Unlike NeedsPerson,
-// it includes the causes that raise no alarm for the job.
-func NeedsAttention(need, waitCause string) bool {
-	return need != "" || waitCause == "paused" || waitCause == "clock"
-}
-
 // Settled reports whether a job with this state and reason has ended, or is held until a person decides.
 func Settled(state, reason string) bool {
 	return Ended(state) || state == "held" && reason != "job-incoming"

@@ -69,7 +69,7 @@ func (c *Client) Wait(ctx context.Context, id uint64) (*api.Job, error) {
 	return c.wait(ctx, id, false)
 }
 
-// WaitForAttention is like [Client.Wait], but also returns [ErrNeedsPerson] as soon as [api.NeedsAttention] is true, as when the
+// WaitForAttention is like [Client.Wait], but also returns [ErrNeedsPerson] as soon as the job's NeedsAttention is set, as when the
 // printer has a jam or is paused. Such a job continues automatically once the cause is fixed, so do not submit it again.
 func (c *Client) WaitForAttention(ctx context.Context, id uint64) (*api.Job, error) {
 	return c.wait(ctx, id, true)
@@ -77,9 +77,7 @@ func (c *Client) WaitForAttention(ctx context.Context, id uint64) (*api.Job, err
 
 func (c *Client) wait(ctx context.Context, id uint64, attention bool) (*api.Job, error) {
 	job, err := c.Job(ctx, id)
-	done := func() bool {
-		return api.Settled(job.State, job.Reason) || attention && api.NeedsAttention(job.NeedsPerson, job.WaitCause)
-	}
+	done := func() bool { return api.Settled(job.State, job.Reason) || attention && job.NeedsAttention }
 	for err == nil && !done() {
 		job, err = c.nextChange(ctx, job, attention)
 	}

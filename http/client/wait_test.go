@@ -12,8 +12,7 @@ import (
 
 func TestWaitForAttention(t *testing.T) {
 	for last, want := range map[string]error{
-		`"state":"pending","needs_person":"printer-stopped"`: ErrNeedsPerson, `"state":"held"`: ErrNeedsPerson,
-		`"state":"pending","wait_cause":"paused"`: ErrNeedsPerson, `"state":"pending","wait_cause":"clock"`: ErrNeedsPerson,
+		`"state":"pending","needs_attention":true`: ErrNeedsPerson, `"state":"held"`: ErrNeedsPerson,
 		`"state":"canceled"`: ErrNotCompleted, `"state":"completed"`: nil,
 	} {
 		synctest.Test(t, func(t *testing.T) {

@@ -70,7 +70,7 @@ func TestPythonAttentionEndsAtPause(t *testing.T) {
 	need(t, "python3")
 	const code = `import printq
 client = printq.Client("127.0.0.1:1", "")
-answers = iter([{"id": 1, "state": "pending", "wait_cause": cause} for cause in ("turn", "paused", "clock")])
+answers = iter([{"id": 1, "state": "pending", "wait_cause": cause, "needs_attention": cause != "turn"} for cause in ("turn", "paused", "clock")])
 client.call = lambda *args, **options: next(answers)
 print(*[client.wait({"id": 1, "state": "pending"}, attention=True)["wait_cause"] for _ in "12"])`
 	if got := run(harness.Within(t, time.Minute), t, "../../clients", nil, "python3", "-B", "-c", code); got != "paused clock\n" {
@@ -84,7 +84,7 @@ func TestJavaScriptAttentionEndsAtPause(t *testing.T) {
 	const code = `import { Client } from "./printq.mjs";
 const client = new Client("127.0.0.1:1", "");
 const causes = ["turn", "paused", "clock"];
-client.call = async () => ({ id: 1, state: "pending", wait_cause: causes.shift() ?? process.exit(1) });
+client.call = async () => ({ id: 1, state: "pending", needs_attention: causes[0] !== "turn", wait_cause: causes.shift() ?? process.exit(1) });
 const wait = async () => (await client.wait({ id: 1, state: "pending" }, Infinity, { attention: true })).wait_cause;
 console.log(await wait(), await wait());`
 	if got := run(harness.Within(t, time.Minute), t, "../../clients", nil, "node", "--input-type=module", "-e", code); got != "paused clock\n" {

@@ -91,5 +91,5 @@ func settled(job *node.JobStatus) bool {
 }
 
 func needsAttention(job *node.JobStatus) bool {
-	return settled(job) || job.Wait != nil && api.NeedsAttention(string(job.Need), job.Wait.Cause)
+	return settled(job) || job.Wait != nil && job.Wait.Attention
 }

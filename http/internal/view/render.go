@@ -47,6 +47,7 @@ func JobOf(s *node.JobStatus) api.Job {
 	}
 	if w := s.Wait; w != nil {
 		job.WaitCause = w.Cause
+		job.NeedsAttention = w.Attention
 		job.WaitSummary = w.Summary
 		job.Remedies = w.Remedies
 		job.NextStep = w.NextStep
