@@ -32,6 +32,9 @@ func (t *transition) setJob(m *queuepb.SetJob) error {
 	if !equalOptions(options, j.Options) {
 		t.forgetMisprints(j, false)
 	}
+	if j.Numbered && copies != j.Copies {
+		j.judgeSerials()
+	}
 	if j.lane != nil && j.lane.demand.media != j.neededMedia() {
 		j.leaveQueue()
 		j.enterQueue()

@@ -132,6 +132,7 @@ func (t *transition) setDocument(j, doc *job, unseenFor int64) {
 	j.LongestCommand = doc.LongestCommand
 	j.BackgroundUse = doc.BackgroundUse
 	j.MadeForDpi = doc.MadeForDpi
+	j.Numbered = doc.Numbered
 	j.DuplicateOf = t.awaitSeen(j, unseenFor)
 	t.stopWaiting(j)
 	t.enqueue(j)

@@ -27,5 +27,6 @@ func (t *transition) takeIn(j *job, m *queuepb.Intake) error {
 	j.LongestCommand = m.LongestCommand
 	j.BackgroundUse = m.BackgroundUse
 	j.MadeForDpi = m.MadeForDpi
+	j.Numbered = m.Numbered
 	return cmp.Or(j.checkDocument(), j.checkTicket(j.Edition), checkOptions(m.Moot, j.Edition), checkQuantities(m.Quantities))
 }

@@ -43,7 +43,7 @@ var misprints = []misprint{
 	{MisprintCover, "only the cover of the PDF portfolio would print: send each of its files as a job"},
 	{misprintRanges, "the printer would ignore page-ranges: submit the document as a PDF"},
 	{misprintGuessed, "the text began to print in a guessed character set: submit it again with charset"},
-	{MisprintSerials, "each copy would repeat the same serial numbers: submit one copy, and set the quantity with ^PQ"},
+	{MisprintSerials, "each copy would repeat the same serial numbers: submit one copy, and set the quantity in the document, as with ^PQ"},
 }
 
 // misprintOf returns the bit and the explanation for a code, which are zero if it is no misprint.
@@ -117,6 +117,15 @@ func (t *transition) forgetMisprints(j *job, moved bool) {
 	j.dropMisprints(func(code string) bool {
 		return strings.HasPrefix(code, "content-") || code == misprintRanges || moved && code == MisprintOffLabel
 	})
+}
+
+// judgeSerials is called when a job with serial numbers gets another number of copies.
+func (j *job) judgeSerials() {
+	j.dropMisprints(func(code string) bool { return code == MisprintSerials })
+	if j.Copies > 1 {
+		repeated := &queuepb.Warning{Option: "copies", Code: MisprintSerials, Message: Failure(MisprintSerials)}
+		j.Warnings = append(j.Warnings[:min(len(j.Warnings), MaxWarnings-1)], repeated)
+	}
 }
 
 func (j *job) dropMisprints(match func(code string) bool) {

@@ -17,7 +17,7 @@ func (t *transition) reprint(m *queuepb.Reprint) (id uint64, repeated bool, err 
 		Printer: cmp.Or(m.Printer, old.Printer), Key: m.Key, Name: old.Name, User: old.User, Format: old.Format, Sha256: old.Sha256,
 		Bytes: old.Bytes, Pages: old.Pages, Units: old.Units, Copies: old.Copies, Options: old.Options, Planned: old.Planned, Layout: old.Layout,
 		Document: old.Document, Of: old.Id, Owner: old.Owner, Quantities: old.Quantities, Layered: old.Layered, CutsGroups: old.CutsGroups,
-		LongestCommand: old.LongestCommand, BackgroundUse: old.BackgroundUse, MadeForDpi: old.MadeForDpi,
+		LongestCommand: old.LongestCommand, BackgroundUse: old.BackgroundUse, MadeForDpi: old.MadeForDpi, Numbered: old.Numbered,
 		Unplanned: old.Unplanned, Edition: old.Edition, Selects: old.Selects, Warnings: old.Warnings, Accepted: old.Accepted, HoldForRelease: old.HoldForRelease, Moot: old.Moot,
 		AsOperator: m.AsOperator, Priority: cmp.Or(m.Priority, old.Priority), LastPieces: old.LastPieces,
 	}}

@@ -179,8 +179,12 @@ func (j *job) beganAnew(attempts []*queuepb.Attempt) bool {
 func (j *job) question(whose string) string {
 	g := ProgressOf(&j.Job)
 	if g.Unit == unitCopy && g.Total == 1 {
+		serials := ""
+		if j.Numbered {
+			serials = " with the same serial numbers, so throw its labels away"
+		}
 		return "check whether all of " + whose + " output is there, including every copy that the application or driver asked for, then run " +
-			j.resolveCommand() + " (1 if nothing is missing; otherwise 0, which prints all of it again)"
+			j.resolveCommand() + " (1 if nothing is missing; otherwise 0, which prints all of it again" + serials + ")"
 	}
 	var b strings.Builder
 	fmt.Fprintf(&b, "count %s complete %s", whose, g.Units())

@@ -282,6 +282,7 @@ var since = map[protoreflect.FullName]uint32{
 	"printq.queue.v1.Command.together":       defaultsVersion,
 	"printq.queue.v1.AddToken.unique_name":   defaultsVersion,
 	"printq.queue.v1.Intake.made_for_dpi":    defaultsVersion,
+	"printq.queue.v1.Intake.numbered":        defaultsVersion,
 	"printq.queue.v1.Reprint.unseen_for":     defaultsVersion,
 	"printq.queue.v1.Reprint.last_label":     defaultsVersion,
 	"printq.queue.v1.Reprint.from_page":      defaultsVersion,

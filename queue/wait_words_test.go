@@ -89,6 +89,10 @@ func TestDoubtAboutOneDocumentAsksForAllOfIt(t *testing.T) {
 		if got := j.question("its"); got != want {
 			t.Errorf("%d pages: got %q, want %q", pages, got, want)
 		}
+		j.Numbered = true // as an EPL form with a counter is
+		if got := j.question("its"); !strings.Contains(got, "again with the same serial numbers") {
+			t.Errorf("%d pages with serial numbers: got %q", pages, got)
+		}
 	}
 }
 

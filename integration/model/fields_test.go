@@ -23,7 +23,7 @@ var fields = []struct {
 		"id token last resumed known recovering stopped adopt epoch closing attempt job class intended sent counts counter base base_pages " +
 			"pages remote remote_last used out_of_order announced reason last_attempt renew output recall overdue withdrawn abandoned " +
 			"ahead room due batch reached",
-		"uri printer identity progress detail skips about formats capabilities reason_values learned waits_for condition last_check late_resets interrupted next_part awaits_part awaits_since feedback traits stalled torn torn_bytes torn_format awaits_restart called_off together neighbors cleared spoiled handed_over spoiled_unit stalled_unit address rested reported background background_of unprinted detection",
+		"uri printer identity progress detail skips about formats capabilities reason_values learned waits_for condition last_check late_resets interrupted next_part awaits_part awaits_since feedback traits stalled torn torn_bytes torn_format awaits_restart called_off together neighbors cleared spoiled handed_over spoiled_unit stalled_unit address rested reported background background_of unprinted blocked detection",
 	},
 	{&queuepb.JobAhead{}, "job attempt announced counter remote may_be_torn batch overdue", ""},
 	{
@@ -32,7 +32,7 @@ var fields = []struct {
 		"sender name user format bytes sha256 pages priority of of_key submitted document key ttl ended document_gone changed fingerprint " +
 			"options created open hold duplicate_of began place page_ranges part_of parts more joined unplanned owner layout reason_values more_inside waits_for " +
 			"edition selects warnings moot asked prints_at key_owner owner_name hold_for_release release_by released hold_until " +
-			"sides_ahead sheets_ahead copy_open_at checks_device output starts_over refused_by quantities printed_piece start_piece last_pieces left_out skipped uncertain stock acknowledged told_to_resend recalls_batch asks layered cuts_groups longest_command background_use as_operator made_for_dpi accepted",
+			"sides_ahead sheets_ahead copy_open_at checks_device output starts_over refused_by quantities printed_piece start_piece last_pieces left_out skipped uncertain stock acknowledged told_to_resend recalls_batch asks layered cuts_groups longest_command background_use as_operator made_for_dpi numbered accepted",
 	},
 	{&queuepb.Attempt{}, "number device from outcome remote printed", "token only_sent at from_piece printed_piece sides label_bytes"},
 	{&queuepb.RestoredJob{}, "unanswered finding", "was_held device copy page"},

@@ -100,6 +100,7 @@ type lineCounter struct {
 	prints   int
 	unknown  bool
 	obstacle string
+	numbered bool // a line defines or uses a counter
 	storing  bool
 	anyPrint bool // there was a print command of EPL, TSPL or CPCL
 	stale    bool // the image buffer was not cleared since the last print command
@@ -210,6 +211,7 @@ func (c *lineCounter) endLine() {
 		c.unknown = true
 	case c.serial.Match(line):
 		c.obstacle = serialNumbers
+		c.numbered = true
 	case c.rfid.Match(line):
 		c.obstacle = rfid
 	case !c.plain.Match(line):

@@ -76,6 +76,18 @@ func runsOf(info Info, s scanner) []Run {
 	return nil
 }
 
+// isNumbered returns Found.Numbered for a document that s has read.
+func isNumbered(s scanner) bool {
+	switch s := s.(type) {
+	case *labelScanner:
+		return s.numbered
+	case *whole:
+		c, ok := s.count.(*lineCounter)
+		return ok && c.numbered
+	}
+	return false
+}
+
 // A receiptCounter counts the receipts of a document.
 type receiptCounter struct{ escpos.Follower }
 

@@ -72,7 +72,7 @@ type Found struct {
 	Background BackgroundUse
 	// CutsGroups, from edition 5 on, is set for ZPL that cuts or pauses after groups of labels (^PQ).
 	CutsGroups bool
-	// Numbered, from edition 8 on, is set for ZPL in which the printer counts serial numbers (^SN, ^SF).
+	// Numbered, from edition 8 on, is set if the printer counts serial numbers: ^SN and ^SF in ZPL, or a counter in EPL or TSPL.
 	Numbered bool
 	// RawQL, from edition 5 on, is set for Brother's raster language if the device is not known to be a Brother QL.
 	RawQL bool
@@ -145,11 +145,11 @@ func Read[S any](body io.Reader, h Hints, store func(io.Reader) (S, error)) (S, 
 			if h.Edition >= layersEdition {
 				found.Layered, found.CutsGroups = l.layered, l.cutsGroups
 			}
-			found.Numbered = l.numbered && h.Edition >= serialEdition
 			if h.Edition >= inheritEdition {
 				found.Background = BackgroundUse{Keeps: l.keeps, Clears: l.clears, Tolerates: l.tolerates || l.count == 0}
 			}
 		}
+		found.Numbered = h.Edition >= serialEdition && isNumbered(payload.to.scan)
 		if h.Edition >= layersEdition {
 			found.LongestCommand = longestCommand(payload.to.scan)
 		}

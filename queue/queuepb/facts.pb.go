@@ -338,7 +338,9 @@ type Intake struct {
 	// Unset for most documents, and before cluster version 16.
 	BackgroundUse *BackgroundUse `protobuf:"bytes,260,opt,name=background_use,json=backgroundUse,proto3" json:"background_use,omitempty"`
 	// For labels whose sizes are in dots: the resolution of the printer's devices, if they all have the same one.
-	MadeForDpi    uint32 `protobuf:"varint,360,opt,name=made_for_dpi,json=madeForDpi,proto3" json:"made_for_dpi,omitempty"`
+	MadeForDpi uint32 `protobuf:"varint,360,opt,name=made_for_dpi,json=madeForDpi,proto3" json:"made_for_dpi,omitempty"`
+	// The printer counts serial numbers for the labels, so each copy would have the same ones.
+	Numbered      bool `protobuf:"varint,371,opt,name=numbered,proto3" json:"numbered,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -462,6 +464,13 @@ func (x *Intake) GetMadeForDpi() uint32 {
 		return x.MadeForDpi
 	}
 	return 0
+}
+
+func (x *Intake) GetNumbered() bool {
+	if x != nil {
+		return x.Numbered
+	}
+	return false
 }
 
 // Quantity says how many pieces each of some consecutive units makes. A piece is what a person counts: a label or a receipt.
@@ -4121,7 +4130,7 @@ const file_facts_proto_rawDesc = "" +
 	"unseen_for\x18\x13 \x01(\x03R\tunseenFor\x12\x16\n" +
 	"\x06streak\x18\x14 \x01(\x06R\x06streak\x12!\n" +
 	"\funless_after\x18\x15 \x01(\x04R\vunlessAfter\x12%\n" +
-	"\x0eretried_within\x18\x16 \x01(\x03R\rretriedWithin\"\x8f\x04\n" +
+	"\x0eretried_within\x18\x16 \x01(\x03R\rretriedWithin\"\xac\x04\n" +
 	"\x06Intake\x12\x18\n" +
 	"\aedition\x18\x01 \x01(\rR\aedition\x12\x16\n" +
 	"\x06format\x18\x02 \x01(\tR\x06format\x12\x16\n" +
@@ -4139,7 +4148,8 @@ const file_facts_proto_rawDesc = "" +
 	"\x0flongest_command\x18\xde\x01 \x01(\rR\x0elongestCommand\x12F\n" +
 	"\x0ebackground_use\x18\x84\x02 \x01(\v2\x1e.printq.queue.v1.BackgroundUseR\rbackgroundUse\x12!\n" +
 	"\fmade_for_dpi\x18\xe8\x02 \x01(\rR\n" +
-	"madeForDpi\"T\n" +
+	"madeForDpi\x12\x1b\n" +
+	"\bnumbered\x18\xf3\x02 \x01(\bR\bnumbered\"T\n" +
 	"\bQuantity\x12\x14\n" +
 	"\x05units\x18\x01 \x01(\rR\x05units\x12\x16\n" +
 	"\x06pieces\x18\x02 \x01(\rR\x06pieces\x12\x1a\n" +

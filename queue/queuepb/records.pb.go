@@ -697,6 +697,7 @@ type Job struct {
 	Quantities     []*Quantity    `protobuf:"bytes,160,rep,name=quantities,proto3" json:"quantities,omitempty"`
 	Layered        bool           `protobuf:"varint,220,opt,name=layered,proto3" json:"layered,omitempty"`
 	CutsGroups     bool           `protobuf:"varint,221,opt,name=cuts_groups,json=cutsGroups,proto3" json:"cuts_groups,omitempty"`
+	Numbered       bool           `protobuf:"varint,371,opt,name=numbered,proto3" json:"numbered,omitempty"`
 	LongestCommand uint32         `protobuf:"varint,222,opt,name=longest_command,json=longestCommand,proto3" json:"longest_command,omitempty"`
 	BackgroundUse  *BackgroundUse `protobuf:"bytes,260,opt,name=background_use,json=backgroundUse,proto3" json:"background_use,omitempty"`
 	// The last piece that is out, and the one after which the next attempt begins, over all copies. Each counts only if it lies
@@ -1304,6 +1305,13 @@ func (x *Job) GetLayered() bool {
 func (x *Job) GetCutsGroups() bool {
 	if x != nil {
 		return x.CutsGroups
+	}
+	return false
+}
+
+func (x *Job) GetNumbered() bool {
+	if x != nil {
+		return x.Numbered
 	}
 	return false
 }
@@ -2755,6 +2763,8 @@ type Device struct {
 	BackgroundOf uint64 `protobuf:"varint,260,opt,name=background_of,json=backgroundOf,proto3" json:"background_of,omitempty"`
 	// The job whose attempt was the last to end here, if it seems not to have printed. Unset before cluster version 17.
 	Unprinted uint64 `protobuf:"varint,360,opt,name=unprinted,proto3" json:"unprinted,omitempty"`
+	// The latest reservation line has said that the device waits for a held job. Unset before cluster version 17.
+	Blocked bool `protobuf:"varint,371,opt,name=blocked,proto3" json:"blocked,omitempty"`
 	// The latest detection. Its uri is another one until the leader has dealt with a change. Unset before cluster version 17.
 	Detection *Detection `protobuf:"bytes,361,opt,name=detection,proto3" json:"detection,omitempty"`
 	// The highest Printed.reported of the current attempt.
@@ -3301,6 +3311,13 @@ func (x *Device) GetUnprinted() uint64 {
 		return x.Unprinted
 	}
 	return 0
+}
+
+func (x *Device) GetBlocked() bool {
+	if x != nil {
+		return x.Blocked
+	}
+	return false
 }
 
 func (x *Device) GetDetection() *Detection {
@@ -4587,7 +4604,7 @@ const file_records_proto_rawDesc = "" +
 	"\rprinted_piece\x18\v \x01(\rR\fprintedPiece\x12\x14\n" +
 	"\x05sides\x18\f \x01(\rR\x05sides\x12\x1f\n" +
 	"\vlabel_bytes\x18\r \x01(\x04R\n" +
-	"labelBytes\"\xce\x17\n" +
+	"labelBytes\"\xeb\x17\n" +
 	"\x03Job\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\x04R\x02id\x12\x18\n" +
 	"\aprinter\x18\x02 \x01(\tR\aprinter\x12\x14\n" +
@@ -4679,7 +4696,8 @@ const file_records_proto_rawDesc = "" +
 	"quantities\x12\x19\n" +
 	"\alayered\x18\xdc\x01 \x01(\bR\alayered\x12 \n" +
 	"\vcuts_groups\x18\xdd\x01 \x01(\bR\n" +
-	"cutsGroups\x12(\n" +
+	"cutsGroups\x12\x1b\n" +
+	"\bnumbered\x18\xf3\x02 \x01(\bR\bnumbered\x12(\n" +
 	"\x0flongest_command\x18\xde\x01 \x01(\rR\x0elongestCommand\x12F\n" +
 	"\x0ebackground_use\x18\x84\x02 \x01(\v2\x1e.printq.queue.v1.BackgroundUseR\rbackgroundUse\x12$\n" +
 	"\rprinted_piece\x18\xa1\x01 \x01(\rR\fprintedPiece\x12 \n" +
@@ -4809,7 +4827,7 @@ const file_records_proto_rawDesc = "" +
 	"\aexpires\x18\x05 \x01(\x03R\aexpires\x12\x0e\n" +
 	"\x02by\x18\x06 \x01(\tR\x02by\x12\x12\n" +
 	"\x04made\x18\a \x01(\x03R\x04made\x122\n" +
-	"\x05codes\x18\xb6\x02 \x03(\v2\x1b.printq.queue.v1.SignInCodeR\x05codes\"\xbd\x13\n" +
+	"\x05codes\x18\xb6\x02 \x03(\v2\x1b.printq.queue.v1.SignInCodeR\x05codes\"\xd8\x13\n" +
 	"\x06Device\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\x04R\x02id\x12\x10\n" +
 	"\x03uri\x18\x02 \x01(\tR\x03uri\x12\x18\n" +
@@ -4893,7 +4911,8 @@ const file_records_proto_rawDesc = "" +
 	"background\x18\xdc\x01 \x01(\bR\n" +
 	"background\x12$\n" +
 	"\rbackground_of\x18\x84\x02 \x01(\x04R\fbackgroundOf\x12\x1d\n" +
-	"\tunprinted\x18\xe8\x02 \x01(\x04R\tunprinted\x129\n" +
+	"\tunprinted\x18\xe8\x02 \x01(\x04R\tunprinted\x12\x19\n" +
+	"\ablocked\x18\xf3\x02 \x01(\bR\ablocked\x129\n" +
 	"\tdetection\x18\xe9\x02 \x01(\v2\x1a.printq.queue.v1.DetectionR\tdetection\x12\x1b\n" +
 	"\breported\x18\xcf\x01 \x01(\rR\breported\x12\x1d\n" +
 	"\tneighbors\x18\xd0\x01 \x03(\x04R\tneighbors\x12\x19\n" +

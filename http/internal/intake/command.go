@@ -44,6 +44,7 @@ func (j *Job) intake(options ticket.Options, copies uint32) *queuepb.Intake {
 	m.CutsGroups = j.document.CutsGroups
 	m.LongestCommand = j.document.LongestCommand
 	m.MadeForDpi = j.madeForDPI()
+	m.Numbered = j.document.Numbered
 	if b := j.document.Background; b.Keeps || b.Clears || b.Tolerates {
 		m.BackgroundUse = &queuepb.BackgroundUse{Keeps: b.Keeps, Clears: b.Clears, Tolerates: b.Tolerates}
 	}
