@@ -42,6 +42,7 @@ func (t *transition) continueJob(d *device, m *queuepb.Resume, lostRecord bool, 
 	if a := mark.GetAttempt(); a != 0 && !mark.GetClosed() && !(d.job != nil && a == d.Attempt) {
 		d.Closing = a
 	}
+	t.noteBlocked(d) // first, so that the device does not seem ready in between
 	t.writeResume(d, j, m, outcome, printer)
 }
 

@@ -155,6 +155,39 @@ func (d *device) heldReservation() *job {
 	return nil
 }
 
+// noteBlocked writes a reservation line when a device begins or ceases to wait for a held job. Without that line, a reader of the
+// audit log could not tell whether a device that has answered again can print.
+func (t *transition) noteBlocked(d *device) {
+	blocked := d.heldReservation() != nil
+	if t.version < defaultsVersion || blocked == d.Blocked {
+		return
+	}
+	d.Blocked = blocked
+	t.deviceChanged(d)
+	t.begin("reservation", d.printer.Name, 0)
+	t.num("device", d.Id)
+	if blocked {
+		t.str("reason", Reserved)
+	}
+	t.end()
+}
+
+// noteAllBlocked calls noteBlocked for each device that the entry has changed, or whose reserving job it has changed.
+func (t *transition) noteAllBlocked() {
+	ids := slices.Clone(t.result.Devices)
+	for _, id := range t.result.Jobs {
+		if j := t.jobs[id]; j != nil && j.Reserved != 0 {
+			ids = append(ids, j.Reserved)
+		}
+	}
+	slices.Sort(ids)
+	for _, id := range ids {
+		if d := t.devices[id]; d != nil {
+			t.noteBlocked(d)
+		}
+	}
+}
+
 // reason returns the keyword that says why the device does not print. If the device can print, the keyword is a notice or empty. A
 // fault that the device reports takes precedence over a reservation.
 func (d *device) reason() string {

@@ -35,6 +35,14 @@ func (n *Node) Report(job uint64, reason string) {
 	n.Commit(&queuepb.Command{Body: &queuepb.Command_Report{Report: &queuepb.Report{Device: d.Device, Token: token(d), Reason: reason}}})
 }
 
+// Announce records that the units of the job that a printer is at may be sent, up to the given one.
+func (n *Node) Announce(printer string, units uint32) {
+	d := n.drive(printer, true)
+	n.Commit(&queuepb.Command{Body: &queuepb.Command_Intent{Intent: &queuepb.Intent{
+		Device: d.Device, Token: token(d), Attempt: d.Work.Attempt, Units: units,
+	}}})
+}
+
 // Printed records how many units of the job that a printer is at are out.
 func (n *Node) Printed(printer string, units uint32) {
 	d := n.drive(printer, true)

@@ -142,7 +142,7 @@ func TestEventsOfRealLines(t *testing.T) {
 			if e != nil {
 				seen[e.Type] = true
 			}
-			if causes, e, err = printerEventOf(l, causes); err != nil {
+			if causes, e, err = printerEventOf(l, causes, &queuepb.TargetSettings{}); err != nil {
 				t.Fatal(err)
 			} else if e != nil {
 				seen[e.Type] = true

@@ -67,8 +67,8 @@ func (w *worker) nextSteps() (steps []step, err error) {
 	}
 	told := stops.Set(w.told)
 	for i, l := range lines {
-		if !slack && l.Printer != "" && queue.Covers(w.target.Settings, l.Printer) {
-			after, e, err := printerEventOf(l, told)
+		if !slack && l.Printer != "" {
+			after, e, err := printerEventOf(l, told, w.target.Settings)
 			if err != nil {
 				return nil, err
 			}

@@ -7,13 +7,18 @@ import (
 
 	"printq/internal/notify/stops"
 	"printq/queue"
+	"printq/queue/queuepb"
 )
 
 // printerEventOf returns the causes of stops after a line, and an event if its printer has a new reason to stop, or none any longer.
-func printerEventOf(raw queue.Line, before stops.Set) (stops.Set, *event, error) {
+func printerEventOf(raw queue.Line, before stops.Set, s *queuepb.TargetSettings) (stops.Set, *event, error) {
 	var l stops.Line
 	if err := json.Unmarshal(raw.JSON, &l); err != nil {
 		return nil, nil, fmt.Errorf("read line %d of the log: %w", raw.Seq, err)
+	}
+	l.Printer = before.PrinterOf(&l)
+	if !queue.Covers(s, l.Printer) {
+		return before, nil, nil
 	}
 	after, _ := before.After(&l)
 	was, now := before.OfPrinter(l.Printer), after.OfPrinter(l.Printer)

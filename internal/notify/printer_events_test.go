@@ -6,6 +6,7 @@ import (
 	"strings"
 	"testing"
 
+	"printq/http/nodetest"
 	"printq/node"
 	"printq/queue"
 	"printq/queue/queuepb"
@@ -110,6 +111,51 @@ func TestEventsHaveKeysOnlyOnRequest(t *testing.T) {
 		}
 		if got != want {
 			t.Errorf("got %q, want %q", got, want)
+		}
+	}
+}
+
+// The connection breaks during a job, and comes back. The printer resumes only if the job's doubt does not keep other jobs from it.
+func TestPrinterResumesOnlyWhenItCanPrint(t *testing.T) {
+	const blocked = "printer.stopped other, printer.stopped reserved-for-job, job.in_doubt"
+	for _, c := range []struct {
+		printer, policy string
+		cure            *queuepb.Command
+		want            string
+	}{
+		{"p", "wait", nil, blocked},
+		{"alias", "wait", nil, blocked},
+		{"p", "hold", nil, "printer.stopped other, printer.resumed other, job.in_doubt"},
+		{"alias", "hold", nil, "printer.stopped other, printer.resumed other, job.in_doubt"},
+		{"p", "wait", &queuepb.Command{Body: &queuepb.Command_StepAside{StepAside: &queuepb.StepAside{Job: 1}}}, blocked + ", printer.resumed reserved-for-job"},
+		{"alias", "wait", &queuepb.Command{Body: &queuepb.Command_Cancel{Cancel: &queuepb.Cancel{Job: 1}}}, blocked + ", job.canceled, printer.resumed reserved-for-job"},
+		{
+			"p", "wait", &queuepb.Command{Body: &queuepb.Command_Resolve{Resolve: &queuepb.Resolve{Job: 1, Answer: &queuepb.Resolve_CameOut{}}}},
+			blocked + ", printer.resumed reserved-for-job",
+		},
+	} {
+		n := nodetest.New()
+		n.SetPrinter("p", &queuepb.PrinterSettings{Devices: []string{"socket://192.0.2.1"}, InDoubt: c.policy})
+		n.SetPrinter("alias", &queuepb.PrinterSettings{AliasOf: "p", InDoubt: c.policy})
+		n.AddJobs(c.printer, "ann", queue.Pending)
+		n.Answer(1, &queuepb.Resume{Class: uint32(queue.Blind)})
+		n.Announce("p", 1)
+		n.Report(1, "other")
+		n.Answer(1, &queuepb.Resume{Class: uint32(queue.Blind)})
+		if c.cure != nil {
+			n.Commit(c.cure)
+		}
+		lines, _ := n.Lines(1, readLines)
+		var got []string
+		for _, s := range stepsAfter(t, &fakeNode{lines: lines}, &queuepb.TargetSettings{}, step{}) {
+			if e := s.event; e != nil && strings.HasPrefix(e.Type, "job.") {
+				got = append(got, e.Type)
+			} else if e != nil && e.Data.Printer == "p" {
+				got = append(got, e.Type+" "+e.Data.Reason)
+			}
+		}
+		if strings.Join(got, ", ") != c.want {
+			t.Errorf("at %s with in_doubt=%s, and then %v: got %q, want %s", c.printer, c.policy, c.cure, got, c.want)
 		}
 	}
 }

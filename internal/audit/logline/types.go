@@ -16,7 +16,7 @@ var Types = strings.Fields(`
 	leader-unpinned log-set member-invited member-joined member-left member-promoted member-removed member-set move network-allowed
 	network-ended new-jobs-held new-jobs-released part parts-set person-added person-blocked person-changed person-disabled
 	person-signed-out person-unblocked plan plan-dropped printed printer-accepting printer-adopted printer-described printer-paused
-	printer-redirected printer-rejecting printer-removed printer-resumed printer-set recall release remote report reprint resolve
+	printer-redirected printer-rejecting printer-removed printer-resumed printer-set recall release remote report reprint reservation resolve
 	restored resume role-given role-taken seen sign-in-code-added sign-in-code-used signed-out
 	site-absent site-added site-back site-cloned site-joined site-removed
 	site-renewed site-rolled-back spare-used start step-aside stopped submit subscribed subscription-renewed target-added target-removed term

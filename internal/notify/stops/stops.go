@@ -28,6 +28,7 @@ const (
 	driver  = "driver/"  // the driver watches a fault, and will report its end
 	earlier = "earlier/" // the driver has lost sight of a fault, so no report may follow
 	poll    = "poll/"    // a poll has found a fault. A poll writes a line only when its finding changes
+	held    = "held/"    // a held job has reserved the device, as after a doubt
 )
 
 // notFaults are the reasons for which a job leaves a device that may be able to print.
@@ -39,7 +40,7 @@ var unreachable = []string{queue.Offline, queue.WaitsForSite, queue.KeyChanged, 
 // After returns the causes after a line. It reports whether the line says anything about them.
 // A fault ends only on evidence, because a program may send its next wave to a printer that has resumed.
 func (s Set) After(l *Line) (_ Set, says bool) {
-	d := prefixOf(l.Printer, l.Device)
+	d := prefixOf(s.PrinterOf(l), l.Device)
 	reports := l.Type == "report" || l.Type == "yield" && !slices.Contains(notFaults, l.Reason)
 	switch {
 	case l.Type == "resume":
@@ -62,6 +63,8 @@ func (s Set) After(l *Line) (_ Set, says bool) {
 		}
 	case l.Type == "printed" && l.Printed >= l.Sent, l.Type == "done" && l.State == "completed": // a jammed printer accepts data, too
 		s = s.with(d+poll, "").with(d+earlier, "") // a busy device is not polled, but it has printed
+	case l.Type == "reservation":
+		s = s.with(d+held, l.Reason)
 	case l.Type == "printer-paused":
 		s = s.with(d+driver, "paused")
 	case l.Type == "printer-resumed":
@@ -72,6 +75,18 @@ func (s Set) After(l *Line) (_ Set, says bool) {
 		return s, false
 	}
 	return s, true
+}
+
+// PrinterOf returns the printer whose causes a line changes. A job's line names the job's printer, which may be an alias of the
+// printer that has the stopped device, or be redirected to it.
+func (s Set) PrinterOf(l *Line) string {
+	for _, cause := range s {
+		printer, _, _ := strings.Cut(cause, "/")
+		if l.Device != 0 && strings.HasPrefix(cause, prefixOf(printer, l.Device)) {
+			return printer
+		}
+	}
+	return l.Printer
 }
 
 // with replaces the cause that has a prefix. A reason that does not block removes the cause.
