@@ -44,6 +44,9 @@ func TestSerialNumbersOnPaper(t *testing.T) {
 	prints(part, "007 008 098 099 100")
 	prints(act(part, "reprint", api.Reprint{Labels: "2-3", Cause: why}), "008 098")
 
+	b.open("#/jobs")
+	b.reads(fmt.Sprint("Reprint of job ", part))
+
 	r.failAt(4)
 	again := act(part, "reprint", api.Reprint{Cause: why})
 	harness.Until(ctx, t, "the reprint is in doubt", func() bool { return h.job(ctx, again).Reason == "in-doubt" })

@@ -130,7 +130,8 @@ export const State = ({ job, alone = false }) => {
   return html`<span class="state" data-state=${drawing}><${Icon} name=${drawing} class=""/>${needed ? html`<mark>${word}</mark>` : word}</span>${why && !alone && html` <span class="note why">${why}</span>`}${job.warnings && html` <span class="note why"><mark>${lower(warningOf(job.warnings[0])[0])}</mark></span>`}`;
 };
 
-export const Key = ({ job, shown = job.of_key ?? job.key }) => shown && shown !== job.name && html`<span class="note block" title=${says("key")}>${shown}</span>`;
+export const Key = ({ job, shown = job.of_key ?? job.key }) => html`${shown && shown !== job.name && html`<span class="note block" title=${says("key")}>${shown}</span>`}${
+  job.of && html`<span class="note block">${says("reprintOf", { id: String(job.of) })}</span>`}`;
 
 export const NextStep = ({ job }) => nextStepOf(job) && html`<span class="note block next">${nextStepOf(job)}</span>`;
 

@@ -672,6 +672,7 @@ export default {
     me: "Ich",
     submitted: "Eingang",
     key: "Idempotenzschlüssel",
+    reprintOf: "Nachdruck von Auftrag {id}",
     searching: "Das Audit-Log wird durchsucht",
     since: "Beendete Aufträge reichen bis zum {day} zurück.",
     kept: "Beendete Aufträge stehen hier, solange ihr Drucker sie aufbewahrt.",

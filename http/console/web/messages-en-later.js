@@ -602,6 +602,7 @@ export default {
     me: "Me",
     submitted: "Submitted",
     key: "Idempotency key",
+    reprintOf: "Reprint of job {id}",
     searching: "Searching the audit log",
     since: "Finished jobs go back to {day}.",
     kept: "Finished jobs are listed for as long as their printer keeps them.",

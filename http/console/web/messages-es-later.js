@@ -671,6 +671,7 @@ export default {
     me: "Yo",
     submitted: "Recibido",
     key: "Clave de idempotencia",
+    reprintOf: "Reimpresión del trabajo {id}",
     searching: "Buscando en el registro de auditoría",
     since: "Hay trabajos terminados desde el {day}.",
     kept: "Los trabajos terminados aparecen mientras su impresora los conserve.",

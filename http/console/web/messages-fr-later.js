@@ -695,6 +695,7 @@ export default {
     me: "Moi",
     submitted: "Reçue",
     key: "Clé d’idempotence",
+    reprintOf: "Réimpression de la tâche {id}",
     searching: "Recherche dans le journal d’audit",
     since: "Les tâches terminées remontent au {day}.",
     kept: "Les tâches terminées figurent ici tant que leur imprimante les conserve.",
