@@ -78,7 +78,7 @@ func (a Turn) Compare(b Turn) int {
 	return cmp.Or(cmp.Compare(b.priority, a.priority), cmp.Compare(a.place, b.place), cmp.Compare(a.Job, b.Job))
 }
 
-// Fits reports whether a job is one that a caller means who describes the jobs of m instead of naming them.
+// Fits reports whether a selection, as opposed to a list of IDs, includes a job for the action of m.
 func Fits(m *queuepb.Together, j *Job) bool {
 	switch state := JobState(j.State); {
 	case m.Printer != "" && j.Printer != m.Printer:
@@ -125,7 +125,7 @@ func (t *transition) together(c *queuepb.Command) (repeated bool, err error) {
 	if n := len(t.results); n > 0 {
 		r.serial = t.results[n-1].serial + 1
 	}
-	ofWhole := map[uint64]error{} // an action on one document has applied to all documents of its job
+	ofWhole := map[uint64]error{} // by first document: the result of an action that has reached all documents of a job
 	behind := &queuepb.Deferral{}
 	for _, turn := range t.turns(m) {
 		made, err := t.actInTurn(c, turn.Job, ofWhole)

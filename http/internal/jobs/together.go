@@ -147,8 +147,8 @@ func (h *Handler) cancelUnstored(ctx context.Context, p *node.PrinterStatus, who
 // entry takes memory for each of its jobs.
 const floodPart = 1000
 
-// applyInParts applies an action to jobs that are in their order. One entry takes at most so many of them, and the printers must keep
-// their order between two entries. So a cancel or hold begins with the last jobs, and a move pauses its printer.
+// applyInParts applies an action to jobs that are in their order. Each entry takes up to most of them. Printing continues between two
+// entries, and must not reach the jobs of a later one. So a cancel or hold begins with the last jobs, and a move pauses the old printer.
 func (h *Handler) applyInParts(ctx context.Context, w *call.Response, cmd *queuepb.Command, ids []uint64, most int) (results []result, err error) {
 	m := cmd.GetTogether()
 	backward := m.GetCancel() != nil || m.GetHold() != nil
@@ -160,7 +160,8 @@ func (h *Handler) applyInParts(ctx context.Context, w *call.Response, cmd *queue
 		part := proto.CloneOf(cmd)
 		p, size := part.GetTogether(), min(len(ids), most)
 		p.Id, p.Jobs, p.More = fmt.Appendf(p.Id, "%d", n), ids[:size], size < len(ids)
-		if p.Resume = paused && !p.More; backward {
+		p.Resume = paused && !p.More
+		if backward {
 			p.Jobs = ids[len(ids)-size:]
 		}
 		tried := p.Jobs
@@ -172,11 +173,14 @@ func (h *Handler) applyInParts(ctx context.Context, w *call.Response, cmd *queue
 		for _, x := range done {
 			seen[x.job] = true
 		}
-		for _, id := range tried { // after a repeat, the part was another one
-			seen[id] = seen[id] || !r.Repeated
+		if !r.Repeated { // a repeated entry may have had other jobs than this one
+			for _, id := range tried {
+				seen[id] = true
+			}
 		}
 		ids = slices.DeleteFunc(slices.Clone(ids), func(id uint64) bool { return seen[id] })
-		more, paused = r.Results.GetMore() || !r.Repeated && len(ids) > 0, paused || r.Results.GetPaused()
+		more = r.Results.GetMore() || !r.Repeated && len(ids) > 0
+		paused = paused || r.Results.GetPaused()
 		if backward {
 			done, results = results, done
 		}
@@ -202,7 +206,8 @@ func (h *Handler) applyPart(ctx context.Context, w *call.Response, cmd *queuepb.
 	if err != nil {
 		return nil, answer, call.WithOutcome(err)
 	}
-	if w.At = answer.Position; answer.Repeated {
+	w.At = answer.Position
+	if answer.Repeated {
 		w.Header().Set(api.HeaderRepeated, "true")
 	}
 	refused := map[uint64]error{}
