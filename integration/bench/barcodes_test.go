@@ -75,6 +75,18 @@ func TestDecodabilityIsAMean(t *testing.T) {
 	}
 }
 
+func TestQuietZonesAreGraded(t *testing.T) {
+	for white, want := range map[int]bool{200: true, 190: false} { // in dots, of which a module has 20
+		line := scanOf(movedEdge(0))
+		line[0] = white
+		for _, line := range [][]int{line, reversed(line)} {
+			if got := hasQuietZones([][]int{line}, letterA); got != want {
+				t.Errorf("with %d dots of white on one side: got %t", white, got)
+			}
+		}
+	}
+}
+
 func needTools(t *testing.T, tools ...string) {
 	for _, tool := range tools {
 		if _, found := harness.LookPath(tool); !found {
