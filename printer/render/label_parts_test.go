@@ -195,23 +195,37 @@ func TestSheetOfSmallLabels(t *testing.T) {
 	t.Parallel()
 	r := testrenderer.Borrow(t)
 	pallet := func(n int) string {
-		return lineOfText(12, 0, 170, "FROM: Example Works") + lineOfText(12, 0, 120, "TO: Jane Doe") + lineOfText(12, 0, 62, fmt.Sprint("Pallet ", n+1)) +
-			placed("1 0 0 1 0 20", someBars(250, 36)) + lineOfText(12, 0, 0, "NOTES:")
+		return lineOfText(12, 0, 150, "FROM: Example Works") + lineOfText(12, 0, 120, "TO: Jane Doe") + lineOfText(12, 0, 62, fmt.Sprint("Pallet ", n+1)) +
+			placed("1.5 0 0 1 0 20", someBars(170, 36)) + lineOfText(12, 0, 0, "NOTES:")
 	}
 	at := func(n int) string { return fmt.Sprintf("1 0 0 1 %d %d", 20+306*(n%2), 570-240*(n/2)) }
 	sheet := placed(at(0), pallet(0))
 	for n := 1; n < 6; n++ {
 		sheet += placed(at(n), pallet(n))
-		if labels := defaultLabels(t, open(r, officePDF("612 792", sheet))); len(labels) != n+1 {
-			t.Errorf("a sheet of %d prints %d labels", n+1, len(labels))
+		labels := defaultLabels(t, open(r, officePDF("612 792", sheet)))
+		if len(labels) != n+1 {
+			t.Fatalf("a sheet of %d prints %d labels", n+1, len(labels))
+		}
+		// The label is turned and enlarged. Its ink is as long as its barcode, which has 170 modules.
+		if ink := rendertest.Ink(labels[n]); min(ink.Min.Y, labels[n].Rect.Dy()-ink.Max.Y) < 10*ink.Dy()/170 {
+			t.Errorf("the ink of label %d covers %v, which leaves no quiet zones", n+1, ink)
 		}
 	}
 
-	other := lineOfText(12, 0, 170, "Customs") + placed("1 0 0 1 0 90", someBars(250, 36)) + lineOfText(12, 0, 0, "Signature")
+	other := lineOfText(12, 0, 150, "Customs") + placed("1 0 0 1 0 90", someBars(250, 36)) + lineOfText(12, 0, 0, "Signature")
 	if labels := defaultLabels(t, open(r, officePDF("612 792", placed(at(0), pallet(0))+placed(at(1), other)))); len(labels) != 1 {
 		t.Errorf("two different parts of a form print %d labels, want 1", len(labels))
 	}
 	if labels := defaultLabels(t, open(r, officePDF("612 792", placed(at(0), pallet(0))+placed(at(2), pallet(0))))); len(labels) != 1 {
 		t.Errorf("a label with two equal halves prints %d labels, want 1", len(labels))
+	}
+}
+
+func TestLegiblePagePrintsWhole(t *testing.T) {
+	t.Parallel()
+	d := open(testrenderer.Borrow(t), officePDF("612 792", lineOfText(11, 50, 740, "Take one tablet with water")+lineOfText(11, 480, 50, "Do not drive")))
+	labels := defaultLabels(t, d)
+	if ink := rendertest.Ink(labels[0]); len(labels) != 1 || ink.Dy() < 1000 || d.Flaws().TooSmall != 0 {
+		t.Errorf("%d labels, and the ink of the first covers %v; too small: page %d", len(labels), ink, d.Flaws().TooSmall)
 	}
 }

@@ -33,7 +33,7 @@ func (l layout) tiles(page *image.Gray, area image.Rectangle) []Label {
 	case !l.hasCode(cells), isUsual(cells) && !l.isLabel(cells):
 		return nil
 	case isUsual(cells):
-		return l.tile(page, ink)
+		return []Label{l.tile(page, ink)}
 	}
 	upper, lower, left, right := l.divide(ink, gutter)
 	for _, halves := range [][2]image.Rectangle{{upper, lower}, {left, right}} {
@@ -54,7 +54,10 @@ func (l layout) smallTiles(page *image.Gray, area image.Rectangle) []Label {
 	case width < leastWidth/2, length < leastWidth, !l.hasCode(cells):
 		return nil
 	case length <= usualWidth:
-		return l.tile(page, ink)
+		const quiet = 6 / cellSize // ten modules of a freight barcode; a small label is enlarged to the edges of the paper
+		label := l.tile(page, ink)
+		label.Quiet = ink.Inset(-quiet * l.side)
+		return []Label{label}
 	}
 	a, b, left, right := l.divide(ink, widestGap)
 	if ink.Dx() > ink.Dy() {
@@ -68,11 +71,11 @@ func (l layout) smallTiles(page *image.Gray, area image.Rectangle) []Label {
 	return nil
 }
 
-// tile returns the one label that has some ink.
-func (l layout) tile(page *image.Gray, ink image.Rectangle) []Label {
+// tile describes one label of a sheet.
+func (l layout) tile(page *image.Gray, ink image.Rectangle) Label {
 	label := l.label(page, l.cellsOf(ink), l.all)
 	label.Ink, label.Clear = ink, ink.Inset(-1)
-	return []Label{label}
+	return label
 }
 
 // areAlike reports whether labels have their lines in the same places. That tells small labels from the parts of a form.
