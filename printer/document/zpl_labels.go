@@ -18,11 +18,12 @@ type labelScanner struct {
 	loads  bool // the document stores a format, an image or a font
 	size   zplSize
 
-	obstacle string // why this format cannot be continued in the middle
-	own      ownFormats
-	runs     runs
-	serials  serials
-	numbered bool // a label has a serial number
+	obstacle   string // why this format cannot be continued in the middle
+	own        ownFormats
+	recallsOwn bool // the result of own.endFormat for the last format
+	runs       runs
+	serials    serials
+	numbered   bool // a label has a serial number
 
 	layers
 	edition    uint32
@@ -89,7 +90,7 @@ func (l *labelScanner) endFormat() bool {
 	prints := l.draws && !l.stores
 	l.unsure = l.unsure || l.stores && l.quantity > 1
 	obstacle := l.obstacle
-	if l.own.endFormat() && l.quantity > 1 {
+	if l.recallsOwn = l.own.endFormat(); l.recallsOwn && l.quantity > 1 {
 		obstacle = ""
 	}
 	// With ^MCN, the numbers of earlier labels would stay in the image.

@@ -11,7 +11,8 @@ import (
 type Quantity struct {
 	// Labels is the first parameter of ^PQ, which includes replicates, or else 1.
 	Labels int
-	// Recalls means that the format uses a stored one (^XF). That may have a ^PQ of its own, so there may be more labels.
+	// Recalls means that the format uses a stored one (^XF), which the printer may lack, or which may have a ^PQ of its own.
+	// It is not set if the same data has stored that format without a quantity.
 	Recalls bool
 	// Unknown, with Recalls, means that such a format was stored earlier in the same data.
 	Unknown bool
@@ -28,6 +29,7 @@ func NewQuantityScanner(found func(Quantity)) *QuantityScanner {
 	var q Quantity
 	l.observe = func(name string, parameters []byte) {
 		l.note(name, parameters)
+		l.own.note(l.zplScanner, name)
 		switch {
 		case name == "XA":
 			q.Recalls = false
@@ -38,6 +40,7 @@ func NewQuantityScanner(found func(Quantity)) *QuantityScanner {
 		}
 	}
 	l.printed = func() {
+		q.Recalls = q.Recalls && !l.recallsOwn
 		q.Labels, q.Unknown = l.quantity, q.Recalls && l.unsure
 		found(q)
 	}
