@@ -51,6 +51,19 @@ var engineRows = []engineRow{
 	{"copies", "100 copies of a label", zebraEngine, uncounted(), numberedZPL, 1, 1, 100},
 	{"labels-pdf", "a PDF of 100 labels", zebraEngine, uncounted("media", "4x6in"), numberedPDF, 1, 100, 1},
 	{"labels-pdf-counted", "a PDF of 100 labels, counted", zebraEngine, []string{"media", "4x6in"}, numberedPDF, 1, 100, 1},
+	{"mixed-accounts-pjl", "30 jobs of one page for three accounts, PJL", pjlEngine, threeAccounts, numberedText, 30, 1, 1},
+	{"mixed-two-pjl", "30 jobs of two pages, PJL", pjlEngine, nil, numberedText, 30, 2, 1},
+	{"mixed-two-ipp", "30 jobs of two pages, IPP", ippEngine, nil, numberedText, 30, 2, 1},
+	{"mixed-five-pjl", "12 jobs of five pages, PJL", pjlEngine, nil, numberedText, 12, 5, 1},
+	{"mixed-recalls", "100 labels from a stored format, counted", zebraEngine, nil, numberedRecalls, 1, 100, 1},
+	{"mixed-accounts", "100 label jobs for three accounts, counted", zebraEngine, threeAccounts, numberedZPL, 100, 1, 1},
+	{"mixed-formats", "100 label jobs, ZPL and PDF in turn, counted", zebraEngine, []string{"media", "4x6in"}, mixedLabels, 100, 1, 1},
+	{"mixed-pairs", "50 labels with a quantity of two, counted", zebraEngine, nil, numberedPairs, 1, 50, 1},
+	{"mixed-two", "50 jobs of two labels, counted", zebraEngine, nil, numberedZPL, 50, 2, 1},
+	{"mixed-copies", "50 jobs of two copies, counted", zebraEngine, nil, numberedZPL, 50, 1, 2},
+	{"mixed-three", "33 jobs of three labels, counted", zebraEngine, nil, numberedZPL, 33, 3, 1},
+	{"mixed-site-two", "50 jobs of two labels at a site, counted", zebraEngine, atSite, numberedZPL, 50, 2, 1},
+	{"mixed-site-two-pjl", "30 jobs of two pages at a site, PJL", pjlEngine, atSite, numberedText, 30, 2, 1},
 	{"single", "a single label", zebraEngine, uncounted(), numberedZPL, 1, 1, 1},
 	{"site-labels", "100 labels at a site", zebraEngine, uncounted(atSite...), numberedZPL, 1, 100, 1},
 	{"site-label-jobs", "30 jobs of one label at a site", zebraEngine, uncounted(atSite...), numberedZPL, 30, 1, 1},
@@ -59,6 +72,11 @@ var engineRows = []engineRow{
 
 // ttlSetting, among the options of a row, is a setting of the printer and not part of its URI.
 const ttlSetting = "ttl"
+
+// accountsOption, among the options of a row, makes the jobs take turns among three accounts.
+const accountsOption = "accounts"
+
+var threeAccounts = []string{accountsOption, "3"}
 
 var atSite, overTLS = []string{"site", siteName}, []string{"tls", "on"}
 
@@ -73,7 +91,7 @@ const (
 	stagger = time.Second
 )
 
-func (r engineRow) sheets() int { return r.jobs * r.pages * r.copies }
+func (r engineRow) sheets() int { return r.jobs * r.pages * r.copies * max(r.document.quantity, 1) }
 
 func (r engineRow) atSite() bool { return slices.Contains(r.options, "site") }
 
@@ -118,7 +136,7 @@ func compareEngines(ctx context.Context, o options, list bool, out, progress io.
 		for run := range o.runs {
 			var trials []*trial
 			for i := range lines {
-				if r, w := chosen[i/len(wards)], wards[i%len(wards)]; w.cluster != nil || !r.atSite() { // CUPS has no sites
+				if r, w := chosen[i/len(wards)], wards[i%len(wards)]; w.cluster != nil || !r.atSite() && !r.document.printqOnly { // CUPS has no sites
 					next := &trial{engineRow: r, ward: w, queue: fmt.Sprintf("%s-%d-%d", r.name, run, i)}
 					trials, lines[i] = append(trials, next), append(lines[i], next)
 				}

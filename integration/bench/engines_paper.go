@@ -21,6 +21,9 @@ type numbered struct {
 	make    func(first, pages int) []byte
 	driver  []string     // arguments of lpadmin, if the document has to be rendered
 	prepare func() error // is called before make; may be nil
+
+	printqOnly bool
+	quantity   int // how often the printer repeats each page; 0: it prints once
 }
 
 var (
@@ -29,7 +32,18 @@ var (
 	numberedText     = numberedBy("Sheet %d.\n\f")
 	numberedReceipts = numberedBy("\x1b@Sheet %d.\n" + strings.Repeat("1 coffee    2.50\n", 19) + "\x1dV\x00")
 	numberedStar     = numberedBy("\x1b*rAb\x0a\x00Sheet %03d." + strings.Repeat("b\x48\x00"+strings.Repeat("\x55", 72), 600) + "\x1b*rB")
-	numberedPDF      = numbered{make: codedPDF, driver: slices.Concat(zebra.driver, []string{"-o", "print-scaling-default=fit"})}
+	numberedPairs    = numbered{make: numberedBy("^XA^FO50,60^A0N,50,50^FDSheet %d.^FS^PQ2^XZ\n").make, quantity: 2}
+	numberedRecalls  = numbered{make: func(first, pages int) []byte {
+		return append([]byte("^XA^DFR:TAG.ZPL^FS^FO50,60^A0N,50,50^FN1^FS^XZ\n"), numberedBy("^XA^XFR:TAG.ZPL^FS^FN1^FDSheet %d.^FS^XZ\n").make(first, pages)...)
+	}}
+	// mixedLabels alternates between ZPL and PDF. A CUPS queue is made for only one of them.
+	mixedLabels = numbered{printqOnly: true, make: func(first, pages int) []byte {
+		if first%2 == 0 {
+			return codedPDF(first, pages)
+		}
+		return numberedZPL.make(first, pages)
+	}}
+	numberedPDF = numbered{make: codedPDF, driver: slices.Concat(zebra.driver, []string{"-o", "print-scaling-default=fit"})}
 
 	sheetNumber = regexp.MustCompile(`Sheet (\d+)\.`)
 	zplHexField = regexp.MustCompile(`\^GFA,\d+,\d+,([1-9]\d*),([^:^][^^]*)`)
@@ -80,7 +94,8 @@ func (r engineRow) check(out []emulator.Page, received []byte) error {
 		if !whole || sheet.Torn {
 			return fmt.Errorf("sheet %d is torn or unreadable: %.80q", i+1, sheet.Data)
 		}
-		if want := i/(r.pages*r.copies)*r.pages + i%r.pages + 1; got != want {
+		page := i / max(r.document.quantity, 1)
+		if want := page/(r.pages*r.copies)*r.pages + page%r.pages + 1; got != want {
 			return fmt.Errorf("sheet %d shows page %d, want %d", i+1, got, want)
 		}
 	}

@@ -11,6 +11,7 @@ import (
 	"net/http"
 	"os"
 	"path/filepath"
+	"slices"
 	"strconv"
 	"time"
 
@@ -60,9 +61,13 @@ func (t *trial) run(ctx context.Context, dir string) error {
 		return err
 	}
 	began := time.Now()
-	for _, file := range files {
+	for job, file := range files {
 		stalled.Reset(stallTime)
-		if _, err := t.ward.tool(ctx, "lp", "-d", t.queue, "-n", strconv.Itoa(t.copies), file); err != nil {
+		args := []string{"-d", t.queue, "-n", strconv.Itoa(t.copies)}
+		if slices.Contains(t.options, accountsOption) {
+			args = append(args, "-o", fmt.Sprint("job-account-id=ward-", job%3))
+		}
+		if _, err := t.ward.tool(ctx, "lp", append(args, file)...); err != nil {
 			return err
 		}
 	}
@@ -92,7 +97,7 @@ func (t *trial) addPrinter(ctx context.Context) (err error) {
 		for i := 0; i < len(t.options); i += 2 {
 			if name, value := t.options[i], t.options[i+1]; name == ttlSetting {
 				settings[name] = value
-			} else {
+			} else if name != accountsOption {
 				t.device = uri.With(t.device, name, value)
 			}
 		}
