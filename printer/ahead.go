@@ -9,11 +9,11 @@ import (
 	"printq/queue/queuepb"
 )
 
-// This file lets the driver send the next job to a stream printer while a one-sheet job is still printing (rule R36). The earlier job
-// is called a job ahead. The operation that sent it returns early, and a later operation on the same connection reports how it ended.
+// This file lets the driver send the next job to a stream printer while earlier jobs are still printing (rule R36). Those are called
+// jobs ahead. The operation that sent such a job returns early, and a later operation on the same connection reports its progress.
 
-// AheadEnded tells the core what the operation with that ID has learned about a job ahead.
-func (c *Core) AheadEnded(id, attempt uint64, o device.Outcome) {
+// AheadReported tells the core what the operation with that ID has learned about a job ahead.
+func (c *Core) AheadReported(id, attempt uint64, o device.Outcome) {
 	if c.op == nil || c.op.ID != id || !c.current(c.op) {
 		return
 	}
@@ -25,30 +25,37 @@ func (c *Core) AheadEnded(id, attempt uint64, o device.Outcome) {
 }
 
 func (c *Core) noteOutcome(attempt uint64, o device.Outcome) {
-	recorded := func(e ended) bool { return findWork(c.drive, e.attempt) == nil }
-	c.session.outcomes = append(slices.DeleteFunc(slices.Clone(c.session.outcomes), recorded), ended{attempt, o})
+	outdated := func(e ended) bool { return e.attempt == attempt || findWork(c.drive, e.attempt) == nil }
+	c.session.outcomes = append(slices.DeleteFunc(slices.Clone(c.session.outcomes), outdated), ended{attempt, o})
 }
 
-// outcome returns how a job ahead has ended, if that is known. Usually AheadEnded has reported it. But the job's own operation may
-// also have seen the end, just as the log assigned the next job.
+// outcome returns how far a job ahead has come, and whether it has ended. Usually AheadReported has said so. But the job's own
+// operation may also have seen the end, just as the log assigned the next job.
 func (c *Core) outcome(w *queue.Work) (o device.Outcome, known bool) {
 	s := &c.session
-	switch i := slices.IndexFunc(s.outcomes, func(e ended) bool { return e.attempt == w.Attempt }); {
-	case s.token != c.drive.Token:
-	case i >= 0:
-		return s.outcomes[i].Outcome, true
-	case s.printed == progress{w.Attempt, 1}:
-		return device.Outcome{End: device.Completed, PassedOn: s.onlySent(w), Risk: c.risk.Of(w.Attempt)}, true
-	case unprinted(s.labels.beyond(w.Attempt, 0)):
-		return device.Outcome{End: device.Untouched, Detail: s.failed.reason}, true
-	case s.unclear == w.Attempt && s.failed.attempt == w.Attempt:
-		return device.Outcome{End: device.Aborted, Detail: s.failed.reason, Cleared: s.failed.cleared}, true
+	if s.token != c.drive.Token {
+		return o, false
 	}
-	return o, false
+	if i := slices.IndexFunc(s.outcomes, func(e ended) bool { return e.attempt == w.Attempt }); i >= 0 {
+		return s.outcomes[i].Outcome, s.outcomes[i].End != device.Open
+	}
+	o = device.Outcome{Out: w.Printed, PassedOn: s.onlySent(w), Risk: c.risk.Of(w.Attempt)}
+	if s.printed.attempt == w.Attempt {
+		o.Out = max(o.Out, s.printed.units)
+	}
+	switch {
+	case o.Out == lastUnit(w):
+		o.End = device.Completed
+	case unprinted(s.labels.beyond(w.Attempt, o.Out)):
+		o.End, o.Detail = device.Untouched, s.failed.reason
+	case s.unclear == w.Attempt && s.failed.attempt == w.Attempt:
+		o.End, o.Detail, o.Cleared = device.Aborted, s.failed.reason, s.failed.cleared
+	}
+	return o, o.End != device.Open
 }
 
-// unprinted reports whether the printer discarded a window before any part of the job began to print.
-func unprinted(s device.Sent) bool { return s.Discarded && s.Out == 0 && s.PartAtMost == 0 }
+// unprinted reports whether the printer discarded the rest of a window before any of those labels began to print.
+func unprinted(s device.Sent) bool { return s.Discarded && s.PartAtMost == 0 }
 
 // findWork returns the current job or the job ahead with this attempt, or nil.
 func findWork(d queue.Drive, attempt uint64) *queue.Work {
@@ -67,6 +74,14 @@ func (c *Core) streamedAhead() []*queue.Work {
 		return nil
 	}
 	return c.drive.Ahead()
+}
+
+// unitsAhead returns how much of the device's window the jobs ahead occupy, as far as the log knows.
+func (c *Core) unitsAhead() (n int) {
+	for _, w := range c.drive.Ahead() {
+		n += lastUnit(w) - w.Printed
+	}
+	return n
 }
 
 // awaitsAhead reports whether the printer has yet to confirm a job ahead.
@@ -91,7 +106,7 @@ func (c *Core) stopsAhead() bool {
 	return slices.ContainsFunc(c.streamedAhead(), func(w *queue.Work) bool { return w.Stopping })
 }
 
-// recordAhead proposes to record the end of the oldest job ahead. It reports whether that end is known.
+// recordAhead proposes to record the progress or the end of the oldest job ahead. It reports whether its end is known.
 func (p *planner) recordAhead() bool {
 	if len(p.streamedAhead()) == 0 || !p.drive.Resumed {
 		return false
@@ -99,13 +114,19 @@ func (p *planner) recordAhead() bool {
 	w := p.drive.Oldest()
 	o, known := p.outcome(w)
 	switch {
-	case !known, !p.riskAheadRecorded():
+	case !known && o.Out <= w.Printed, !p.riskAheadRecorded():
+	case !known:
+		p.propose(printedAhead, &queuepb.Command{Body: &queuepb.Command_Printed{Printed: &queuepb.Printed{
+			Device: p.drive.Device, Token: p.token(), Attempt: w.Attempt, Units: uint32(o.Out), OnlySent: o.PassedOn,
+		}}})
 	case o.End == device.Completed:
-		p.end(w, &queuepb.Done{Units: 1, OnlySent: o.PassedOn})
-	case o.End == device.Untouched: // PartAtMost is 0: nothing printed
-		p.end(w, &queuepb.Done{Stopped: true, Unclear: true, Failure: truncate(o.Detail), PartAtMost: new(uint32(0))})
+		p.end(w, &queuepb.Done{Units: uint32(lastUnit(w)), OnlySent: o.PassedOn})
 	default:
-		p.end(w, &queuepb.Done{Stopped: true, Unclear: true, Failure: truncate(o.Detail), Cleared: o.Cleared})
+		end := &queuepb.Done{Units: uint32(o.Out), Stopped: true, Unclear: true, Failure: truncate(o.Detail), Cleared: o.Cleared}
+		if end.OnlySent = o.PassedOn && o.Out > 0; o.End == device.Untouched {
+			end.PartAtMost = new(uint32(0))
+		}
+		p.end(w, end)
 	}
 	return known
 }
@@ -119,6 +140,8 @@ func (p *planner) follow(w *queue.Work) {
 		p.recordProgress(w)
 		if p.stops(w) {
 			p.stopOperation()
+		} else {
+			p.slide(w)
 		}
 	case op != nil && op.Kind == SendWindow && joins && !op.passed && p.current(op):
 		p.editOperation().passed, p.todo.Pass = true, op.ID
@@ -137,16 +160,19 @@ func (p *planner) follow(w *queue.Work) {
 
 // mayJoin reports whether, as far as the core knows, w may be sent while other jobs are in the printer.
 func (p *planner) mayJoin(w *queue.Work) bool {
-	if w == nil || p.stops(w) || w.Units*w.Copies > 1 || p.session.waits == w.Attempt || p.retry.count > 0 {
+	if w == nil || p.stops(w) || !fitsWindow(w) || p.session.waits == w.Attempt || p.retry.count > 0 {
 		return false
 	}
 	return !p.drain || p.owesUnit()
 }
 
+// fitsWindow reports whether the log lets a job of this length share a printer.
+func fitsWindow(w *queue.Work) bool { return lastUnit(w) == 1 || w.Edition >= queue.TextEdition }
+
 // readyToFollow handles the result of a ReadyDevice operation with Follows set. If w cannot join the jobs ahead, it must wait for
 // them.
 func (c *Core) readyToFollow(w *queue.Work) {
-	if r := &c.session.ready; !r.Follows || c.lastSingleLabel(w, 0, 1) == 0 {
+	if r := &c.session.ready; !r.Follows || c.lastSingleLabel(w, 0, 1) == 0 || lastUnit(w) > 1 && !c.maySlide(w) {
 		c.session.ready, c.session.waits = readiness{}, w.Attempt
 	}
 }

@@ -27,9 +27,9 @@ func TestGuardsOfJobsAhead(t *testing.T) {
 	out := device.Outcome{End: device.Completed}
 
 	c := newCore()
-	c.AheadEnded(1, drive.Oldest().Attempt, out)
+	c.AheadReported(1, drive.Oldest().Attempt, out)
 	c.op = &Operation{ID: 2, Token: drive.Token}
-	if c.AheadEnded(1, drive.Oldest().Attempt, out); len(c.session.outcomes) > 0 {
+	if c.AheadReported(1, drive.Oldest().Attempt, out); len(c.session.outcomes) > 0 {
 		t.Error("an operation that has ended confirms a job")
 	}
 

@@ -12,17 +12,18 @@ import (
 // This file is the driver's part of rule R36 at a print head. Each answer of the head says which jobs ahead have printed. If a job
 // ahead ends in any other way, only a new claim can record that.
 
-// mayShare reports whether the driver asks a print head for room for further jobs after w, a job of one unit. The log decides whether
-// another job actually follows.
+// mayShare reports whether the driver asks a print head for room for further jobs after w. The log decides whether another job
+// actually follows.
 func (c *Core) mayShare(w *queue.Work) bool {
-	return (w.Pages == 1 || w.Sheets != nil) && (w.Expires.IsZero() || c.session.state.SlidesLabels)
+	fits := lastUnit(w) == 1 || fitsWindow(w) && w.Start == 0 && c.session.state.SharesWindow
+	return fits && (w.Pages == w.Units || w.Sheets != nil) && (w.Expires.IsZero() || c.session.state.SlidesLabels)
 }
 
 // followAtHead is like follow, for a fenced device.
 func (p *planner) followAtHead(w *queue.Work) {
 	first, stopping := p.drive.Oldest(), p.stoppingJobs()
 	_, out := p.outcome(first) // if that job has printed, a request would only delay the job that the log is about to assign
-	joins := p.mayJoin(w) && !p.unwanted() && !p.allOut()
+	joins := p.mayJoin(w) && (lastUnit(w) == 1 || p.mayShare(w)) && !p.unwanted() && !p.allOut()
 	if joins {
 		p.recordProgress(w)
 	} else if p.op != nil && (p.op.Kind == CountPages || p.unwanted()) {
@@ -38,7 +39,7 @@ func (p *planner) followAtHead(w *queue.Work) {
 		} else if out {
 			return
 		}
-		p.printUnit(w, 0)
+		p.printUnit(w, p.unitsTaken(w))
 	case !out:
 		unit := device.Unit{Token: p.drive.Token, Epoch: p.drive.Epoch, Attempt: first.Attempt}
 		p.begin(&Operation{Kind: AwaitJob, Work: first, Unit: unit, discards: p.unwanted()})
@@ -59,11 +60,14 @@ func (c *Core) stoppingJobs() []*queue.Work {
 // noteRecent records what a print head's answer says about the jobs ahead, and about a job that tried to follow them.
 func (c *Core) noteRecent(op *Operation, r Result) {
 	for _, w := range c.drive.Ahead() {
-		if m := findMark(r.Recent, w); m.Out && !slices.ContainsFunc(c.session.outcomes, func(e ended) bool { return e.attempt == w.Attempt }) {
-			if c.session.printed != (progress{w.Attempt, 1}) {
-				c.stats.Units++
-			}
-			c.noteOutcome(w.Attempt, device.Outcome{End: device.Completed, PassedOn: m.OnlySent, Risk: m.Risk})
+		m := findMark(r.Recent, w)
+		o := device.Outcome{Out: m.Printed, PassedOn: m.OnlySent, Risk: m.Risk}
+		if m.Out {
+			o.End, o.Out = device.Completed, lastUnit(w)
+		}
+		if before, _ := c.outcome(w); m.Out || o.Out > before.Out {
+			c.stats.Units += uint64(max(0, o.Out-before.Out))
+			c.noteOutcome(w.Attempt, o)
 		}
 	}
 	if op.Kind == PrintUnit && op.Follows && r.Err != nil && r.Intake.Room == 0 {
@@ -75,7 +79,7 @@ func (c *Core) noteRecent(op *Operation, r Result) {
 func (c *Core) recentAhead() (recent []*queuepb.JobMark) {
 	for _, w := range c.drive.Ahead() {
 		if m := findMark(c.session.state.Recent, w); m.Attempt != 0 {
-			recent = append(recent, &queuepb.JobMark{Attempt: m.Attempt, Out: m.Out, OnlySent: m.OnlySent, Discarded: m.Discarded})
+			recent = append(recent, &queuepb.JobMark{Attempt: m.Attempt, Out: m.Out, OnlySent: m.OnlySent, Discarded: m.Discarded, Printed: uint32(m.Printed)})
 		}
 	}
 	if w := c.drive.Work; w != nil && findMark(c.session.state.Recent, w).Discarded {

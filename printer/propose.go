@@ -17,6 +17,7 @@ const (
 	claim decision = iota
 	resume
 	printed
+	printedAhead
 	done
 	closed
 	report

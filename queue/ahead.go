@@ -9,13 +9,13 @@ import (
 	"printq/queue/queuepb"
 )
 
-// This file implements the first half of rule R36, which lets several one-sheet jobs be in a printer at once. Once the printer has
-// received such a job completely, the job moves to the device's list of jobs ahead, where it waits for its confirmation. The next job,
-// the follower, becomes the device's current job. ahead_recover.go handles the list after a new claim.
+// This file implements the first half of rule R36: the window of unconfirmed sheets belongs to the device, and several jobs may share
+// it. Once the printer has received a job completely, the job moves to the device's list of jobs ahead, where it waits for its
+// confirmation. The next job, the follower, becomes the device's current job. ahead_recover.go handles the list after a new claim.
 
 // These limits change only with the cluster version.
 const (
-	// maxTogether is how many jobs may be in a printer at once.
+	// maxTogether is the most room that a device can offer, in sheets.
 	maxTogether = 8
 	// maxFollowerBytes is the size limit for a follower. A large document takes long to read, and the driver does not watch the jobs
 	// ahead while it reads.
@@ -40,21 +40,34 @@ func (d *device) boundJobs() []*job {
 	return append(slices.Clip(d.ahead), d.job)
 }
 
-// sharesPrinter reports whether the job may be in a printer together with other jobs. Only a job of one sheet may, because a single
-// sheet cannot be interleaved with other jobs. Among the exceptions are:
+// sharesPrinter reports whether the job may be in a printer together with other jobs. Among the exceptions are:
 //   - Jobs under in_doubt=reprint or skip, because one failure would repeat or drop all jobs in the printer.
 //   - Jobs that were released at the printer, because the owner could walk away while the job waits there.
 func (j *job) sharesPrinter() bool {
 	policy := j.printer.Settings.GetInDoubt()
 	alone := j.Joined != nil || j.PartOf != 0 || j.isCheck() || j.Released != 0
-	return j.total() == 1 && !j.severalSheets() && !alone && (policy == policyWait || policy == policyHold)
+	return j.fitsWindow() && !alone && (policy == policyWait || policy == policyHold)
 }
 
-// mayFollow reports whether j may be sent while the previous job (the parameter before) is still printing. A printer applies some
-// options as soon as they arrive, so both jobs must have the same options.
-func (j *job) mayFollow(before *job) bool {
-	same := slices.EqualFunc(j.Options, before.Options, func(a, b *queuepb.Option) bool { return proto.Equal(a, b) })
-	return j.sharesPrinter() && same && j.Format == before.Format && j.Bytes <= maxFollowerBytes
+// fitsWindow reports whether the log can track the job in a shared window. The driver checks that each unit is one sheet.
+func (j *job) fitsWindow() bool {
+	return j.isOneSheet() || j.Edition >= TextEdition && !j.isRawQL()
+}
+
+func (j *job) isOneSheet() bool { return j.total() == 1 && !j.severalSheets() }
+
+// mayFollow reports whether j may be sent while the device's current job is still printing. The driver checks that the bytes of j
+// change nothing for the sheets that wait. Jobs of older editions needed the same format and options instead.
+func (j *job) mayFollow(d *device) bool {
+	switch before := d.job; {
+	case !j.sharesPrinter(), j.Bytes > maxFollowerBytes:
+		return false
+	case min(j.Edition, before.Edition) >= TextEdition:
+		return j.Start == 0 && j.StartPiece == 0
+	default:
+		sameOption := func(a, b *queuepb.Option) bool { return proto.Equal(a, b) }
+		return j.isOneSheet() && before.isOneSheet() && j.Format == before.Format && slices.EqualFunc(j.Options, before.Options, sameOption)
+	}
 }
 
 // hasTimeToShare reports whether a job's time to live, if any, lets it be in a printer together with others.
@@ -68,13 +81,24 @@ func (s *State) hasTimeToShare(d *device, j *job) bool {
 
 // hasRoom reports whether the device's current job can move to the jobs ahead, so that the device can start another job.
 func (d *device) hasRoom() bool {
-	if len(d.Ahead)+1 >= int(d.Room) || !d.available() || !d.canPrint() || d.Stalled || d.Withdrawn || d.Overdue || d.reserved != nil {
+	if d.unitsInside() >= d.Room || !d.available() || !d.canPrint() || d.Stalled || d.Withdrawn || d.Overdue || d.reserved() != nil {
 		return false
 	}
 	if len(d.Together)+len(d.Neighbors) > 0 || d.awaitsDetection() { // the jobs in the printer must be settled first
 		return false
 	}
-	return d.Sent == 1 && d.job.Printed == 0 && d.job.sharesPrinter() && !d.stopsAJob()
+	return d.Sent == d.job.total() && d.job.Printed < d.Sent && d.job.sharesPrinter() && !d.stopsAJob()
+}
+
+// unitsInside returns how many units of the device's jobs are not recorded as printed.
+func (d *device) unitsInside() (n uint32) {
+	for _, j := range d.ahead {
+		n += j.total() - j.Printed
+	}
+	if j := d.job; j != nil {
+		n += j.total() - j.Printed
+	}
+	return n
 }
 
 // stopsAJob reports whether any of the device's jobs is being canceled, held or moved, or a job ahead is marked as overdue.
@@ -91,8 +115,8 @@ func (t *transition) chooseFollowers(p *printer) {
 			continue
 		}
 		j := d.next()
-		empty := func(x *device) bool { return x.oldest() == nil && x.reserved == nil && x.canPrint() && x.needed(j) }
-		if j != nil && j.mayFollow(d.job) && t.hasTimeToShare(d, d.job) && t.hasTimeToShare(d, j) && !slices.ContainsFunc(p.devices, empty) {
+		empty := func(x *device) bool { return x.oldest() == nil && x.reserved() == nil && x.canPrint() && x.needed(j) }
+		if j != nil && j.mayFollow(d) && t.hasTimeToShare(d, d.job) && t.hasTimeToShare(d, j) && !slices.ContainsFunc(p.devices, empty) {
 			d.makeWay()
 			t.start(d, j)
 		}
@@ -101,21 +125,36 @@ func (t *transition) chooseFollowers(p *printer) {
 
 // makeWay moves the current attempt to the end of the jobs ahead, and leaves the device without a current attempt.
 func (d *device) makeWay() {
+	a := &queuepb.JobAhead{Job: d.Job, Attempt: d.Attempt, Announced: d.Announced, Counter: d.Counter, Base: d.Base, Batch: d.Batch, Remote: d.Remote}
 	d.Due = 0
-	if d.Counts && (d.Batch.GetLabels() == 1 || d.Batch == nil && d.job.pagesPerUnit() == 1) {
-		d.Due = d.Counter + 1
+	if d.Counts && d.job.risePerSheet(d.Batch) > 0 {
+		d.Due = d.job.countAfter(a)
 	}
-	d.Ahead = append(d.Ahead, &queuepb.JobAhead{
-		Job: d.Job, Attempt: d.Attempt, Announced: d.Announced, Counter: d.Counter, Batch: d.Batch, Remote: d.Remote,
-	})
-	d.ahead = append(d.ahead, d.job)
+	d.Ahead, d.ahead = append(d.Ahead, a), append(d.ahead, d.job)
 	d.setFlight(flight{})
 }
 
-// checkFollower returns an error if the device has jobs ahead, and its current job must not join them in the printer. The job may join
-// them only if it is a single sheet, and the parameter follows is true, which means that the driver sends the job behind the jobs ahead.
+// risePerSheet returns how much each unit of the job adds to the printer's counter, or 0 unless a unit is known to be one sheet or label.
+// labels is nil for a page counter.
+func (j *job) risePerSheet(labels *queuepb.LabelBatch) uint32 {
+	switch pages := j.pagesPerUnit(); {
+	case labels.GetLabels() == 1, labels == nil && pages == 1:
+		return 1
+	case labels == nil && pages == 2 && j.Edition >= TextEdition: // a two-sided sheet
+		return 2
+	}
+	return 0
+}
+
+// countAfter returns the value of the printer's counter once the job ahead has printed.
+func (j *job) countAfter(a *queuepb.JobAhead) uint64 {
+	return a.Counter + uint64(j.total()-a.Base)*uint64(max(j.risePerSheet(a.Batch), 1))
+}
+
+// checkFollower returns an error if the device has jobs ahead, and its current job must not join them in the printer. follows means
+// that the driver sends the job behind the jobs ahead.
 func (d *device) checkFollower(follows bool) error {
-	if j := d.job; len(d.Ahead) > 0 && (!follows || j.total() > 1 || j.severalSheets()) {
+	if len(d.Ahead) > 0 && (!follows || !d.job.fitsWindow()) {
 		return refuse("jobs-ahead", d.Attempt, d.Ahead[0].Job)
 	}
 	return nil
@@ -132,7 +171,7 @@ type flight struct {
 	counts, overdue, withdrawn, recovering bool
 }
 
-// setFlight replaces the device's current attempt with f, and returns the previous attempt. It is only for attempts of one sheet.
+// setFlight replaces the device's current attempt with f, and returns the previous attempt.
 func (d *device) setFlight(f flight) flight {
 	was := flight{d.job, d.Attempt, d.Counter, d.Intended, d.Sent, d.Room, d.SpoiledUnit, d.Announced, d.Batch, d.Remote, d.Counts, d.Overdue, d.Withdrawn, d.Recovering}
 	d.job, d.Job = f.job, 0
@@ -168,9 +207,9 @@ func (d *device) focus(attempt uint64) (restore func()) {
 		return func() {}
 	}
 	a, j := d.Ahead[i], d.ahead[i]
-	f := flight{job: j, attempt: attempt, sent: 1, remote: a.Remote, recovering: !d.Resumed}
+	f := flight{job: j, attempt: attempt, sent: j.total(), remote: a.Remote, recovering: !d.Resumed}
 	if a.Remote == "" {
-		f.intended = 1
+		f.intended = f.sent
 	}
 	d.suspended = new(d.setFlight(f))
 	return func() {
@@ -180,7 +219,7 @@ func (d *device) focus(attempt uint64) (restore func()) {
 			return
 		}
 		d.Ahead, d.ahead = slices.Delete(d.Ahead, i, i+1), slices.Delete(d.ahead, i, i+1)
-		if j.state() != Completed { // the expected counter value included this job's sheet, so it is now wrong
+		if j.state() != Completed { // the expected counter value included this job's sheets, so it is now wrong
 			d.Due, d.Counts = 0, false
 		}
 	}
@@ -192,14 +231,16 @@ func (s *State) worksAhead(d *device) *[]*Work {
 		return nil
 	}
 	list := make([]*Work, len(d.ahead))
-	due := d.Ahead[len(list)-1].Counter + 1 + uint64(d.Intended) // even if d.Due is 0, the driver must wait for the count to settle
+	last := len(list) - 1
+	due := d.ahead[last].countAfter(d.Ahead[last]) + uint64(d.Intended) // even if d.Due is 0, the driver must wait for the count to settle
 	for i, j := range d.ahead {
 		a, w := d.Ahead[i], j.work()
 		w.Attempt = a.Attempt
-		w.Sent = 1
+		w.Start = int(j.attempt().From)
+		w.Sent = int(j.total())
 		w.Remote = a.Remote
 		if a.Remote == "" {
-			w.Intended = 1
+			w.Intended = w.Sent
 		}
 		w.Stopping = j.Stopping != notStopping || a.Overdue
 		w.Holding = j.Stopping == stopHold
@@ -216,7 +257,7 @@ func (s *State) worksAhead(d *device) *[]*Work {
 	return &list
 }
 
-// Ahead returns the jobs that the printer has received but not yet confirmed, in the order in which they print. Each job is one sheet.
+// Ahead returns the jobs that the printer has received but not yet confirmed, in the order in which they print.
 // Drive.Work prints after them. The caller must not modify the result.
 func (d Drive) Ahead() []*Work {
 	if d.ahead == nil {

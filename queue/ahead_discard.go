@@ -6,16 +6,16 @@ import (
 	"printq/queue/queuepb"
 )
 
-// A label printer cannot discard a single job, only all jobs in its buffer. Discarded jobs that had not begun to print return to the
-// queue (rule R36).
+// A label printer cannot discard a single job, only all jobs in its buffer. A discarded job returns to the queue if it is known
+// which of its labels have printed (rule R36).
 
 // causeDiscarded is the reason why a job returns to the queue after the printer has discarded it.
 const causeDiscarded = "discarded"
 
-// discardedUnprinted reports whether a driver says that the printer has dropped a job's only label before it began.
+// discardedUnprinted reports whether a driver says that the printer has dropped the rest of a job before any of those labels began.
 func (t *transition) discardedUnprinted(j *job, m *queuepb.Done) bool {
 	none := m.Unclear && m.PartAtMost != nil && *m.PartAtMost == 0
-	return t.version >= ownerVersion && none && j.total() == 1 && !j.severalSheets()
+	return t.version >= ownerVersion && none && m.Units == j.Printed && !j.insideUnit() && j.fitsWindow()
 }
 
 // markedDiscarded reports whether a print agent's mark says that the printer discarded an attempt before it began to print.
@@ -23,8 +23,8 @@ func markedDiscarded(mark *queuepb.Mark, attempt uint64) bool {
 	return slices.ContainsFunc(mark.GetRecent(), func(m *queuepb.JobMark) bool { return m.Attempt == attempt && m.Discarded })
 }
 
-// endDiscarded ends the current attempt, which the printer discarded before it began to print. It reports whether the job has returned
-// to the queue. In that case endDiscarded has already written the audit log line.
+// endDiscarded ends the current attempt, whose remaining labels the printer has discarded. It reports whether the job has returned to the
+// queue without having printed. In that case endDiscarded has already written the audit log line.
 func (t *transition) endDiscarded(d *device) (returned bool) {
 	if d.job.Stopping != notStopping {
 		t.endStopped(d)
@@ -32,6 +32,12 @@ func (t *transition) endDiscarded(d *device) (returned bool) {
 	}
 	if f := d.suspended; f != nil && f.job != nil { // the suspended job may be unsent, and must not overtake the discarded job
 		f.withdrawn = true
+	}
+	if j := d.job; j.begunAtDevice() {
+		j.keepProgress()
+		t.unbind(d, outcomeContinued)
+		t.to(j, Pending, "")
+		return false
 	}
 	t.giveBack(d, causeDiscarded)
 	return true

@@ -70,7 +70,7 @@ func (t *transition) keepOrder() {
 }
 
 func (t *transition) forgetSettledNeighbors(d *device) {
-	if j := d.reserved; j != nil && slices.Contains(d.Neighbors, j.Id) && !d.keepsPlaceOf(j) && !j.severalSheets() {
+	if j := d.reserved(); j != nil && slices.Contains(d.Neighbors, j.Id) && !d.keepsPlaceOf(j) && !j.severalSheets() {
 		t.unreserve(j)
 	}
 	if settled := func(id uint64) bool { return !d.keepsPlaceOf(t.jobs[id]) }; slices.ContainsFunc(d.Neighbors, settled) {
@@ -82,7 +82,7 @@ func (t *transition) forgetSettledNeighbors(d *device) {
 // awaitNeighbors reserves the device for the first neighbor in doubt, once the device's other attempts have ended.
 func (t *transition) awaitNeighbors(d *device) {
 	switch i := slices.IndexFunc(d.Neighbors, func(id uint64) bool { return t.jobs[id].inDoubt() }); {
-	case i < 0, d.reserved != nil:
+	case i < 0, d.reserved() != nil:
 	case d.oldest() == nil:
 		j := t.jobs[d.Neighbors[i]]
 		d.keepFor(j)

@@ -56,7 +56,7 @@ func TestNeighborsInDoubtReserveTheDevice(t *testing.T) {
 			p.has(1, "[] 0")
 			c.act(p)
 			p.has(1, c.want)
-			if got := p.devices[1].reserved.id(); got != c.reserved || p.NeedsPerson(5) != (got != 0) {
+			if got := p.devices[1].reserved().id(); got != c.reserved || p.NeedsPerson(5) != (got != 0) {
 				t.Errorf("the device is reserved for job %d, and job 5 says: %s", got, p.Waits(5))
 			}
 		})
@@ -96,7 +96,7 @@ func TestClearedLabelsReserveTheDevice(t *testing.T) {
 			p.failsOver()
 			p.answers(1, &queuepb.Resume{Class: uint32(Blind)})
 			for id := uint64(1); id <= 5; id++ {
-				if got := p.devices[1].reserved.id(); (got == id) != (cleared && version == ownerVersion) {
+				if got := p.devices[1].reserved().id(); (got == id) != (cleared && version == ownerVersion) {
 					t.Errorf("version %d, cleared %v: reserved for job %d before the answer for job %d", version, cleared, got, id)
 				}
 				p.cameOut(id, 1)

@@ -13,21 +13,28 @@ import (
 // followerCounts updates d.Due for the Intent of a follower, and reports whether the counter value in the Intent can be used. The
 // driver has not read that value from the printer. It is the value that the driver expects after the jobs ahead have printed.
 func (d *device) followerCounts(m *queuepb.Intent) bool {
+	rise := d.job.risePerSheet(m.Batch)
+	if d.job.Edition < TextEdition {
+		rise = 1
+	}
 	switch {
-	case d.Intended > 0: // this Intent is a duplicate
+	case d.Intended > 0: // the window slides, or this Intent is a duplicate
+		if d.Counts && d.Due != 0 {
+			d.Due = d.Counter + uint64(max(m.Units, d.Intended))*uint64(rise)
+		}
 		return d.Counts
-	case !m.Counts || d.Due == 0 || m.Counter != d.Due:
+	case !m.Counts || d.Due == 0 || m.Counter != d.Due || rise == 0:
 		d.Due = 0
 		return false
 	}
-	d.Due++
+	d.Due += uint64(m.Units) * uint64(rise)
 	return true
 }
 
 // noteBreak records that the printer may have lost the end of the data that it was sent. The last job ahead may then have printed
 // incompletely, although the page counter includes it.
 func (d *device) noteBreak() {
-	if n := len(d.Ahead); n > 0 && d.Ahead[n-1].Batch == nil && d.Due == d.Ahead[n-1].Counter+1 {
+	if n := len(d.Ahead); n > 0 && d.Ahead[n-1].Batch == nil && d.Due == d.ahead[n-1].countAfter(d.Ahead[n-1]) {
 		d.Ahead[n-1].MayBeTorn = true
 	}
 }
@@ -50,11 +57,11 @@ func (t *transition) recoverAhead(d *device, m *queuepb.Resume, replaced bool, b
 	for len(d.ahead) > 0 {
 		a, j := d.Ahead[0], d.ahead[0]
 		printer, restore := j.Printer, d.focus(a.Attempt)
-		if e := evidence.Judge(factsAhead(counter, a, due)); e.Doubt != 0 {
-			t.inDoubt(d, 1, e.Why)
+		if e := evidence.Judge(j.factsAhead(counter, a, due)); e.Doubt != 0 {
+			t.inDoubt(d, e.Doubt, e.Why)
 		} else {
 			t.noteCounted(d, j, m.Unwatched || d.Spoiled)
-			j.Printed = 1
+			j.Printed, j.PrintedPiece = j.total(), 0
 			t.complete(d)
 		}
 		t.writeDone(d, j, a.Attempt, printer)
@@ -85,7 +92,13 @@ func (t *transition) recoverAtHead(d *device, mark *queuepb.Mark, same bool, why
 	for len(d.ahead) > 0 {
 		attempt, j := d.Ahead[0].Attempt, d.ahead[0]
 		printer, restore := j.Printer, d.focus(attempt)
-		switch m := find(attempt); {
+		m := find(attempt)
+		if m != nil && j.total() > 1 {
+			d.noteReached()
+			j.Printed, j.PrintedPiece = min(m.Printed, j.total()-1), 0
+			t.noteOnlySent(j, m.OnlySent)
+		}
+		switch {
 		case m.GetOut():
 			t.noteOnlySent(j, m.OnlySent)
 			j.Printed = j.total()
@@ -97,6 +110,7 @@ func (t *transition) recoverAtHead(d *device, mark *queuepb.Mark, same bool, why
 			restore()
 			continue
 		}
+		returned = returned || j.total() > 1 && (j.Reserved != 0 || j.state() == Pending)
 		t.writeDone(d, j, attempt, printer)
 		t.writeUsage()
 		restore()
@@ -108,36 +122,39 @@ func (t *transition) recoverAtHead(d *device, mark *queuepb.Mark, same bool, why
 
 // factsAhead adds the values of one job ahead to the facts about the counter. due is the expected count after all jobs in the printer
 // have printed, or 0 if unknown.
-func factsAhead(f evidence.Facts, a *queuepb.JobAhead, due uint64) evidence.Facts {
+func (j *job) factsAhead(f evidence.Facts, a *queuepb.JobAhead, due uint64) evidence.Facts {
 	f.Ahead = true
-	f.Announced = 1
-	f.PerUnit = 1
+	f.Base, f.Recorded = a.Base, j.Printed
+	f.Announced, f.Arrived = j.total(), j.total()
+	f.PerUnit = max(j.risePerSheet(a.Batch), 1)
 	f.Before, f.Total = evidence.Reading{Known: due != 0, Count: a.Counter}, due
-	if !a.MayBeTorn {
-		f.Arrived = 1
+	if a.MayBeTorn {
+		f.Arrived--
 	}
 	return f
 }
 
-// together returns Doubt.Together for j: the jobs that were in the printer at the same time as j, including j. It returns nil if j was
-// alone. The device stores the list, so that the doubts of all these jobs have the same list.
+// together returns Doubt.Together for j: the jobs of one sheet that were in the printer at the same time as j, including j. One answer
+// can settle them all. It returns nil if there is no other such job. The device stores the list, so that all their doubts have the same.
 func (d *device) together(j *job) []uint64 {
 	switch {
-	case d == nil:
+	case d == nil, j.isCountedAlone():
 		return nil
 	case slices.Contains(d.Together, j.Id):
-		if f := d.suspended; f != nil && d.mayHave(f) && !slices.Contains(d.Together, f.job.Id) {
+		if f := d.suspended; f != nil && d.mayHave(f) && !f.job.isCountedAlone() && !slices.Contains(d.Together, f.job.Id) {
 			d.Together = append(d.Together, f.job.Id) // this job was announced after the list was made
 		}
 		return slices.Clone(d.Together)
 	}
 	var ids []uint64
 	for _, x := range d.ahead {
-		ids = append(ids, x.Id)
+		if !x.isCountedAlone() {
+			ids = append(ids, x.Id)
+		}
 	}
 	if f := d.suspended; f == nil {
 		ids = append(ids, j.Id)
-	} else if d.mayHave(f) {
+	} else if d.mayHave(f) && !f.job.isCountedAlone() {
 		ids = append(ids, f.job.Id)
 	}
 	if len(ids) < 2 {
@@ -146,6 +163,9 @@ func (d *device) together(j *job) []uint64 {
 	d.Together = ids
 	return slices.Clone(ids)
 }
+
+// isCountedAlone reports whether the job has a doubt of its own even if it has shared the printer, because a person must count its sheets.
+func (j *job) isCountedAlone() bool { return j.Edition >= TextEdition && !j.isOneSheet() }
 
 // mayHave reports whether an attempt may have reached the printer. At a fenced device any attempt may have, because the driver sends to
 // it without an Intent.

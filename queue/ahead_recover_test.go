@@ -148,7 +148,7 @@ func TestCounterAgainstSingleLabels(t *testing.T) {
 		"version 12":    {paperVersion - 1, false, counterAt(104), "counter-unknown", 1},
 	} {
 		t.Run(name, func(t *testing.T) {
-			p := pipeline{newWorldAt(t, c.version), Counted, true}
+			p := pipeline{newWorldAt(t, c.version), Counted, true, false}
 			p.blindPrinter(&queuepb.PrinterSettings{}, 1)
 			p.answers(1, counterAt(100))
 			p.submit("p", 5, 1)

@@ -15,6 +15,7 @@ type pipeline struct {
 	*world
 	class  Class
 	labels bool
+	sheets bool // its jobs have several
 }
 
 func newPipeline(t *testing.T, class Class, settings *queuepb.PrinterSettings, devices uint64) pipeline {
@@ -54,7 +55,7 @@ func labelWithin(ttl time.Duration) func(*queuepb.Submit) {
 // intent returns the announcement of a device's current job.
 func (p pipeline) intent(device uint64) *queuepb.Intent {
 	d := p.Drive(device)
-	m := &queuepb.Intent{Units: 1, Follows: len(d.Ahead()) > 0, Counts: p.class == Counted, Counter: 99 + d.Work.Job}
+	m := &queuepb.Intent{Units: uint32(d.Work.Units), Follows: len(d.Ahead()) > 0, Counts: p.class == Counted, Counter: 99 + d.Work.Job}
 	if p.labels {
 		m.Batch = &queuepb.LabelBatch{Labels: 1, BootId: "b"}
 	}
@@ -70,7 +71,7 @@ func (p pipeline) announces(device uint64) error {
 
 func hasRoomFor(d Drive, room uint32) *queuepb.Command {
 	return &queuepb.Command{Body: &queuepb.Command_Printed{Printed: &queuepb.Printed{
-		Device: d.Device, Token: d.Token.message(), Attempt: d.Work.Attempt, Sent: 1, Room: room,
+		Device: d.Device, Token: d.Token.message(), Attempt: d.Work.Attempt, Sent: uint32(d.Work.Units), Room: room,
 	}}}
 }
 
@@ -185,7 +186,7 @@ func TestSpecialJobsDoNotFollow(t *testing.T) {
 		"a check":          func(j *job) { j.ChecksDevice = 1 },
 	} {
 		p := threeInside(t, Counted, false)
-		if change(p.jobs[3]); p.jobs[3].mayFollow(p.jobs[2]) {
+		if change(p.jobs[3]); p.jobs[3].mayFollow(p.devices[1]) {
 			t.Errorf("%s: the job may follow", name)
 		}
 	}

@@ -62,9 +62,9 @@ func (s *State) tally(p *printer) (t tally) {
 	for _, j := range p.shelved[shelfBound].list {
 		count(j.job, 1)
 	}
-	for _, d := range p.reservations {
-		if d.reserved.state() == Pending && !d.reserved.follows() {
-			count(d.reserved, 1)
+	for _, r := range p.reservations {
+		if j := r.job; j.state() == Pending && !j.follows() {
+			count(j, 1)
 		}
 	}
 	p.eachLane(func(h *jobHeap) { count(h.first(), len(h.list)) })

@@ -111,7 +111,7 @@ func check(r interface{ Fatalf(string, ...any) }, s *State) {
 		if d.idle() && d.next() != nil {
 			r.Fatalf("device %d is idle while job %d waits", d.Id, d.next().Id)
 		}
-		if j := d.reserved; j != nil && (j.Reserved != d.Id || !slices.Contains(j.printer.reservations, d) || j.state().Ended() || d.job != nil && d.job != j) {
+		if j := d.reserved(); j != nil && (j.Reserved != d.Id || j.reservedDevice() != d || j.state().Ended() || d.job != nil && d.job != j && j.Edition < TextEdition) {
 			r.Fatalf("device %d has job %d, and is reserved for %v", d.Id, d.Job, j)
 		}
 		if c := d.check; c != nil && (c.ChecksDevice != d.Id || c.state().Ended() || c.state() == Held) || d.job.isCheck() && (d.job != c || !d.Resumed) {

@@ -20,7 +20,7 @@ type device struct {
 	job       *job
 	ahead     []*job  // the jobs that Ahead lists, in the same order
 	suspended *flight // the current attempt, while d.focus has replaced it with an attempt ahead
-	reserved  *job    // the job that has reserved the device (R11), or nil
+	kept      []*job  // the jobs that have reserved the device (R11)
 	nextPart  *job    // the job that NextPart names; may be nil once that job has ended
 	check     *job    // the printer check that is pending or running on the device, or nil
 	changed   uint64  // index of the last entry that may have changed its Drive
@@ -167,8 +167,8 @@ func (s *State) checkRemoval(p *printer, uris map[address]string) error {
 			return refuse("device-busy", d.Uri, d.Ahead[0].Job)
 		case d.job != nil && !s.unsent(d):
 			return refuse("device-busy", d.Uri, d.job.Id)
-		case d.reserved != nil:
-			return refuse("device-reserved", d.Uri, d.reserved.Id)
+		case d.reserved() != nil:
+			return refuse("device-reserved", d.Uri, d.reserved().Id)
 		}
 	}
 	return nil

@@ -295,7 +295,7 @@ func (s *State) Drive(id uint64) Drive {
 		w.LastLabel = w.CountsLabels && j.piecesLeftInUnit() == 1
 		w.WindowEnd = int(j.pieces().windowEnd(j.Printed))
 		w.CanPlan, w.Foreign = j.canPlan(d), j.foreignTo(d)
-		drive.Others = (len(d.printer.devicesFor(j)) > 1 || !d.mayGet(j) || j.printer.host() != d.printer) && d.reserved == nil
+		drive.Others = (len(d.printer.devicesFor(j)) > 1 || !d.mayGet(j) || j.printer.host() != d.printer) && d.reserved() == nil
 		w.Torn = d.Torn
 		w.TornBytes = int64(d.TornBytes)
 		w.TornFormat = d.TornFormat

@@ -80,6 +80,10 @@ func (t *transition) takeAnswer(j *job, m *queuepb.Resolve, out, next uint32) {
 	j.LeftOut = min(j.LeftOut+max(next, out)-out, next)
 	j.seek(next)
 	j.keepProgress()
+	if d := t.devices[j.Reserved]; d != nil && out == 0 && j.Edition >= TextEdition { // it does not lie inside an earlier job
+		d.Output = slices.DeleteFunc(d.Output, func(id uint64) bool { return id == j.Id })
+		t.deviceChanged(d)
+	}
 	j.InDoubt, j.Skipped = nil, j.Skipped || next > out
 	if j.Printed == j.total() {
 		t.to(j, Completed, t.completedAs(j))

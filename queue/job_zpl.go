@@ -73,20 +73,15 @@ func (d *device) avoids(j *job, from uint64) bool {
 
 // clearsBackground returns Work.ClearsBackground for the current job.
 func (d *device) clearsBackground() bool {
-	from := d.BackgroundOf
-	if d.Background || from != 0 && d.job.Format != formatZPL { // the oldest job clears it; a job ahead has the same format as d.job
-		if len(d.ahead) == 0 {
-			return true
-		}
-		from = 0
-	}
+	from, interrupted := d.BackgroundOf, d.Background
+	clears := func(j *job) bool { return interrupted || from != 0 && j.Format != formatZPL || d.avoids(j, from) }
 	for _, j := range d.ahead {
-		if d.avoids(j, from) {
-			from = 0
+		if sentAsZPL := j.Format == formatZPL || j.Planned || strings.HasPrefix(j.Format, "image/"); sentAsZPL && clears(j) {
+			from, interrupted = 0, false
 		}
 		from = j.backgroundAfter(from, true)
 	}
-	return d.avoids(d.job, from)
+	return clears(d.job)
 }
 
 // mayCutGroups reports whether the job may cut after groups of labels. ZPL jobs from before edition 5 have no Job.CutsGroups, so they

@@ -192,7 +192,7 @@ func (l *loader) job(key, value []byte) error {
 	}
 	if j.Reserved != 0 {
 		d := l.devices[j.Reserved]
-		if d == nil || d.reserved != nil {
+		if d == nil {
 			return fmt.Errorf("%w: device %d cannot be reserved for job %d", errRecords, j.Reserved, j.Id)
 		}
 		d.keepFor(j)

@@ -11,7 +11,7 @@ func (d *device) parked() bool { return d.job != nil && d.class() == Fenced && d
 // mayPark reports whether a fenced device would be idle if its printer could be reached.
 func (d *device) mayPark() bool {
 	off := d.class() == Fenced && d.OutOfOrder && unreached(d.Reason)
-	free := d.oldest() == nil && d.reserved == nil && d.Recall == nil
+	free := d.oldest() == nil && d.reserved() == nil && d.Recall == nil
 	return off && free && !d.Stopped && !d.away() && !d.printer.Paused
 }
 

@@ -18,8 +18,8 @@ type printer struct {
 	record
 	Printer
 	links
-	devices      []*device // sorted by id
-	reservations []*device // devices that are reserved for its jobs, including those of other printers
+	devices      []*device     // sorted by id
+	reservations []reservation // of its jobs; the devices may belong to other printers
 	times        *times
 	waiting      jobHeap
 	lanes        map[demand]*lane // the waiting jobs again, grouped by the devices that suit them

@@ -46,8 +46,8 @@ func (s *State) ChangedPrinters(index uint64) (names []string, all bool) {
 // devices that are not on their printer's route.
 func (s *State) lastChange(p *printer) uint64 {
 	last := max(p.statusChanged, p.home().statusChanged, p.host().statusChanged)
-	for _, d := range p.reservations {
-		last = max(last, d.printer.statusChanged)
+	for _, r := range p.reservations {
+		last = max(last, r.device.printer.statusChanged)
 	}
 	depend := func(x *printer) { last = max(last, x.statusChanged) }
 	for _, j := range p.shelved[shelfBound].list {

@@ -12,8 +12,8 @@ import (
 func (t *transition) reconsider(p *printer) {
 	t.lookAt(p)
 	t.lookAt(p.host())
-	for _, d := range p.reservations {
-		t.lookAt(d.printer)
+	for _, r := range p.reservations {
+		t.lookAt(r.device.printer)
 	}
 }
 
@@ -76,13 +76,13 @@ func (t *transition) start(d *device, j *job) {
 
 // next returns the job that an idle device should begin, or nil.
 func (d *device) next() *job {
-	switch {
-	case d.reserved == nil && d.printer.onward() == nil:
+	switch j := d.reserved(); {
+	case j == nil && d.printer.onward() == nil:
 		return d.checkBefore(d.nextWaiting())
-	case d.reserved == nil:
+	case j == nil:
 		return d.checkBefore(nil)
-	case d.reserved.state() == Pending && !d.reserved.printer.halted():
-		return d.reserved
+	case j.state() == Pending && !j.printer.halted():
+		return j
 	}
 	return nil
 }

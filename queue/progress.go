@@ -27,6 +27,9 @@ func (t *transition) deviceAtAttempt(id uint64, token *queuepb.Token, attempt ui
 
 // printed records the progress of an attempt. A report never lowers the recorded progress.
 func (t *transition) printed(m *queuepb.Printed) error {
+	if t.version >= defaultsVersion {
+		defer t.devices[m.Device].focus(m.Attempt)()
+	}
 	d, err := t.deviceAtAttempt(m.Device, m.Token, m.Attempt)
 	if err != nil {
 		return err
@@ -41,6 +44,9 @@ func (t *transition) printed(m *queuepb.Printed) error {
 		j.Printed, d.Pages = m.Units, 0
 		t.notePulsed(d, m.Pulsed, true)
 		t.settlePulse(d, "")
+	}
+	if moved && j.Edition >= TextEdition && (d.Room > 0 || len(d.Ahead) > 0) { // the window may have room for a follower now
+		t.reconsider(d.printer)
 	}
 	if reported := min(m.Reported, j.Printed); reported > d.Reported {
 		d.Reported = reported
@@ -119,6 +125,9 @@ func (t *transition) done(m *queuepb.Done) error {
 	if m.Units > j.Printed {
 		j.Printed, d.Pages = m.Units, 0
 		t.notePulsed(d, m.Pulsed, !m.Stopped) // a stopped attempt may have its progress from a mark
+	}
+	if m.Unclear && m.Units < j.Printed && d.suspended != nil { // the sheets of the next job may have been taken for this job's
+		d.lowerProgress(m.Units)
 	}
 	d.notePart(m.Units, m.Part)
 	t.noteOnlySent(j, m.OnlySent)

@@ -155,7 +155,7 @@ func TestGuardsOfAnInterruptedBatch(t *testing.T) {
 
 func TestGuardsOfRoomForAFollower(t *testing.T) {
 	for name, change := range map[string]func(*device){
-		"is reserved":           func(d *device) { d.reserved = d.job },
+		"is reserved":           func(d *device) { d.kept = []*job{d.job} },
 		"is giving up its job":  func(d *device) { d.Withdrawn = true },
 		"lacks part of its job": func(d *device) { d.Sent = 0 },
 	} {

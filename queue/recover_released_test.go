@@ -72,7 +72,7 @@ func TestJobsAheadAreJudgedAsReleased(t *testing.T) {
 		}
 		facts := tr.counterFacts(d, m, d.ahead[0], replaced)
 		facts.Labels = a.Batch != nil
-		facts = factsAhead(facts, a, d.Due)
+		facts = (&job{Job: Job{Units: 1, Copies: 1, Pages: 1}}).factsAhead(facts, a, d.Due)
 		if got := evidence.Judge(facts); got.Why != want || (got.Doubt == 0) != (want == "") {
 			t.Fatalf("got %+v, want %q for %+v", got, want, facts)
 		}

@@ -1,6 +1,7 @@
 package queue
 
 import (
+	"cmp"
 	"slices"
 
 	"printq/queue/queuepb"
@@ -10,6 +11,8 @@ import (
 // reserves its device. The device prints no other job, and the job continues on no other device. The reservation lasts until the job
 // ends or an operator frees the device: by StepAside, by holding or moving the job, by a redirect, or by changing the setting.
 //
+// Jobs that have shared the printer (R36) can be interrupted together. The device is then reserved for each of them in turn.
+//
 // The setting of the job's own printer applies, even if the device belongs to another printer. ahead_order.go also reserves devices,
 // for jobs of a single label.
 
@@ -18,9 +21,28 @@ const Reserved = "reserved-for-job"
 
 // reserve reserves the device for j, if R11 applies to j. The caller has just ended an attempt that may have printed on the device.
 func (d *device) reserve(j *job) {
-	if j.printer.Settings.GetInDoubt() == policyWait && j.Printed < j.total() && j.severalSheets() && d.reserved != j {
+	behindOne := j.Edition >= TextEdition && slices.ContainsFunc(d.kept, (*job).severalSheets) // its sheet may lie inside that job
+	if j.printer.Settings.GetInDoubt() == policyWait && j.Printed < j.total() && (j.severalSheets() || behindOne) && j.Reserved == 0 {
 		d.keepFor(j)
 	}
+}
+
+// reserved returns the job that the device has to print next, or nil. If several jobs were interrupted together, the device waits
+// until none of them is held. It then continues the job whose sheets came out last, and prints the others in their earlier order.
+func (d *device) reserved() *job {
+	if len(d.kept) == 0 {
+		return nil
+	}
+	rank := func(j *job) int {
+		return slices.Index([]bool{j.device != nil, j.state() == Held, j.piecesOut() > 0, true}, true)
+	}
+	return slices.MinFunc(d.kept, func(a, b *job) int {
+		order := cmp.Compare(a.attempt().GetNumber(), b.attempt().GetNumber())
+		if a.state() == Pending && a.piecesOut() > 0 {
+			order = -order
+		}
+		return cmp.Or(cmp.Compare(rank(a), rank(b)), order)
+	})
 }
 
 // seemsUnprinted reports whether the job is in doubt because its printer or agent has reported that its first sheet is missing.
@@ -36,21 +58,37 @@ func (t *transition) noteUnprinted(d *device, j, before *job) {
 	}
 	d.Unprinted = j.Id
 	repeated := before != nil && before != j && before.inDoubt()
-	if repeated && d.reserved == nil && d.oldest() == nil && j.printer.Settings.GetInDoubt() == policyWait {
+	if repeated && d.reserved() == nil && d.oldest() == nil && j.printer.Settings.GetInDoubt() == policyWait {
 		d.keepFor(j)
 	}
 }
 
 func (d *device) keepFor(j *job) {
-	d.reserved, j.Reserved = j, d.Id
-	j.printer.reservations = append(j.printer.reservations, d)
+	d.kept, j.Reserved = append(d.kept, j), d.Id
+	j.printer.reservations = append(j.printer.reservations, reservation{j, d})
+}
+
+// A reservation links a job with the device that it has reserved.
+type reservation struct {
+	job    *job
+	device *device
+}
+
+// reservedDevice returns the device that the job has reserved, or nil.
+func (j *job) reservedDevice() *device {
+	for _, r := range j.printer.reservations {
+		if r.job == j {
+			return r.device
+		}
+	}
+	return nil
 }
 
 // unfinished returns the id of the job that has reserved the device or begun to print on it, or 0 (Drive.Unfinished).
 func (d *device) unfinished() uint64 {
 	switch j := d.job; {
-	case d.reserved != nil:
-		return d.reserved.Id
+	case d.reserved() != nil:
+		return d.reserved().Id
 	case j != nil && (j.begunAtDevice() || d.Intended > j.Printed):
 		return j.Id
 	}
@@ -74,8 +112,8 @@ func (t *transition) unreserve(j *job) {
 		return
 	}
 	d := t.devices[j.Reserved]
-	d.reserved, j.Reserved = nil, 0
-	j.printer.reservations = slices.DeleteFunc(j.printer.reservations, func(x *device) bool { return x == d })
+	d.kept, j.Reserved = slices.DeleteFunc(d.kept, func(x *job) bool { return x == j }), 0
+	j.printer.reservations = slices.DeleteFunc(j.printer.reservations, func(r reservation) bool { return r.job == j })
 	j.lineUp()
 	t.reconsider(j.printer)
 	t.reconsider(d.printer)
@@ -85,30 +123,33 @@ func (t *transition) unreserve(j *job) {
 
 func (t *transition) unreserveAll(p *printer) {
 	for len(p.reservations) > 0 {
-		t.unreserve(p.reservations[0].reserved)
+		t.unreserve(p.reservations[0].job)
 	}
 }
 
-// stepAside lets other jobs use the device that is reserved for a job.
+// stepAside lets other jobs use the device that is reserved for a job, and for those that were interrupted with it.
 func (t *transition) stepAside(m *queuepb.StepAside) error {
 	j, err := t.jobInDoubt(m.Job, m.Doubt)
 	if err != nil || j.Reserved == 0 {
 		return err
 	}
-	t.begin("step-aside", j.Printer, j.Id)
-	t.num("device", j.Reserved)
-	t.str("state", j.state().String())
-	t.cause(m.Cause)
-	t.end()
-	t.devices[j.Reserved].Neighbors = nil
-	t.unreserve(j)
+	d := t.devices[j.Reserved]
+	d.Neighbors = nil
+	for _, x := range slices.SortedFunc(slices.Values(d.kept), func(a, b *job) int { return cmp.Compare(a.Id, b.Id) }) {
+		t.begin("step-aside", x.Printer, x.Id)
+		t.num("device", d.Id)
+		t.str("state", x.state().String())
+		t.cause(m.Cause)
+		t.end()
+		t.unreserve(x)
+	}
 	return nil
 }
 
 // followRoute ends the device's reservation if the reserved job is ready to continue, but is now routed to another printer. Either the
 // job's printer was redirected away from the device, or the route changed in another way and the device cannot print.
 func (t *transition) followRoute(d *device) {
-	j := d.reserved
+	j := d.reserved()
 	if t.version < paperVersion || j == nil || j.printer.host() == d.printer {
 		return
 	}
@@ -127,7 +168,7 @@ func (t *transition) followRoute(d *device) {
 // leaveWrongRoll ends the reservation of a Brother QL that has the wrong roll for its job, if no label of the job has printed yet.
 // Another device of the pool may have the right roll.
 func (t *transition) leaveWrongRoll(d *device) {
-	j := d.reserved
+	j := d.reserved()
 	if j == nil || j != d.job || j.Stopping != notStopping || j.piecesOut() > 0 || !t.wrongRoll(d, d.Reason) {
 		return
 	}
@@ -138,7 +179,7 @@ func (t *transition) leaveWrongRoll(d *device) {
 
 // endReservation frees a reserved device automatically, and logs the reason.
 func (t *transition) endReservation(d *device, reason string) {
-	j := d.reserved
+	j := d.reserved()
 	t.begin("step-aside", j.Printer, j.Id)
 	t.num("device", d.Id)
 	t.str("state", j.state().String())
@@ -149,8 +190,8 @@ func (t *transition) endReservation(d *device, reason string) {
 
 // heldReservation returns the job that the device is reserved for, if that job is held. Otherwise it returns nil.
 func (d *device) heldReservation() *job {
-	if d.reserved != nil && d.reserved.state() == Held {
-		return d.reserved
+	if d.reserved() != nil && d.reserved().state() == Held {
+		return d.reserved()
 	}
 	return nil
 }

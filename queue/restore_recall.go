@@ -120,11 +120,11 @@ func (t *transition) reserveForTraces(d *device, traces []*queuepb.Trace) {
 			last = j
 		}
 	}
-	if last == nil || d.reserved != nil && Finding(d.reserved.Restored.GetFinding()) != Printed {
+	if last == nil || d.reserved() != nil && Finding(d.reserved().Restored.GetFinding()) != Printed {
 		return
 	}
-	if d.reserved != nil {
-		t.unreserve(d.reserved)
+	if d.reserved() != nil {
+		t.unreserve(d.reserved())
 	}
 	d.keepFor(last)
 	last.PrintsAt = last.elsewhere(d.printer)

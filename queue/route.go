@@ -171,8 +171,8 @@ func (s *State) Route(name string) (r Route) {
 		r.ToAdopt = x.Name
 	}
 	for _, d := range p.devices {
-		if d.reserved != nil {
-			r.Reserving = append(r.Reserving, d.reserved.Id)
+		if d.reserved() != nil {
+			r.Reserving = append(r.Reserving, d.reserved().Id)
 		}
 	}
 	if host == p {
@@ -191,7 +191,7 @@ func (s *State) Route(name string) (r Route) {
 		r.Bypassed = append(r.Bypassed, s.Device(d.Id))
 	}
 	for _, d := range p.home().devices {
-		for _, j := range append(slices.Clip(d.ahead), cmp.Or(d.job, d.reserved)) {
+		for _, j := range append(slices.Clip(d.ahead), cmp.Or(d.job, d.reserved())) {
 			if j != nil && (j.printer == p || d.printer == p) {
 				r.Staying = append(r.Staying, j.Id)
 			}

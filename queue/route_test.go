@@ -243,7 +243,7 @@ func checkRoutes(r *rapid.T, s *State) {
 				want = j
 			}
 		}
-		if d.reserved == nil && d.next() != want && d.AwaitsPart == 0 && !goesOn(want) && !goesOn(d.next()) {
+		if d.reserved() == nil && d.next() != want && d.AwaitsPart == 0 && !goesOn(want) && !goesOn(d.next()) {
 			r.Fatalf("device %d would begin %v, want %v", d.Id, d.next(), want)
 		}
 	}

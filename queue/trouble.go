@@ -100,7 +100,7 @@ func (s *State) firstStuckJob(d *device) (first *job) {
 
 // jobsStuckAt returns the jobs that are bound to the device or have reserved it, and that wait only because the device is down.
 func (s *State) jobsStuckAt(d *device) []*job {
-	kept := append(slices.Clone(d.ahead), cmp.Or(d.job, d.reserved))
+	kept := append(slices.Clone(d.ahead), cmp.Or(d.job, d.reserved()))
 	return slices.DeleteFunc(kept, func(j *job) bool { return j == nil || s.classify(j).need != NeedStopped })
 }
 

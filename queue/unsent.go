@@ -50,6 +50,8 @@ func (d *device) causeToLeave() string {
 		return causeExpired
 	case j.printer.host() != d.printer:
 		return causeRedirected
+	case j.Edition >= TextEdition && d.reserved() != nil && !j.begunAtDevice(): // a job ahead was interrupted
+		return Reserved
 	case d.canPrint():
 		return ""
 	case j.printer.pausedBy() != nil:
@@ -174,7 +176,7 @@ func (t *transition) giveBack(d *device, cause string) {
 // passOver sets an idle device aside if it cannot print while another device of the pool can print j. The device would otherwise get j
 // only to give it back at once. passOver reports whether it set the device aside.
 func (t *transition) passOver(d *device, j *job) bool {
-	if t.version < outageVersion || d.reserved != nil || d.canPrint() || !d.printer.canPrint(j) {
+	if t.version < outageVersion || d.reserved() != nil || d.canPrint() || !d.printer.canPrint(j) {
 		return false
 	}
 	t.setAside(d)

@@ -285,6 +285,7 @@ var since = map[protoreflect.FullName]uint32{
 	"printq.queue.v1.Intake.numbered":        defaultsVersion,
 	"printq.queue.v1.Reprint.unseen_for":     defaultsVersion,
 	"printq.queue.v1.Reprint.last_label":     defaultsVersion,
+	"printq.queue.v1.JobMark.printed":        defaultsVersion,
 	"printq.queue.v1.Reprint.from_page":      defaultsVersion,
 	"printq.queue.v1.Reprint.last_page":      defaultsVersion,
 	"printq.queue.v1.Reprint.priority":       defaultsVersion,

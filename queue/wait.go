@@ -193,7 +193,7 @@ func (s *State) inQueue(j *job) wait {
 	case w.cause != "":
 	case s.mayBePastTTL(j) && !s.pastTTL(j):
 		w.cause = waitClock
-	case j.Reserved != 0:
+	case j.Reserved != 0 && j.waitsFor() == nil:
 		w.cause, w.device = waitOwnDevice, s.devices[j.Reserved]
 	case j.Joined != nil && s.firstLive(j) != j:
 		w.cause, w.other = waitEarlier, s.firstLive(j)
@@ -288,7 +288,7 @@ func (d *device) silent() bool { return unreached(d.Reason) || d.away() }
 // blocker returns the job that the device is reserved for, if that job keeps the device idle. Either the job is held, or its printer
 // is halted while the device's printer is not. Otherwise blocker returns nil.
 func (d *device) blocker() *job {
-	if j := d.reserved; j != nil && j.state() == Pending && j.printer.halted() && !d.printer.halted() {
+	if j := d.reserved(); j != nil && j.state() == Pending && j.printer.halted() && !d.printer.halted() {
 		return j
 	}
 	return d.heldReservation()
@@ -297,8 +297,14 @@ func (d *device) blocker() *job {
 // waitsFor returns the job whose reservation keeps the pending job j from printing. It returns nil if there is no such job, or if
 // another device can print j.
 func (j *job) waitsFor() (blocker *job) {
-	if j.state() != Pending || j.Reserved != 0 {
+	if j.state() != Pending {
 		return nil
+	}
+	if d := j.reservedDevice(); d != nil { // it may wait for a job that was interrupted with it
+		if blocker = d.blocker(); blocker == j {
+			return nil
+		}
+		return blocker
 	}
 	for _, d := range j.printer.host().devicesFor(j) {
 		if blocker == nil {

@@ -258,8 +258,17 @@ func (s *State) doubtSentence(j *job) (sentence, next string) {
 	for _, x := range group {
 		torn = cmp.Or(torn, x.tornAdvice())
 	}
-	question := cmp.Or(groupQuestion(group), j.question("this job's")) + holdAdvice(j, group)
+	question := cmp.Or(groupQuestion(group), j.question("this job's")) + s.splitAdvice(j) + holdAdvice(j, group)
 	return advise(fmt.Sprintf("in doubt, %s%s: %s", ProgressOf(&j.Job).InDoubt(), why, j.retriesExhaustedText()), j.formatAdvice()+torn+"once "+at+" has paper and is idle, "+question, "")
+}
+
+// splitAdvice tells a person how to keep a job's sheets together, if other jobs have shared the printer with it.
+func (s *State) splitAdvice(j *job) string {
+	d := s.devices[j.Reserved]
+	if d == nil || !j.severalSheets() || len(d.outputAfter(&j.Job)) == 0 {
+		return ""
+	}
+	return "; if a later job has come out after it, the rest prints behind that job, or answer 0 to print it whole again"
 }
 
 // DistrustWords is part of the description of a device whose counter is distrusted. Unlike the trait CountDistrusted, the description

@@ -71,6 +71,8 @@ func (m *model) onDisk(f *tray) device.Fence {
 	if disk.Mark.Unclear = true; last > 0 && !f.shared {
 		flight := f.flight()
 		disk.Mark.Further = flight.Further(flight.From)
+	} else if f.shared {
+		disk.Mark.Further = last - slices.IndexFunc(f.taken, func(r request) bool { return r.Unit.Attempt == disk.Mark.Attempt })
 	}
 	return disk
 }
@@ -114,7 +116,7 @@ func (m *model) take(f *tray, r request) (result printer.Result, answered bool) 
 	if err := next.Check(u.Token, u.Epoch); err != nil {
 		return printer.Result{ID: r.ID, Err: err}, true
 	}
-	if f.sent > 0 && f.taken[0].wholeJob() && r.wholeJob() {
+	if f.sent > 0 && f.taken[0].shares() && r.shares() {
 		return m.follow(f, r), true
 	}
 	inRun := u.Run.Copies > 0
@@ -137,11 +139,12 @@ func (m *model) take(f *tray, r request) (result printer.Result, answered bool) 
 
 // join offers a unit to the run under way (R37).
 func (m *model) join(f *tray, r request) device.Intake {
-	out := f.flight().From
-	if f.hasRoom() && (unitOf(r.Unit) == out+len(f.taken)+1 || m.bug == takesGap && unitOf(r.Unit) > out+len(f.taken)) {
+	first := slices.IndexFunc(f.taken, func(x request) bool { return x.Unit.Attempt == r.Unit.Attempt })
+	out := unitOf(f.taken[first].Unit) - 1
+	if next := out + len(f.taken) - first + 1; f.hasRoom() && (unitOf(r.Unit) == next || m.bug == takesGap && unitOf(r.Unit) > next) {
 		f.taken = append(slices.Clip(f.taken), r)
 	}
-	in := device.Intake{Out: out, Taken: out + len(f.taken)}
+	in := device.Intake{Out: out, Taken: out + len(f.taken) - first}
 	if !f.hasRoom() {
 		in.Taken--
 	}
@@ -206,7 +209,8 @@ func (m *model) counterDecides(f *tray, rise int) bool {
 	}
 	flight := f.flight()
 	units, certain := flight.Pages(flight.From, uint64(rise), 1)
-	if f.taken[0].wholeJob() { // a label count decides either way, but the log may have the job ahead already
+	f.confused = f.confused || f.taken[0].shares() && units < flight.Sent // the log may have the job ahead already
+	if f.taken[0].wholeJob() {                                            // a label count decides either way, but the log may have the job ahead already
 		units, certain = flight.Labels(0, uint64(rise))
 		f.confused = f.confused || rise == 0
 	}
@@ -221,8 +225,8 @@ func (m *model) discards(s *state, r request, emit emit) {
 	f := s.trays[m.trays[r.device-1]]
 	c := r.Closing
 	unwanted := func(x request) bool {
-		earlier := x.Unit.Attempt < c.Attempt && (c.Force || !x.wholeJob())
-		return c.Discard && (x.Unit.Attempt == c.Attempt || earlier) || x.wholeJob() && (r.Opening.Force || r.Opening.Unwanted == x.Unit.Attempt)
+		earlier := x.Unit.Attempt < c.Attempt && (c.Force || !x.shares())
+		return c.Discard && (x.Unit.Attempt == c.Attempt || earlier) || x.shares() && (r.Opening.Force || r.Opening.Unwanted == x.Unit.Attempt)
 	}
 	if r.Token.Less(f.High) || !slices.ContainsFunc(f.taken[:f.sent], unwanted) {
 		return

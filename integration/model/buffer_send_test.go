@@ -13,6 +13,7 @@ import (
 type run struct {
 	units []request // sent, and not reported yet
 	due   uint64    // the counter once they are out
+	lost  uint64    // the last attempt ahead that was reported to be in doubt
 }
 
 const errDropped = device.Lost("dropped")
@@ -143,11 +144,8 @@ func (m *model) arrives(s *state, l *driver, torn bool) {
 		s.wrong("inv 8: unit %d of job %d is sent, and was not announced", r.unit, w.Job)
 	}
 	f := m.tray(s, l.device)
-	if len(f.buffer) > 0 && f.buffer[0].Work.Job != w.Job && w.Units*w.Copies > 1 {
-		s.wrong("R36: job %d has several sheets, and follows job %d", w.Job, f.buffer[0].Work.Job)
-	}
 	f.buffer = append(slices.Clip(f.buffer), buffered{r, torn})
-	l.run = run{append(slices.Clip(l.run.units), r), l.run.due + 1}
+	l.run = run{append(slices.Clip(l.run.units), r), l.run.due + 1, l.run.lost}
 	if m.mechanism == zebra && f.class == queue.Counted {
 		f.due = l.run.due
 	}
@@ -179,15 +177,19 @@ func (m *model) reports(s *state, i, n int, out bool) {
 	l := s.driver(i)
 	for _, r := range l.run.units[:n] {
 		switch {
+		case r.Work.Attempt == l.run.lost:
 		case l.owns(r) && out:
 			l.heard = r.unit
 		case l.owns(r):
 			m.endWindow(s, i, errors.Join(device.ErrUnclear, errDropped))
 			return
+		case out && r.unit < r.Work.Units*r.Work.Copies:
+			l.core.AheadReported(l.op.ID, r.Work.Attempt, device.Outcome{Out: r.unit})
 		case out:
-			l.core.AheadEnded(l.op.ID, r.Work.Attempt, device.Outcome{End: device.Completed})
+			l.core.AheadReported(l.op.ID, r.Work.Attempt, device.Outcome{End: device.Completed, Out: r.unit})
 		default:
-			l.core.AheadEnded(l.op.ID, r.Work.Attempt, device.Outcome{End: device.Aborted, Detail: string(errDropped)})
+			l.run.lost = r.Work.Attempt
+			l.core.AheadReported(l.op.ID, r.Work.Attempt, device.Outcome{End: device.Aborted, Out: r.unit - 1, Detail: string(errDropped)})
 		}
 	}
 	if l.run.units = l.run.units[n:]; len(l.run.units) == 0 && l.mayEnd() && (l.hasSentAll() || l.stopping || !l.op.MaySlide) {
@@ -204,7 +206,7 @@ func (m *model) endWindow(s *state, i int, err error) {
 	sent := m.progress(l)
 	sent.Counter, sent.Unclear = l.run.due, errors.Is(err, device.ErrUnclear)
 	sent.Broken = sent.Unclear && m.mechanism == laser
-	if err != nil || l.op.Follows || l.hasSentAll() || l.stopping {
+	if err != nil || l.op.Follows && l.sent == 0 || l.hasSentAll() || l.stopping {
 		l.disconnect()
 	}
 	m.answered(s, i, printer.Result{ID: l.op.ID, Sent: sent, Err: err})

@@ -118,10 +118,15 @@ func (m *model) forcedInBuffer(s *state, job uint64) bool {
 
 // checkAhead checks the jobs that are bound to a device together.
 func (m *model) checkAhead(s *state, d queue.Drive) {
+	inFlight := 0
 	for _, w := range d.Ahead() {
-		if j := s.node.job(w.Job); j.Device != d.Device || j.Units*j.Copies != 1 {
-			s.wrong("R36: job %d is ahead at device %d: it has %d units, and is bound to device %d", j.Id, d.Device, j.Units*j.Copies, j.Device)
+		if j := s.node.job(w.Job); j.Device != d.Device {
+			s.wrong("R36: job %d is ahead at device %d, and is bound to device %d", j.Id, d.Device, j.Device)
 		}
+		inFlight += w.Intended - w.Printed
+	}
+	if w := d.Work; w != nil && inFlight > 0 && inFlight+w.Intended-w.Printed > m.window {
+		s.wrong("R36: device %d has more units in flight than its window of %d", d.Device, m.window)
 	}
 	if n := len(s.trays[m.trays[d.Device-1]].buffer); n > m.window {
 		s.wrong("R36: device %d has %d sheets, and the window is %d", d.Device, n, m.window)

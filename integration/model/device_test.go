@@ -75,6 +75,7 @@ func (m *model) do(s *state, op request) printer.Result {
 		r.Err = m.open(f, op.Opening)
 		r.State = device.State{Mark: f.Mark, Epoch: f.Epoch, Cluster: f.Cluster, High: f.High, Identity: m.identity(op.device)}
 		r.State.TakesAhead = m.atSite(op.device) && m.window > 0
+		r.State.SharesWindow = r.State.TakesAhead && m.ahead > 0
 		r.State.Traces, r.State.AllTraces = m.traces(f, op.Opening.Recall)
 		if f.Cluster != op.Opening.Cluster {
 			return r

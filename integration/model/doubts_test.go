@@ -26,7 +26,7 @@ func (m *model) doubtedWindow(s *state, before *node, was, j *queue.Job, c *queu
 		s.wrong("inv 8: job %d is in doubt, and the device keeps its list", j.Id)
 	case class == queue.Counted && m.mechanism == zebra && s.remainingFaults == m.faults() && s.asked == 0:
 		s.wrong("R36: job %d is in doubt after a mere failover, and the device counts its labels", j.Id)
-	case class == queue.Counted && m.exact() && !isForced(c) && last > from:
+	case class == queue.Counted && m.exact() && !isForced(c) && last > from && len(before.drives[was.Device-1].Ahead()) == 0:
 		s.wrong("inv 8: units %d to %d of job %d are in doubt, and the device counts", from, last, j.Id)
 	case class != queue.WholeJob && m.window > 0 && int(last-from) >= m.window:
 		s.wrong("inv 8: units %d to %d of job %d are in doubt, and the window is %d", from, last, j.Id, m.window)

@@ -54,7 +54,7 @@ func (m *model) serve(s *state, i int, op request) printer.Result {
 			return r
 		}
 		r.State = device.State{Class: f.class, Window: m.window, Identity: m.identity(op.device), Mark: device.Mark{Closed: true}}
-		if f.class == queue.WholeJob {
+		if f.class == queue.WholeJob && m.ahead == 0 { // the search has no warnings, which an interrupted set would need
 			r.State.Options.Finishes = func(string) bool { return true }
 		}
 		r.State.Traces = f.listedJobs(op.Opening.Recall)

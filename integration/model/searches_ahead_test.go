@@ -1,8 +1,29 @@
 package model
 
-import "printq/queue"
+import (
+	"printq/queue"
+	"printq/queue/queuepb"
+)
 
-var triple = commands{submit(1, 1), submit(1, 1), submit(1, 1)}
+var (
+	triple = commands{submit(1, 1), submit(1, 1), submit(1, 1)}
+	pairs  = commands{ofToday(submit(2, 1)), ofToday(submit(2, 1))}
+	mixed  = commands{ofToday(submit(2, 1)), ofToday(submit(1, 1))}
+)
+
+// ofToday gives a job the newest edition, in which jobs of any length share a printer.
+func ofToday(c *queuepb.Command) *queuepb.Command {
+	c.GetSubmit().Intake = &queuepb.Intake{Edition: queue.Edition(queue.Version)}
+	return c
+}
+
+// sharing returns bounds in which a job of two sheets gets ahead.
+func sharing(b bounds) bounds {
+	if b.ahead = 1; b.jobs == nil {
+		b.jobs = pairs
+	}
+	return b
+}
 
 // with returns bounds for devices with a buffer. The defaults are a counted printer, a window of three, and two jobs of which
 // one gets ahead.
@@ -46,6 +67,17 @@ var aheadSearches = atBoth([]searchCase{
 	{"ahead, forced move", bounds{terms: 1, printers: pairOf(queue.Counted), facts: commands{force(1, "q")}}},
 	{"ahead, a longer job", bounds{terms: 1, jobs: commands{submit(1, 1), submit(1, 1), submit(2, 1)}, ahead: 1}},
 	{"ahead, a PDF", bounds{terms: 1, jobs: commands{pdf(1, 1), uncounted(pdf(2, 1))}, ahead: 1}},
+	{"sheets ahead, dropped", sharing(bounds{terms: 1, drops: 1, facts: commands{resolvePrinted(1, 1)}})},
+	{"sheets ahead, failover", sharing(bounds{terms: 2, jobs: mixed})},
+	{"sheets ahead, lost", sharing(bounds{terms: 1, lost: 1, jobs: mixed, facts: commands{resolvePrinted(1, 1), resolvePrinted(2, 0)}})},
+	{"sheets ahead, restarted", sharing(bounds{terms: 1, restarts: 1, facts: commands{resolvePrinted(1, 2), resolvePrinted(2, 1)}})},
+	{"sheets ahead, cancel", sharing(bounds{terms: 1, facts: commands{cancel(1), cancel(2)}})},
+	{"sheets ahead, a damaged document", sharing(bounds{terms: 1, damaged: 1})},
+	{"larger: sheets ahead, failover, dropped", sharing(bounds{terms: 2, drops: 1})},
+	{"larger: sheets ahead, lost", sharing(bounds{terms: 1, lost: 1, facts: commands{resolvePrinted(1, 1), resolvePrinted(2, 1)}})},
+	{"larger: sheets ahead, doubled", sharing(bounds{terms: 1, duplicated: 1, drops: 1})},
+	{"larger: sheets ahead, hold", sharing(bounds{terms: 1, facts: commands{hold(2), release(2)}})},
+	{"larger: sheets ahead, forced cancel", sharing(bounds{terms: 1, facts: commands{byForce(cancel(1))}})},
 	{"ahead, backup", bounds{terms: 1, newClusters: 1}},
 	{"ahead, pool", bounds{terms: 1, printers: poolOf(queue.Counted), jobs: triple, ahead: 1}},
 	{"larger: ahead, three jobs", bounds{terms: 2, jobs: triple, ahead: 2, drops: 1}},

@@ -87,7 +87,7 @@ var runBugs = []plantedBug{
 	{"site window: a stop leaves one unit in doubt", stopDoubtsOne, falseRecord, inRun(bounds{terms: 1, facts: commands{hold(1)}})},
 }
 
-// following returns bounds in which jobs of one sheet follow each other at an agent. The default is two jobs.
+// following returns bounds in which jobs follow each other at an agent. The default is two jobs of one sheet.
 func following(b bounds) bounds {
 	if b.jobs == nil {
 		b.jobs = single
@@ -112,6 +112,13 @@ var followSearches = []searchCase{
 	{"site ahead, renewed", following(bounds{terms: 1, renewals: 1})},
 	{"site ahead, rolled back", following(bounds{terms: 1, rollbacks: 1})},
 	{"site ahead, pool", following(bounds{terms: 1, printers: pool, jobs: triple, facts: commands{runsEmpty(1)}})},
+	{"site ahead, sheets, failover", following(bounds{terms: 2, jobs: mixed})},
+	{"site ahead, sheets, skipped", following(bounds{terms: 1, jobs: pairs, drops: 1, facts: commands{resolvePrinted(1, 1)}})},
+	{"site ahead, sheets, cancel", following(bounds{terms: 1, jobs: pairs, facts: commands{cancel(1)}})},
+	{"site ahead, sheets, restart", following(bounds{terms: 1, jobs: pairs, kills: 1})},
+	{"larger: site ahead, sheets, cut", following(bounds{terms: 1, jobs: pairs, cuts: 1})},
+	{"larger: site ahead, sheets, hold", following(bounds{terms: 1, jobs: pairs, facts: commands{hold(2), release(2)}})},
+	{"larger: site ahead, sheets, rolled back", following(bounds{terms: 1, jobs: pairs, rollbacks: 1})},
 	{"larger: site ahead, restart, hold", following(bounds{terms: 1, kills: 1, slides: true, facts: commands{hold(2), release(2)}})},
 	{"larger: site ahead, lag", following(bounds{terms: 1, lag: true, facts: commands{byForce(cancel(1))}})},
 	{"larger: site ahead, doubled", following(bounds{terms: 1, duplicated: 1, reclaims: 1})},

@@ -25,6 +25,8 @@ var spoolerAheadSearches = []searchCase{
 	{"spooler ahead, forced cancel", spooling(bounds{terms: 1, facts: commands{byForce(cancel(1)), byForce(cancel(2))}})},
 	{"spooler ahead, a PDF", spooling(bounds{terms: 1, jobs: commands{pdf(1, 1), uncounted(pdf(2, 1))}})},
 	{"spooler ahead, two terms", spooling(bounds{terms: 2})},
+	{"spooler ahead, sheets, aborted", spooling(bounds{terms: 1, jobs: mixed, aborts: 1, facts: commands{resolvePrinted(1, 1), release(1)}})},
+	{"larger: spooler ahead, sheets, two terms", spooling(bounds{terms: 2, jobs: pairs, aborts: 1})},
 	{"larger: spooler ahead, lag", spooling(bounds{terms: 1, lag: true, aborts: 1})},
 	{"larger: spooler ahead, doubled", spooling(bounds{terms: 1, duplicated: 1, aborts: 1})},
 	{"larger: spooler ahead, two terms, aborted", spooling(bounds{terms: 2, aborts: 2})},

@@ -77,7 +77,7 @@ func (m *model) crossesLine(s *state, i int, emit emit) {
 		m.answered(&t, i, printer.Result{ID: r.ID, Err: printerOff{}})
 		emit(m.say("the printer is off for %v", r), true, &t)
 	}
-	if f := s.trays[0]; s.lost > 0 && r.wholeJob() && f.sent > 0 && !f.has(r.Unit.Attempt) {
+	if f := s.trays[0]; s.lost > 0 && r.shares() && f.sent > 0 && !f.has(r.Unit.Attempt) {
 		t := *s
 		t.lost--
 		m.answered(&t, i, printer.Result{ID: r.ID, Err: errBusy})

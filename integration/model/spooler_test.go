@@ -74,11 +74,6 @@ func (m *model) document(s *state, f *tray, op request) {
 			s.wrong("R4: the document of job %d attempt %d goes to %s, the log says %q", r.job, r.attempt, op.Remote, a.Remote)
 		}
 	}
-	for _, x := range f.remotes {
-		if m.window > 1 && x.state == prints && x.total*op.Work.Units*op.Work.Copies > 1 {
-			s.wrong("R36: jobs %d and %d are in the device at once, and one has several sheets", x.job, r.job)
-		}
-	}
 	r = f.remote(op.remote())
 	r.state, r.total, r.work = prints, op.Work.Units*op.Work.Copies, op // it may have been planned since the job was created
 }
@@ -193,12 +188,14 @@ func (m *model) watches(s *state, i int, emit emit) {
 		m.step(n)
 		emit(m.say("leader %d hears that job %d %s", l.term, job, what), false, &t)
 	}
-	if r := remotes[request{Operation: l.op}.remote()]; r.state == prints && r.total == 1 && !l.stopping {
-		hear("has arrived", r.job, func(c *printer.Core) { c.Progress(l.op.ID, device.Sent{Whole: 1, Room: m.window}) })
+	if r := remotes[request{Operation: l.op}.remote()]; r.state == prints && !l.stopping {
+		hear("has arrived", r.job, func(c *printer.Core) {
+			c.Progress(l.op.ID, device.Sent{Whole: l.op.Work.Units * l.op.Work.Copies, Room: m.window})
+		})
 	}
 	for _, other := range l.op.Others {
 		if r := remotes[request{Operation: other}.remote()]; r.state > prints {
-			hear("has ended", r.job, func(c *printer.Core) { c.AheadEnded(l.op.ID, r.attempt, r.outcome()) })
+			hear("has ended", r.job, func(c *printer.Core) { c.AheadReported(l.op.ID, r.attempt, r.outcome()) })
 		}
 	}
 }

@@ -216,6 +216,7 @@ func (l *driver) addStream(d *ident) {
 	d.text(l.remoteID)
 	d.flag(l.used)
 	d.num(l.run.due)
+	d.num(l.run.lost)
 	d.num(uint64(len(l.run.units)))
 	for _, r := range l.run.units {
 		d.index(r.Work.Attempt)

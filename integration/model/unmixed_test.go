@@ -45,14 +45,35 @@ func (m *model) checkUnmixed(s *state, t *tray) {
 			continue
 		}
 		for _, other := range t.paper[before+1 : i] {
-			if !slices.Contains(j.Inside, other.job) {
+			if !slices.Contains(j.Inside, other.job) && !m.denied(s, other.job) {
 				s.wrong("inv 16: job %d lies inside job %d, which does not name it", other.job, j.Id)
 			}
 		}
-		if m.waits(j.Printer) && !m.gaveUp(s, j.Id) {
+		if m.waits(j.Printer) && !m.gaveUp(s, j.Id) && !m.allowedSplit(s, j, t.paper[before].attempt, t.paper[i-1].job) {
 			s.wrong("inv 16: job %d goes on behind job %d, and nobody let that go first", j.Id, t.paper[i-1].job)
 		}
 	}
+}
+
+// denied reports whether a person has said that nothing of a follower came out. The search also gives wrong answers.
+func (m *model) denied(s *state, job uint64) bool {
+	for k, c := range m.facts {
+		if r := c.GetResolve(); s.asked&(1<<k) != 0 && r.GetJob() == job && r.GetPrinted() == 0 {
+			return m.ahead > 0
+		}
+	}
+	return false
+}
+
+// allowedSplit reports whether a person has let a job continue behind a follower, which was sent before the attempt ended in doubt.
+func (m *model) allowedSplit(s *state, j *queue.Job, attempt, follower uint64) bool {
+	inDoubt := slices.ContainsFunc(j.Attempts, func(a *queuepb.Attempt) bool { return a.Number == attempt && a.Outcome == "in-doubt" })
+	for k, c := range m.facts {
+		if s.asked&(1<<k) != 0 && c.GetResolve().GetJob() == j.Id {
+			return inDoubt && m.ahead > 0 && follower > j.Id && s.node.job(follower).Attempts[0].Outcome != "yielded"
+		}
+	}
+	return false
 }
 
 // beganAnew reports whether the job began at its first unit after one attempt, up to another.

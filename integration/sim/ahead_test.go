@@ -11,6 +11,9 @@ import (
 // aheadSeeds are run without -seeds. They are enough for everything that TestAhead requires.
 const aheadSeeds = 32
 
+// sheetSeeds is like aheadSeeds, for jobs of several sheets.
+const sheetSeeds = 16
+
 func aheadPlan(seed uint64) Plan { return PlanOf(seed).withAhead() }
 
 // TestAhead runs jobs that follow each other into a printer, and labels that slide, beside the other faults and features.
@@ -29,6 +32,24 @@ func TestAhead(t *testing.T) {
 		required = append(required, "ahead: "+what)
 	}
 	runPlans(t, plansBy(t, aheadSeeds, func(seed uint64) Plan { return aheadPlan(seed).WithDefect().WithFlood() }), aheadSeeds, required)
+}
+
+// TestSheetsAhead runs jobs of several sheets that share a printer.
+func TestSheetsAhead(t *testing.T) {
+	if ranApart(t) {
+		return
+	}
+	var required []string
+	for _, model := range []string{"counted", "counted labels", "blind labels", "whole-job"} {
+		required = append(required, "ahead: several sheets, "+model)
+	}
+	runPlans(t, plansBy(t, sheetSeeds, func(seed uint64) Plan {
+		p := PlanOf(seed)
+		p.Sheets = p.Version == queue.Version
+		p = p.withAhead()
+		p.Discards = p.Labels && seed%2 == 0
+		return p
+	}), sheetSeeds, required)
 }
 
 // burstPlan is a short plan with bursts at a pool of counted printers. The second one is slow to answer its first claim.

@@ -84,9 +84,8 @@ func (h *committedLog) checkInside(p *plainPrinter, next printedUnit) {
 		if i.attempt == next.attempt || p.class == queue.WholeJob && (h.hasEnded(i) || h.hasEnded(next)) { // a spooler is told later
 			continue
 		}
-		if follows = true; !h.oneSheet(i.job) || !h.oneSheet(next.job) {
-			w.violated(aheadInvariant, "device %d has jobs %d and %d at once, and one of them has several sheets", p.tray.number, i.job, next.job)
-		}
+		follows = true
+		h.checkPair(p.tray, i.job, next.job)
 	}
 	if follows && w.plan.drivers && p.singles > 0 && w.oneIn(4) {
 		w.stopUntilExpired(p.tray)
@@ -99,6 +98,17 @@ func (h *committedLog) checkInside(p *plainPrinter, next printedUnit) {
 	}
 	if follows || p.singles > 0 && w.oneIn(3) {
 		w.disturbAhead(p.tray, h.leaders[h.state.Term()].member)
+	}
+}
+
+// checkPair checks two jobs that are in a printer at once.
+func (h *committedLog) checkPair(t *tray, a, b uint64) {
+	if h.oneSheet(a) && h.oneSheet(b) {
+		return
+	}
+	h.w.counts.add("ahead: several sheets, " + t.model())
+	if min(h.job(a).Edition, h.job(b).Edition) < queue.TextEdition {
+		h.w.violated(aheadInvariant, "device %d has jobs %d and %d at once, and one of them has several sheets", t.number, a, b)
 	}
 }
 
@@ -123,7 +133,7 @@ func (h *committedLog) observeTogether(old *queue.Drive, j *queue.Job) {
 		switch {
 		case slices.Contains(ids, x.Job):
 			list = append(list, attemptKey{x.Job, x.Attempt})
-		case x.Job == j.Id:
+		case x.Job == j.Id, !h.oneSheet(x.Job), !h.oneSheet(j.Id):
 		case x.Intended > 0 && h.job(x.Job).GetInDoubt().GetId() == x.Attempt, head != nil && head.has(x.Attempt) && head.has(j.InDoubt.Id):
 			h.w.violated(aheadInvariant, "job %d is in doubt together with %v, which leaves out job %d", j.Id, ids, x.Job)
 		}

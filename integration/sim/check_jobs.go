@@ -267,6 +267,8 @@ func (h *committedLog) observeLine(l line) {
 		j.mayStart, j.fromStart = true, j.fromStart || l.StartOver || l.Force && !l.Rest
 	case "resolve", "yield":
 		j.mayStart = true
+	case "done": // the printer has dropped the rest of a job whose first labels are out
+		j.mayStart = j.mayStart || l.Outcome == "continued" && l.State == "pending"
 	case "plan":
 		h.planned(l)
 	case "intent":

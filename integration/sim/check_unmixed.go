@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"slices"
 
+	"printq/queue"
 	"printq/queue/queuepb"
 )
 
@@ -48,9 +49,20 @@ func (p *paper) checkUnmixed(before, s sheet, others []uint64) {
 			p.w.violated(16, "device %d: job %d lies inside job %d, which does not name it", s.tray, other, s.job)
 		}
 	}
-	if h.state.Settings(j.Printer).InDoubt == "wait" && h.jobs[s.job].gaveUp < before.attempt {
+	if h.state.Settings(j.Printer).InDoubt == "wait" && h.jobs[s.job].gaveUp < before.attempt && !h.allowedSplit(j, before.attempt, others) {
 		p.w.violated(16, "device %d: job %d goes on behind jobs %v, and nobody let them go first", s.tray, s.job, others)
 	}
+}
+
+// allowedSplit reports whether all the other jobs had followed an attempt that ended in doubt. The person who has resolved that doubt
+// could have had the whole job printed again.
+func (h *committedLog) allowedSplit(j *queue.Job, attempt uint64, others []uint64) bool {
+	inDoubt := func(a *queuepb.Attempt) bool { return a.Number == attempt && a.Outcome == "in-doubt" }
+	followed := func(a *queuepb.Attempt) bool {
+		return attempt < a.Number && a.Number < h.attempts[attemptKey{j.Id, attempt}].ended
+	}
+	later := func(other uint64) bool { return !slices.ContainsFunc(h.job(other).GetAttempts(), followed) }
+	return slices.ContainsFunc(j.Attempts, inDoubt) && !slices.ContainsFunc(others, later)
 }
 
 // observePerson notes that a person gave up a job's device, and checks that an answer counts only for the attempt whose

@@ -113,7 +113,7 @@ func (c *clients) newSubmission(n string, s Step) *submission {
 		sub.hold, sub.heldFor = sub.hold || s.C%7 == 1, time.Duration(1+s.B%2500)*time.Millisecond
 	}
 	sub.counted = s.B%3 == 0
-	if c.w.plan.mixed || c.w.plan.Lasers || c.w.plan.Receipts || c.w.plan.Misprints { // a job without an edition gets no warnings
+	if c.w.plan.mixed || c.w.plan.Sheets || c.w.plan.Lasers || c.w.plan.Receipts || c.w.plan.Misprints { // a job without an edition gets no warnings
 		sub.intake = &queuepb.Intake{Edition: queue.Edition(queue.Version)}
 	}
 	if c.w.plan.tills {

@@ -55,13 +55,14 @@ func (p *plainPrinter) model() string {
 }
 
 // drops decides whether the printer takes a unit, never prints it, and goes on with the next. Only a counter or the end of a job can show that.
-func (p *plainPrinter) drops(op *printer.Operation) bool {
+func (p *plainPrinter) drops(op *printer.Operation, unit int) bool {
 	w := p.w
 	if !w.plan.Ahead || w.healed || p.class != queue.Counted && !p.sharesLaser() {
 		return false
 	}
 	// Plans with quantities drop no label inside a job, because their checks assume that it has no gaps.
-	return (op.MayPass || op.MaySlide && p.countsLabels() && !w.plan.Quantities) && w.oneIn(25)
+	endsJob := unit == unitsOf(op.Work) && (unit == 1 || p.class == queue.Counted && !p.countsLabels() && op.MaySlide)
+	return (op.MayPass && endsJob || op.MaySlide && p.countsLabels() && !w.plan.Quantities) && w.oneIn(25)
 }
 
 // noteDue follows the commands around a label: one voids the count that is due, and the other sets it. The connection may end between them.

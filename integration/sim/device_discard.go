@@ -51,9 +51,9 @@ func (w *World) stopInOnlyLabel(t *tray, leader *member, job uint64) {
 	})
 }
 
-// discardSingles drops the single labels of a stopped printer, and reports whether it had any. The first one is spoiled, and counted.
-// It returns the other attempts, which had not begun.
-func (p *plainPrinter) discardSingles() (unprinted []uint64, ok bool) {
+// discardSingles drops the single labels of a stopped printer, and reports whether it had any. The first one is spoiled and counted,
+// unless the roll has ended just before it. It returns the attempts whose dropped labels had not begun.
+func (p *plainPrinter) discardSingles(betweenLabels bool) (unprinted []uint64, ok bool) {
 	if !p.w.plan.Discards || !p.outOfPaper || p.singles == 0 || len(p.buffer) == 0 {
 		return nil, false
 	}
@@ -61,11 +61,14 @@ func (p *plainPrinter) discardSingles() (unprinted []uint64, ok bool) {
 		return nil, false
 	}
 	for _, i := range p.buffer {
-		if i.attempt != p.buffer[0].attempt {
+		if i.attempt != p.buffer[0].attempt || betweenLabels {
 			unprinted = append(unprinted, i.attempt)
 		}
 	}
-	if p.counter++; p.countsLabels() && p.counter == p.countDue {
+	if !betweenLabels {
+		p.counter++
+	}
+	if p.countsLabels() && p.counter == p.countDue {
 		p.w.counts.add("discard: the count is full")
 	}
 	p.buffer = nil
@@ -89,7 +92,7 @@ func (p *plainPrinter) cancelAtPanel() {
 	}
 	all := p.w.oneIn(2)
 	for n, i := range p.buffer {
-		if (all || n == 0) && i.execution != nil && i.execution.op.MayPass && i.batch.left() <= 1 {
+		if (all || n == 0) && i.execution != nil && i.execution.op.MayPass && unitsOf(i.execution.op.Work) == 1 && i.batch.left() <= 1 {
 			p.buffer[n].dropped = true
 			p.w.committed.notePanel(p.buffer[n:])
 			p.clearedUpTo = p.buffer[len(p.buffer)-1].attempt

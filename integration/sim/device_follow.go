@@ -9,13 +9,15 @@ import (
 	"printq/queue"
 )
 
-// This file lets jobs of one sheet follow each other at a head (rule R36), as package head does in production. The followers are in
+// This file lets jobs follow each other at a head (rule R36), as package head does in production. The followers are in
 // the head's backlog, and the printer has them all.
 
 // newsDelay is how long a request waits while the driver could offer another job instead.
 const newsDelay = 100 * time.Millisecond
 
 func (r request) wholeJob() bool { return r.unit.Run.Copies*r.unit.PerCopy == 1 }
+
+func (r request) shares() bool { return r.wholeJob() || r.unit.Run.Shares }
 
 // inPrinter returns the units that a busy head has sent.
 func (h *head) inPrinter() []request { return append([]request{h.unit}, h.next[:h.further]...) }
@@ -27,14 +29,16 @@ func (h *head) has(attempt uint64) bool {
 	return h.busy && slices.ContainsFunc(h.inPrinter(), func(r request) bool { return r.unit.Attempt == attempt })
 }
 
-// remember saves that a job of one unit is begun or out.
+// remember saves that a unit of a job that may share the printer is begun or out.
 func (h *head) remember(r request, out bool) {
-	if !r.wholeJob() {
+	if !r.shares() {
 		return
 	}
 	h.recent = slices.Clone(h.recent)
 	if i := slices.IndexFunc(h.recent, func(m device.JobMark) bool { return m.Attempt == r.unit.Attempt }); i >= 0 {
-		h.recent[i].Out = out
+		if h.recent[i].Out = out && r.unit.Last; out && !r.unit.Last {
+			h.recent[i].Printed = r.number()
+		}
 	} else {
 		h.recent = append(h.recent[max(0, len(h.recent)+1-mostTogether):], device.JobMark{Attempt: r.unit.Attempt})
 	}
@@ -43,9 +47,9 @@ func (h *head) remember(r request, out bool) {
 // room returns device.Intake.Room of a busy head.
 func (t *tray) room() int {
 	switch r := t.head.newest(); {
-	case !r.wholeJob():
+	case !r.shares():
 		return 0
-	case !r.sharesWindow():
+	case !r.sharesWindow(), !r.unit.Last:
 		return 1
 	}
 	return t.headWindow()
@@ -56,7 +60,7 @@ func (t *tray) takesFollower() bool { return !t.head.closing && t.head.further+1
 // precedes reports whether a request offers a job that is to follow those in the printer.
 func (h *head) precedes(r request) bool {
 	u := h.newest().unit
-	return h.busy && h.unit.wholeJob() && r.wholeJob() && u.Token == r.unit.Token && u.Epoch == r.unit.Epoch && u.Attempt < r.unit.Attempt
+	return h.busy && h.unit.shares() && r.shares() && r.number() == 1 && u.Token == r.unit.Token && u.Epoch == r.unit.Epoch && u.Attempt < r.unit.Attempt
 }
 
 // follow begins such a job at once, or not at all.
@@ -67,9 +71,7 @@ func (t *tray) follow(r request) {
 		t.answer(r, printer.Result{ID: r.op.ID, Err: &device.Trouble{Reason: queue.Offline}})
 		return
 	}
-	if before := h.newest().unit.Job; !w.committed.oneSheet(before) || !w.committed.oneSheet(r.unit.Job) {
-		w.violated(aheadInvariant, "device %d has jobs %d and %d at once, and one of them has several sheets", t.number, before, r.unit.Job)
-	}
+	w.committed.checkPair(t, h.newest().unit.Job, r.unit.Job)
 	w.counts.add("ahead: job follows, " + t.model())
 	h.next = append(h.next, r)
 	h.remember(r, false)
@@ -83,7 +85,7 @@ func (t *tray) awaitJob(r request) {
 	switch err := t.fence.Check(u.Token, u.Epoch); {
 	case h.unopened:
 		t.answer(r, refusal(r, "the agent has restarted"))
-	case err != nil, slices.Contains(h.recent, device.JobMark{Attempt: u.Attempt, Out: true}):
+	case err != nil, slices.ContainsFunc(h.recent, func(m device.JobMark) bool { return m.Attempt == u.Attempt && m.Out }):
 		t.answer(r, printer.Result{ID: r.op.ID, Err: err})
 	case h.has(u.Attempt):
 		t.joinRun(r)
@@ -92,10 +94,10 @@ func (t *tray) awaitJob(r request) {
 	}
 }
 
-// skipsJob decides whether the printer leaves out the oldest job, and goes on with the next.
+// skipsJob decides whether the printer leaves out the end of the oldest job, and goes on with the next.
 func (t *tray) skipsJob() bool {
 	h := t.head
-	if h.further == 0 || !h.unit.wholeJob() || t.fence.Epoch != h.unit.unit.Epoch || t.w.healed || !t.w.oneIn(20) {
+	if h.further == 0 || !h.unit.unit.Last || t.fence.Epoch != h.unit.unit.Epoch || t.w.healed || !t.w.oneIn(20) {
 		return false
 	}
 	t.w.counts.add("ahead: a head's printer skips a job")

@@ -36,7 +36,7 @@ const linkIdleTimeout = 7 * time.Second
 // connect asks for a connection. served is called at the printer once it is this connection's turn.
 func (s *simDriver) connect(h *deviceHandler, p *plainPrinter, served func(l *link), refused func(error)) *link {
 	l := &link{p: p, member: s.m, incarnation: s.m.incarnation, driver: s, handler: h}
-	l.cameOut = map[uint64]bool{}
+	l.cameOut, l.lost = map[uint64]int{}, map[uint64]bool{}
 	l.accepted = func() { served(l) }
 	l.send(func() {
 		switch {
@@ -221,7 +221,7 @@ func (l *link) takeUnit(r request, i printedUnit) {
 	if f != lost {
 		w.paper.checkUnit(p.tray, i, r.body)
 		i.batch, i.execution = p.tray.batchOf(r.op.Work, i.unit, r.body), r.execution
-		if i.dropped = !i.torn && p.drops(r.op); i.dropped && w.oneIn(2) { // the next leader has to find the gap
+		if i.dropped = !i.torn && p.drops(r.op, i.unit); i.dropped && w.oneIn(2) { // the next leader has to find the gap
 			p.tray.midUnitFault = faultKill
 		}
 		p.buffer = append(p.buffer, i)

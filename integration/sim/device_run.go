@@ -48,11 +48,21 @@ func (h *head) concerns(r request) bool {
 	return h.busy && r.inRun() && h.unit.inRun() && u.Token == r.unit.Token && u.Epoch == r.unit.Epoch && u.Attempt == r.unit.Attempt
 }
 
-func (h *head) lastHeld() int { return h.unit.number() + len(h.next) }
+// last returns the unit that a busy head has taken last.
+func (h *head) last() request {
+	if len(h.next) == 0 {
+		return h.unit
+	}
+	return h.next[len(h.next)-1]
+}
+
+func (h *head) lastHeld() int { return h.last().number() }
+
+// shared reports whether the printer has several jobs.
+func (h *head) shared() bool { return h.newest().unit.Attempt != h.unit.unit.Attempt }
 
 func (h *head) hasRoom() bool {
-	u := h.unit.unit
-	return !h.closing && len(h.next)-h.further < maxHeld && h.lastHeld() < u.PerCopy*u.Run.Copies
+	return !h.closing && len(h.next)-h.further < maxHeld && !h.last().unit.Last
 }
 
 // joinRun takes a unit if it is the next one, and answers once there is room for another.
@@ -84,8 +94,8 @@ func (t *tray) fillWindow() {
 	}
 	switch f := h.flight(); {
 	case !t.fence.Mark.Unclear:
-	case h.unit.wholeJob():
-		t.fence.Mark.Attempt = h.newest().unit.Attempt
+	case h.shared():
+		t.fence.Mark = device.Mark{Attempt: h.newest().unit.Attempt, Unclear: true, Further: h.newest().number() - 1}
 	default:
 		t.fence.Mark.Further = f.Further(f.From)
 	}
@@ -136,8 +146,11 @@ func (t *tray) intake(r request) (in device.Intake) {
 	case h.concerns(r) && r.wholeJob():
 		in.Room = t.room()
 	case h.concerns(r):
-		if in.Out, in.Taken = h.flight().From, h.lastHeld(); !h.hasRoom() {
+		if in.Taken, in.Room = h.lastHeld(), t.room(); !h.hasRoom() {
 			in.Taken--
+		}
+		if !h.shared() {
+			in.Out = h.flight().From
 		}
 	default:
 		in.Out = t.fence.Mark.Units(u.PerCopy)
@@ -159,10 +172,11 @@ func (t *tray) loseWindow() {
 		}
 	}
 	f := h.flight()
-	if units, certain := f.Pages(f.From, uint64(rise), 1); certain && !h.unit.wholeJob() && t.fence.Epoch == u.Epoch {
+	if units, certain := f.Pages(f.From, uint64(rise), 1); certain && !h.unit.wholeJob() && !h.shared() && t.fence.Epoch == u.Epoch {
 		w.counts.add("run: the counter clears the doubt")
 		last := window[units-f.From-1].unit
 		t.fence.Mark = device.Mark{Attempt: last.Attempt, Copy: last.Copy, Page: last.Page, Closed: last.Last}
+		h.remember(window[units-f.From-1], true)
 	}
 }
 
@@ -173,7 +187,7 @@ func (t *tray) stopWindow() {
 	if t.w.oneIn(2) {
 		t.w.paper.checkPage(t, h.unit)
 	}
-	if t.w.plan.Discards && h.unit.wholeJob() {
+	if t.w.plan.Discards && (h.unit.wholeJob() || h.shared()) {
 		h.discardFollowers()
 	} else {
 		t.loseWindow()

@@ -244,7 +244,7 @@ func (t *tray) execute(r request) printer.Result {
 		}
 		result.State = device.State{
 			Mark: f.Mark, Epoch: w.mutant.epoch(f.Epoch), Cluster: f.Cluster, High: f.High, Identity: t.identity, Formats: w.formats(t),
-			TakesAhead: t.headWindow() > 0,
+			TakesAhead: t.headWindow() > 0, SharesWindow: t.w.plan.Sheets,
 		}
 		t.openRoll(&result.State)
 		result.State.Traces, result.State.AllTraces = t.recall(r.op.Opening)

@@ -6,6 +6,7 @@ import (
 
 	"printq/printer"
 	"printq/printer/device"
+	"printq/queue"
 )
 
 // This file does for rule R36 what package stream does in production.
@@ -20,9 +21,10 @@ const (
 
 // overlap is what a member knows of the units that it has sent over one connection.
 type overlap struct {
-	ahead      []uint64 // attempts that have made way, and whose end the core has yet to hear of
+	ahead      []*queue.Work // attempts that have made way, and whose end the core has yet to hear of
 	passedAt   time.Duration
-	cameOut    map[uint64]bool // by attempt, once the printer has reported it
+	cameOut    map[uint64]int  // by attempt, the last unit that the printer has reported
+	lost       map[uint64]bool // the attempts that have ended without a unit
 	unreported int             // units
 	countDue   uint64          // once all are out
 	gap        bool            // a label is missing, so the count confirms no later one
@@ -35,7 +37,7 @@ func (x *execution) watches() bool {
 
 // room returns device.Sent.Room.
 func (x *execution) room() int {
-	if x.op.MayPass && (x.slides || !x.op.MaySlide) && x.acknowledged == 1 && !x.stopping {
+	if x.op.MayPass && (x.slides || !x.op.MaySlide && x.acknowledged == 1) && x.endsJob(x.acknowledged) && !x.stopping {
 		return x.capacity
 	}
 	return 0
@@ -67,8 +69,11 @@ func (s *simDriver) join(h *deviceHandler, x *execution) bool {
 // noteReport keeps a report for the operation that has the connection next.
 func (l *link) noteReport(i printedUnit) {
 	l.unreported--
-	if l.gap = l.gap || i.dropped && l.p.countsLabels(); !l.gap {
-		l.cameOut[i.attempt] = !i.dropped
+	if l.gap = l.gap || i.dropped && l.p.countsLabels(); l.gap {
+		return
+	}
+	if l.lost[i.attempt] = i.dropped; !i.dropped {
+		l.cameOut[i.attempt] = i.unit
 	}
 }
 
@@ -79,29 +84,40 @@ func (s *simDriver) settle(h *deviceHandler, x *execution) {
 		return
 	}
 	for len(l.ahead) > 0 {
-		if out, known := l.cameOut[l.ahead[0]]; !known {
-			break
-		} else if out {
+		if w := l.ahead[0]; l.cameOut[w.Attempt] == unitsOf(w) {
 			l.endFirstAhead(x, device.Outcome{End: device.Completed})
-		} else {
+		} else if l.lost[w.Attempt] {
 			l.endFirstAhead(x, device.Outcome{End: device.Aborted, Detail: string(errDropped)})
+		} else {
+			l.reportProgress(x)
+			break
 		}
 	}
-	out, known := l.cameOut[x.op.Work.Attempt]
 	switch {
-	case l.unreported == 0 && (l.gap || x.op.MayPass && known && !out):
+	case l.unreported == 0 && (l.gap || x.op.MayPass && l.lost[x.op.Work.Attempt]):
 		l.loseAll(x, errDropped)
-	case x.passes && x.room() > 1 && x.out == 0:
-		l.ahead, l.passedAt = append(l.ahead, x.op.Work.Attempt), s.w.now
+	case x.passes && x.room() > 1 && !x.endsJob(x.out):
+		l.ahead, l.passedAt = append(l.ahead, x.op.Work), s.w.now
 		s.finish(h, x, printer.Result{ID: x.op.ID, Sent: x.progress()})
 	case x.sentAll():
 		s.finishWindow(h, x)
 	}
 }
 
+func unitsOf(w *queue.Work) int { return w.Units * w.Copies }
+
+// reportProgress tells the core how much of the first job ahead is out.
+func (l *link) reportProgress(x *execution) {
+	if attempt := l.ahead[0].Attempt; l.cameOut[attempt] > 0 {
+		l.handler.core.AheadReported(x.op.ID, attempt, device.Outcome{Out: l.cameOut[attempt]})
+		l.driver.step(l.handler)
+	}
+}
+
 func (l *link) endFirstAhead(x *execution, o device.Outcome) {
-	o.Cleared = o.End == device.Aborted && l.ahead[0] <= l.p.clearedUpTo
-	l.handler.core.AheadEnded(x.op.ID, l.ahead[0], o)
+	w := l.ahead[0]
+	o.Out, o.Cleared = max(w.Printed, l.cameOut[w.Attempt]), o.End == device.Aborted && w.Attempt <= l.p.clearedUpTo
+	l.handler.core.AheadReported(x.op.ID, w.Attempt, o)
 	l.ahead = l.ahead[1:]
 	l.driver.step(l.handler)
 }
@@ -110,7 +126,7 @@ func (l *link) endFirstAhead(x *execution, o device.Outcome) {
 func (l *link) loseAll(x *execution, why device.Lost, unprinted ...uint64) {
 	for len(l.ahead) > 0 {
 		o := device.Outcome{End: device.Aborted, Detail: string(why)}
-		if slices.Contains(unprinted, l.ahead[0]) {
+		if slices.Contains(unprinted, l.ahead[0].Attempt) {
 			o.End = device.Untouched
 		}
 		l.endFirstAhead(x, o)
@@ -129,7 +145,7 @@ func (l *link) discardRun(x *execution) {
 	if !l.p.outOfPaper || x.done || x.acknowledged < x.sent {
 		return
 	}
-	unprinted, ok := l.p.discardSingles()
+	unprinted, ok := l.p.discardSingles(l.p.w.plan.Sheets && !l.gap && l.unreported == len(l.p.buffer) && l.p.w.oneIn(2))
 	if !ok {
 		_, ok = l.p.discard()
 	}

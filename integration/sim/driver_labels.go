@@ -88,7 +88,7 @@ func (l *link) takeDiscard(x *execution) {
 		return
 	}
 	if x.op.Kind == printer.OpenDevice && !x.done {
-		l.p.discardSingles()
+		l.p.discardSingles(false)
 	}
 	switch sent, ok := l.p.discard(); {
 	case !ok:

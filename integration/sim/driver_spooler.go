@@ -103,7 +103,7 @@ func (s *simDriver) followJob(h *deviceHandler, x *execution, p *plainPrinter, r
 	}, func() {
 		for i, end := range others {
 			if end.End != device.Open {
-				h.core.AheadEnded(op.ID, op.Others[i].Work.Attempt, end)
+				h.core.AheadReported(op.ID, op.Others[i].Work.Attempt, end)
 			}
 		}
 		sent := device.Sent{Out: o.Out}

@@ -219,7 +219,7 @@ func (x *execution) endsJob(unit int) bool {
 func (s *simDriver) finishWindow(h *deviceHandler, x *execution) {
 	if !x.done && x.out >= x.sent && x.watches() && (h.link == nil || len(h.link.ahead) == 0) {
 		sent := x.progress()
-		if l := h.link; l != nil && (l.p.countsLabels() || l.p.countsReceipts()) {
+		if l := h.link; l != nil && (l.p.countsLabels() || l.p.countsReceipts() || x.op.Follows) {
 			sent.Counter, l.countDue = l.p.counter, l.p.counter
 		}
 		s.finish(h, x, printer.Result{ID: x.op.ID, Sent: sent, Err: x.err})

@@ -39,6 +39,19 @@ func TestFollowers(t *testing.T) {
 	runPlans(t, plansBy(t, followSeeds, followPlan), followSeeds, required)
 }
 
+// TestSheetsAtHeads runs jobs of several sheets that follow each other at heads and agents.
+func TestSheetsAtHeads(t *testing.T) {
+	if ranApart(t) {
+		return
+	}
+	plan := func(seed uint64) Plan {
+		p := followPlan(seed)
+		p.Sheets = true
+		return p.withFollowers()
+	}
+	runPlans(t, plansBy(t, sheetSeeds, plan), sheetSeeds, []string{"ahead: several sheets, head", "ahead: several sheets, agent"})
+}
+
 // followBug is pieceBug for bursts at two heads.
 func followBug(name, before, statement, text string) sourceBug {
 	b := pieceBug(name, before, statement, text)

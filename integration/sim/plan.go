@@ -41,6 +41,8 @@ type Plan struct {
 	// Discards often calls off one of several jobs in a stopped printer, which then drops them all. It adds cancels at the panel,
 	// label counts that become distrusted, and handovers that wait for labels.
 	Discards bool `json:",omitempty"`
+	// Sheets gives the jobs of a burst several sheets, and the edition in which such jobs share a printer.
+	Sheets bool `json:",omitempty"`
 	// Runs lets heads take units ahead of the paper (rule R37), and gives their printers a paper path. It rules out RestoreDisks.
 	Runs bool `json:",omitempty"`
 	// Quantities makes most jobs ZPL with ^PQ, and spoolers heads. It needs Labels and the newest Version, and rules out RestoreDisks.

@@ -189,6 +189,10 @@ func replay(p Plan) string {
 	test := "Seeds"
 	if p.Waves {
 		test = "TestWaves"
+	} else if p.Sheets && p.Runs {
+		test = "TestSheetsAtHeads"
+	} else if p.Sheets {
+		test = "TestSheetsAhead"
 	} else if p.DeadHosts {
 		test = "TestDeadHosts"
 	} else if p.Discards && !seedPlan(p.Seed).Discards {

@@ -26,6 +26,8 @@ type Run struct {
 	// Settings replaces OneLabel for a label with settings that take effect on arrival. The label may begin such a window, or join
 	// one that began with the same Settings.
 	Settings string `json:"settings,omitempty"`
+	// Shares means that the job has several units, and may share the printer with other jobs (State.SharesWindow).
+	Shares bool `json:"shares,omitempty"`
 	// WarnsAhead means that the printer is a laser without a counter, whose jobs ahead the driver can give a warning.
 	// Without it, a head ignores Readiness.SharesPrinter.
 	WarnsAhead bool `json:"warns_ahead,omitempty"`
@@ -40,12 +42,12 @@ type Intake struct {
 	Out int `json:"out"`
 	// Taken tells the driver to offer unit Taken+1 next. It stays the same while the head has no room, and falls if the head drops units.
 	Taken int `json:"taken"`
-	// Room is how many jobs the printer may have at once. It is 1 once a job of one unit has begun, and then rises to Sent.Room.
+	// Room is how many sheets the printer may have at once. It is 1 once a job that may share the printer has begun, and then rises to Sent.Room.
 	Room int `json:"room,omitempty"`
 }
 
-// A JobMark is what a print head remembers of a job of one unit in a Run. The Mark is not enough for such a job, because later jobs
-// may begin before it has printed.
+// A JobMark is what a print head remembers of a job that may share the printer. The Mark is not enough for such a job, because later
+// jobs may begin before it has printed.
 type JobMark struct {
 	Attempt uint64 `json:"attempt,omitempty"`
 	Out     bool   `json:"out,omitempty"`
@@ -53,8 +55,12 @@ type JobMark struct {
 	OnlySent bool `json:"only_sent,omitempty"`
 	// Risk is as in Outcome.
 	Risk risk.Level `json:"risk,omitempty"`
-	// Discarded means that the printer has dropped the job before it began to print.
+	// Discarded means that the printer has dropped the units after Printed before they began to print.
 	Discarded bool `json:"discarded,omitempty"`
+	// These are set only for a job of several units: how many are out, how many it has, and how many belong to each copy.
+	Printed int `json:"printed,omitempty"`
+	Units   int `json:"units,omitempty"`
+	PerCopy int `json:"per_copy,omitempty"`
 }
 
 // A Flight is the window that a print head is sending, in units over all copies. The head saves it before the first byte of each unit.

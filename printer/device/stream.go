@@ -85,10 +85,10 @@ type Window struct {
 	// Pass is closed when the next job is ready to follow this job, after Progress has set Sent.Room. Send may then return nil before
 	// the job has printed. The device keeps the connection, and the job becomes a job ahead. If Pass is nil, no job can follow.
 	Pass <-chan struct{}
-	// AheadEnded is called for each job ahead, in order, if Job.Follows is set. The outcome is Completed, or Untouched after Discard;
-	// any other outcome puts the job in doubt. Unless the connection fails or Pass is closed, Send returns only after the last of
-	// these calls, even if the window is empty or stopped.
-	AheadEnded func(attempt uint64, o Outcome)
+	// AheadReported is called for the oldest job ahead, if Job.Follows is set. The outcome is Open while its units come out, and then
+	// Completed, or Untouched if Discard has dropped the units after Out. Any other outcome puts those units in doubt. Unless the
+	// connection fails or Pass is closed, Send returns only after all jobs ahead have ended, even if the window is empty or stopped.
+	AheadReported func(attempt uint64, o Outcome)
 	// Pages is how many pages of the first unit are out already. The device leaves them out. It is 0 unless
 	// State.Skips is set.
 	Pages int
@@ -170,13 +170,13 @@ type Sent struct {
 	Sides int
 	// Slides means that the device would take further units of the attempt while these print.
 	Slides bool
-	// Room, if above 1, means that the device has the whole job, and would take further jobs of one sheet until it has this many.
+	// Room, if above 1, means that the device has the whole job, and would take further jobs until it has this many sheets.
 	Room int
 	// Unclear means that the unit after Out was begun and cut off.
 	Unclear bool
 	// Broken means that the window failed at a printer that may drop its input when a connection breaks. The units after Out may then be
 	// lost, although the printer had acknowledged them. Only Send's result sets it.
 	Broken bool
-	// Counter is the count after a window that is out (Readiness.Labels and Receipts). Only Send's result sets it.
+	// Counter is the count after a window that is out (Readiness.Labels, Receipts and Follows). Only Send's result sets it.
 	Counter uint64
 }

@@ -14,24 +14,38 @@ import (
 	"printq/printer/device"
 )
 
-// This file lets a window slide from one job of a single sheet to the next (rule R36). A follower begins at once or not at all. The task
+// This file lets a window slide from one job to the next (rule R36). A follower begins at once or not at all. The task
 // and the mark are then about it, and recent.go remembers the jobs ahead.
 
-// wholeJob reports whether the unit is a job that may share the printer.
-func (u *Unit) wholeJob() bool { return u.PerCopy == 1 && u.Run.Copies == 1 }
+// A jobAhead is an earlier job that is still in the printer.
+type jobAhead struct {
+	unit     Unit // its first
+	left     int  // units that are not out
+	onlySent bool
+}
 
-// precedes reports whether the unit is a job that wants to follow that of the task, which may be nil.
+// shares reports whether the unit's job may share the printer.
+func (u *Unit) shares() bool { return u.total() == 1 || u.Run.Shares }
+
+// precedes reports whether the unit begins a job that wants to follow that of the task, which may be nil.
 func (t *task) precedes(u Unit) bool {
-	return t != nil && t.unit.wholeJob() && u.wholeJob() && t.unit.Token == u.Token && t.unit.Epoch == u.Epoch && t.unit.Attempt < u.Attempt
+	return t != nil && t.unit.shares() && u.shares() && u.number() == 1 && t.unit.Token == u.Token && t.unit.Epoch == u.Epoch && t.unit.Attempt < u.Attempt
 }
 
 // takesFollower reports whether the printer has room for another job.
 func (t *task) takesFollower() bool {
-	return t.window != nil && len(t.ahead)+1 < t.room && t.follower == nil && !t.closing
+	return t.window != nil && t.unitsAhead()+t.sent-t.window.out < t.room && t.follower == nil && !t.closing
+}
+
+func (t *task) unitsAhead() (n int) {
+	for _, a := range t.ahead {
+		n += a.left
+	}
+	return n
 }
 
 func (t *task) hasAhead(attempt uint64) bool {
-	return slices.ContainsFunc(t.ahead, func(m device.JobMark) bool { return m.Attempt == attempt })
+	return slices.ContainsFunc(t.ahead, func(a jobAhead) bool { return a.unit.Attempt == attempt })
 }
 
 // admit asks the task's job to make way for another.
@@ -89,8 +103,11 @@ func (w *window) follow(ctx context.Context, call device.Window, before device.S
 	s, t := w.s, w.t
 	s.mu.Lock()
 	own, next := t.unit, *t.follower
-	t.ahead = append(t.ahead, device.JobMark{Attempt: own.Attempt, OnlySent: before.NoPaper})
+	t.ahead = append(t.ahead, jobAhead{own, own.total() - before.Out, before.NoPaper})
 	t.room, w.pass = 0, make(chan struct{})
+	if w.extended != nil {
+		w.extended = make(chan int, 1)
+	}
 	s.mu.Unlock()
 
 	var ready device.Readiness
@@ -99,10 +116,17 @@ func (w *window) follow(ctx context.Context, call device.Window, before device.S
 	if err == nil {
 		ready, err = s.printer.Ready(ctx, job)
 	}
-	call.Job = job
-	call.Pass = w.pass
-	call.AheadEnded = w.aheadEnded
-	call.Next = func(context.Context) (device.Piece, error) { return w.join(ready) }
+	call.Job, call.From, call.To = job, 0, 1
+	call.Extended, call.Pass = w.extended, w.pass
+	call.AheadReported = w.aheadReported
+	joined := false
+	call.Next = func(ctx context.Context) (device.Piece, error) {
+		if joined {
+			return w.next(ctx)
+		}
+		joined = true
+		return w.join(ready)
+	}
 	if err != nil || !ready.Follows || next.Run.Alone || !w.admits(next.Run) {
 		call.Job = own.job()
 		call.To = 0
@@ -119,7 +143,7 @@ func (w *window) follow(ctx context.Context, call device.Window, before device.S
 	case t.unit != own:
 		return sent, err
 	case s.store.record.Recent.isOut(own.Attempt):
-		return device.Sent{Whole: 1, Out: 1}, nil
+		return device.Sent{Whole: own.total(), Out: own.total()}, nil
 	case t.hasAhead(own.Attempt):
 		return device.Sent{Unclear: true}, fmt.Errorf("%w: %v", device.ErrUnclear, err) // it may say that the follower is unsent
 	}
@@ -150,31 +174,40 @@ func (w *window) join(ready device.Readiness) (device.Piece, error) {
 		return device.Piece{}, cmp.Or(s.save(before), device.ErrLate)
 	}
 	discard(w.file)
-	t.unit = u.Unit
-	t.follower = nil
+	t.unit, t.follower = u.Unit, nil
+	t.out, t.told, t.sent = 0, 0, 1
+	w.from, w.out, w.to = 0, 0, 1
 	w.file = u.file
+	s.ready = readiness{attempt: u.Attempt, Readiness: ready}
 	t.notify()
 	return device.Piece{Size: u.body().Size(), Body: u.body()}, nil
 }
 
-// aheadEnded is device.Window.AheadEnded.
-func (w *window) aheadEnded(attempt uint64, o device.Outcome) {
+// aheadReported is device.Window.AheadReported.
+func (w *window) aheadReported(attempt uint64, o device.Outcome) {
 	s, t := w.s, w.t
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if r := s.store.record; o.End == device.Completed {
-		r.Mark = Mark{Attempt: attempt, Copy: 1, Page: 1, Closed: true}
-		if o.PassedOn || t.ahead[0].OnlySent {
+	r, a := s.store.record, &t.ahead[0]
+	a.left, a.onlySent = a.unit.total()-o.Out, a.onlySent || o.PassedOn
+	r.Recent.setProgress(attempt, o, a.onlySent)
+	if o.End == device.Completed {
+		r.Mark = a.unit.markAt(a.unit.total())
+		if a.onlySent {
 			r.NoPaper = attempt
 		}
 		r.Risk.Raise(attempt, o.Risk)
-		_ = s.save(r) // after an error the server stops
-	} else {
+	} else if o.End != device.Open {
 		s.shed(t)
-		if o.End == device.Untouched {
-			s.noteDiscarded(attempt)
-		}
 	}
-	t.ahead, t.news = t.ahead[1:], true
+	if o.End != device.Open {
+		t.ahead = t.ahead[1:]
+	}
+	if b := *r.Begun; len(t.ahead) == 0 && !t.closing && b.Unit.total() > 1 { // the counter can now judge its window like any other
+		b.Follows, b.Ahead, r.Begun = false, 0, &b
+	}
+	_ = s.save(r) // after an error the server stops
+	w.extend()
+	t.news = true
 	t.notify()
 }

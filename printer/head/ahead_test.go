@@ -3,6 +3,7 @@ package head
 import (
 	"slices"
 	"testing"
+	"time"
 
 	"printq/printer/device"
 )
@@ -14,17 +15,19 @@ func (r *manualRig) deliverAhead() *task {
 	return task
 }
 
-func TestOnlySingleSheetsOfTheSameClaimFollow(t *testing.T) {
-	first := Unit{Token: currentToken, Epoch: "e", Attempt: 7, PerCopy: 1, Run: device.Run{Copies: 1}}
+func TestWhichUnitsFollow(t *testing.T) {
+	first := Unit{Token: currentToken, Epoch: "e", Attempt: 7, Copy: 1, Page: 1, PerCopy: 1, Run: device.Run{Copies: 1}}
 	for name, c := range map[string]struct {
 		change func(*Unit)
 		want   bool
 	}{
-		"single sheet":  {func(*Unit) {}, true},
-		"two pages":     {func(u *Unit) { u.PerCopy = 2 }, false},
-		"two copies":    {func(u *Unit) { u.Run.Copies = 2 }, false},
-		"another token": {func(u *Unit) { u.Token = newerToken }, false},
-		"another epoch": {func(u *Unit) { u.Epoch = "other" }, false},
+		"single sheet":         {func(*Unit) {}, true},
+		"two pages":            {func(u *Unit) { u.PerCopy = 2 }, false},
+		"two copies":           {func(u *Unit) { u.Run.Copies = 2 }, false},
+		"two pages that share": {func(u *Unit) { u.PerCopy, u.Run.Shares = 2, true }, true},
+		"the second of those":  {func(u *Unit) { u.PerCopy, u.Page, u.Run.Shares = 2, 2, true }, false},
+		"another token":        {func(u *Unit) { u.Token = newerToken }, false},
+		"another epoch":        {func(u *Unit) { u.Epoch = "other" }, false},
 	} {
 		next := first
 		next.Attempt++
@@ -99,11 +102,34 @@ func TestJobAheadIsConfirmedOnlyWithEvidence(t *testing.T) {
 			r.deliverAhead()
 			r.offer(r.unit(8, 1, 1))
 			r.endSend(device.Sent{Whole: 1, NoPaper: onlySent}, nil)
-			r.window.AheadEnded(7, device.Outcome{End: device.Completed})
+			r.window.AheadReported(7, device.Outcome{End: device.Completed})
 			want := device.JobMark{Attempt: 7, Out: true, OnlySent: onlySent}
 			if got := r.s.status().Recent; !slices.Contains(got, want) {
 				t.Errorf("recent jobs are %+v, want %+v", got, want)
 			}
 		})
+	}
+}
+
+func TestPageCounterConfirmsJobsAheadAfterARestart(t *testing.T) {
+	for name, c := range map[string]struct {
+		change func(*begun, *device.State)
+		want   bool
+	}{
+		"all pages":             {func(*begun, *device.State) {}, true},
+		"one is missing":        {func(_ *begun, s *device.State) { s.Counter-- }, false},
+		"one is extra":          {func(_ *begun, s *device.State) { s.Counter++ }, false},
+		"the last may be torn":  {func(b *begun, _ *device.State) { b.Flight.Whole-- }, false},
+		"a jam":                 {func(b *begun, _ *device.State) { b.Spoiled = true }, false},
+		"a broken connection":   {func(b *begun, _ *device.State) { b.Broken = true }, false},
+		"the printer restarted": {func(_ *begun, s *device.State) { s.MayHaveRestarted = true }, false},
+	} {
+		follower := Unit{Attempt: 8, Copy: 1, Page: 1, PerCopy: 3, Run: device.Run{Copies: 1, Pages: 1, Shares: true}}
+		b := &begun{Unit: follower, Flight: device.Flight{Whole: 2, Sent: 2}, Follows: true, Ahead: 2, Counts: true, Counter: 100, At: time.Now()}
+		state := device.State{Counts: true, Counter: 102}
+		c.change(b, &state)
+		if out, certain := (&record{Begun: b}).counted(state, time.Now()); certain != c.want || certain && out != 2 {
+			t.Errorf("%s: %d pages are out, certain: %v", name, out, certain)
+		}
 	}
 }

@@ -91,7 +91,7 @@ func (s *Server) idle(ctx context.Context, c Close) error {
 	s.mu.Lock()
 	t := s.task
 	current := t != nil && !c.Token.queue().Less(t.unit.Token.queue())
-	if current && (c.Attempt >= t.unit.Attempt || t.unit.wholeJob() && (t.hasAhead(c.Attempt) || c.Token != t.unit.Token)) {
+	if current && (c.Attempt >= t.unit.Attempt || t.unit.shares() && (t.hasAhead(c.Attempt) || c.Token != t.unit.Token)) {
 		s.callOff(t, c)
 	}
 	var suspended *suspension

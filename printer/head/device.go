@@ -166,7 +166,7 @@ func (d *Device) Open(ctx context.Context, o device.Opening) (device.State, erro
 	state.Confirms = s.Confirms
 	state.Drain = s.Drain
 	state.NoPaper = s.NoPaper
-	state.TakesAhead = s.TakesAhead
+	state.TakesAhead, state.SharesWindow = s.TakesAhead, s.SharesWindow
 	state.Recent = s.Recent
 	state.Risk = s.Risk
 	state.SlidesLabels = s.SlidesLabels

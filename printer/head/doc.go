@@ -172,8 +172,9 @@ type State struct {
 	Risk risk.Note `json:"risk,omitzero"`
 	// Address is as in device.State.
 	Address string `json:"address,omitempty"`
-	// TakesAhead is as in device.State.
-	TakesAhead bool `json:"takes_ahead,omitempty"`
+	// TakesAhead and SharesWindow are as in device.State.
+	TakesAhead   bool `json:"takes_ahead,omitempty"`
+	SharesWindow bool `json:"shares_window,omitempty"`
 	// SlidesLabels is as in device.State.
 	SlidesLabels bool `json:"slides_labels,omitempty"`
 	// Pulses is as in device.Choices.

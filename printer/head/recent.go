@@ -17,19 +17,40 @@ import (
 // maxRecent is as many jobs as the log binds to a device.
 const maxRecent = 8
 
-// recent has the last jobs of one unit that were begun, the newest first.
+// recent has the last jobs that were begun and may share the printer, the newest first.
 type recent [maxRecent]device.JobMark
 
 // updateRecent copies what the record says about such jobs, before the next one replaces that.
 func (r *record) updateRecent() {
-	if b := r.Begun; b != nil && b.Unit.wholeJob() && b.Unit.Attempt != r.Recent[0].Attempt {
+	if b := r.Begun; b != nil && b.Unit.shares() && b.Unit.Attempt != r.Recent[0].Attempt {
 		copy(r.Recent[1:], r.Recent[:])
 		r.Recent[0] = device.JobMark{Attempt: b.Unit.Attempt}
+		if b.Unit.total() > 1 {
+			r.Recent[0].Units, r.Recent[0].PerCopy = b.Unit.total(), b.Unit.PerCopy
+		}
 	}
-	for i, m := range r.Recent {
-		if m.Attempt == r.Mark.Attempt && r.Mark.Page > 0 && !m.Out {
-			r.Recent[i].Out, r.Recent[i].OnlySent = true, r.NoPaper == m.Attempt
-			r.Recent[i].Risk = r.Risk.Of(m.Attempt)
+	for i := range r.Recent {
+		m := &r.Recent[i]
+		if m.Attempt != r.Mark.Attempt || r.Mark.Page == 0 || m.Out {
+			continue
+		}
+		if m.Units > 0 {
+			m.Printed = max(m.Printed, r.Mark.device().Units(m.PerCopy))
+		}
+		m.Out, m.OnlySent = m.Printed == m.Units, m.OnlySent || r.NoPaper == m.Attempt
+		m.Risk = max(m.Risk, r.Risk.Of(m.Attempt))
+	}
+}
+
+// setProgress records how far a job ahead has come. The mark shows only its end.
+func (r *recent) setProgress(attempt uint64, o device.Outcome, onlySent bool) {
+	for i := range r {
+		m := &r[i]
+		if m.Attempt != attempt {
+			continue
+		}
+		if m.Discarded = o.End == device.Untouched; m.Units > 0 && o.End != device.Completed {
+			m.Printed, m.OnlySent, m.Risk = o.Out, onlySent, max(m.Risk, o.Risk)
 		}
 	}
 }
@@ -80,7 +101,7 @@ func (s *Server) awaitAhead(r *http.Request) error {
 	s.mu.Lock()
 	t, f := s.task, s.store.record.fence()
 	out, err := s.store.record.Recent.isOut(u.Attempt), s.checkClaim(&f, u.Token, u.Epoch)
-	prints := t != nil && t.unit.wholeJob() && (t.unit.Attempt == u.Attempt || t.hasAhead(u.Attempt))
+	prints := t != nil && t.unit.shares() && (t.unit.Attempt == u.Attempt || t.hasAhead(u.Attempt))
 	s.mu.Unlock()
 	switch {
 	case err != nil, out:

@@ -99,9 +99,13 @@ func (r *record) facts(s device.State, now time.Time) evidence.Facts {
 	case b.Labels && b.Ahead > 0 && !f.Disturbed: // it is judged as the last of several jobs, and a label prints only if it has arrived
 		f.Follows = false
 		f.Ahead = true
-		f.Total = b.Counter + 1
+		f.Total = b.Counter + uint64(f.Announced)
 		f.PerUnit = 1
-		f.Arrived = 1
+		f.Arrived = f.Announced
+	case b.Ahead > 0 && !b.Labels && !f.Disturbed && !f.Broken && !f.CountsShort && f.Arrived == f.Announced && b.Unit.Run.Pages > 0:
+		f.Follows, f.Ahead = false, true // the count must include the pages of all these jobs
+		f.PerUnit = uint32(b.Unit.Run.Pages)
+		f.Total = b.Counter + uint64(f.Announced*f.PerUnit)
 	case b.Labels && b.Flight.Several():
 		f.PerUnit = 1
 	case (b.Labels || b.Receipts) && b.Due <= math.MaxUint32:

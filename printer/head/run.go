@@ -47,14 +47,17 @@ func (u *Unit) inRun() bool { return u.Run.Copies > 0 }
 // number counts the unit from 1 over all copies.
 func (u *Unit) number() int { return (u.Copy-1)*u.PerCopy + u.Page }
 
+// total returns the number of units in the run, over all copies.
+func (u *Unit) total() int { return u.PerCopy * u.Run.Copies }
+
 // markAt returns the mark when that many units of u's attempt are out.
 func (u *Unit) markAt(n int) Mark {
-	return Mark{Attempt: u.Attempt, Copy: (n-1)/u.PerCopy + 1, Page: (n-1)%u.PerCopy + 1, Closed: u.Last || n == u.PerCopy*u.Run.Copies}
+	return Mark{Attempt: u.Attempt, Copy: (n-1)/u.PerCopy + 1, Page: (n-1)%u.PerCopy + 1, Closed: u.Last || n == u.total()}
 }
 
 func (u *Unit) checkRun() error {
 	r := u.Run
-	fits := u.Copy <= r.Copies && u.Last == (u.number() == u.PerCopy*r.Copies) && r.Pages >= 0
+	fits := u.Copy <= r.Copies && u.Last == (u.number() == u.total()) && r.Pages >= 0
 	if r != (device.Run{Pages: max(r.Pages, 0)}) && (!fits || min(r.Begin, r.End) < 0 || max(r.Begin, r.End) > largeUnit || r.Begin+r.End > u.Size) {
 		return fmt.Errorf("bad unit: %+v does not fit copy %d, page %d of %d", r, u.Copy, u.Page, u.PerCopy)
 	}
@@ -76,7 +79,7 @@ func (t *task) lastHeld() int { return t.sent + len(t.held) }
 func (t *task) hasRoom() bool {
 	u := &t.unit
 	full := len(t.held) >= maxHeld || len(t.held) > 0 && t.held[0].Size > largeUnit
-	return !full && !t.closing && t.sent >= u.number() && t.lastHeld() < u.PerCopy*u.Run.Copies
+	return !full && !t.closing && t.sent >= u.number() && t.lastHeld() < u.total()
 }
 
 func (t *task) takes(u Unit) bool {
@@ -155,7 +158,7 @@ func (s *Server) reportIntake(h http.Header) {
 	}
 	in := intake{t.unit.Token, t.unit.Attempt, device.Intake{Out: t.out, Taken: t.out}, t.out, s.store.record.Recent}
 	if t == s.task {
-		if t.unit.wholeJob() && t.begun {
+		if t.unit.shares() && t.begun {
 			in.Room = max(1, t.room)
 		}
 		in.Held, in.Taken = t.lastHeld(), t.lastHeld()

@@ -195,8 +195,8 @@ func (s *Server) state() *State {
 	f := s.store.record.fence()
 	return &State{
 		Mark: markOf(f.Mark), Epoch: f.Epoch, Cluster: f.Cluster, Token: s.store.record.High, About: s.about.About,
-		Formats: s.about.Formats, Drawing: s.about.Drawing, Options: true, TakesAhead: true, PJL: s.about.Options.PJL, SlidesLabels: s.about.SlidesLabels,
-		Confirms: confirms(s.about), Learned: s.about.Learned, Drain: s.about.Drain, NoPaper: s.store.record.NoPaper,
+		Formats: s.about.Formats, Drawing: s.about.Drawing, Options: true, PJL: s.about.Options.PJL, SlidesLabels: s.about.SlidesLabels,
+		TakesAhead: true, SharesWindow: true, Confirms: confirms(s.about), Learned: s.about.Learned, Drain: s.about.Drain, NoPaper: s.store.record.NoPaper,
 		Unwatched: s.store.record.Unwatched, Risk: s.store.record.Risk, Recent: s.store.record.Recent.list(), Address: s.about.Address,
 		Pulses: s.about.Options.Pulses, Protocol: protocol,
 	}

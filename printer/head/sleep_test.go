@@ -60,7 +60,7 @@ func TestNoUnitBeginsAfterSleep(t *testing.T) {
 		r.endSend(device.Sent{Whole: 1}, nil)
 		r.sleepWhen(func(b *begun) bool { return b.Follows })
 		r.wantNoUnit()
-		r.window.AheadEnded(7, device.Outcome{End: device.Completed})
+		r.window.AheadReported(7, device.Outcome{End: device.Completed})
 		r.endSend(device.Sent{}, nil)
 		r.wantMark(Mark{Attempt: 7, Copy: 1, Page: 1, Closed: true})
 	})

@@ -31,7 +31,7 @@ func (s *Server) callOff(t *task, c Close) {
 	if !t.begun || !c.Discard {
 		return
 	}
-	other := t.unit.wholeJob() && c.Attempt != t.unit.Attempt && c.Attempt != anyAttempt
+	other := t.unit.shares() && c.Attempt != t.unit.Attempt && c.Attempt != anyAttempt
 	if other && !c.Force { // the task's own job is still wanted
 		if t.hasAhead(c.Attempt) {
 			closeOnce(t.unwanted)

@@ -48,10 +48,10 @@ type task struct {
 	paused     time.Duration // sleepWatch.paused when the job was last known to be wanted
 	suspension *suspension   // nil: none
 
-	ahead    []device.JobMark // earlier jobs that are still in the printer
-	room     int              // device.Sent.Room
-	follower *heldUnit        // the next job, until it begins
-	news     bool             // since the last answer, room has risen or a job ahead has ended
+	ahead    []jobAhead // oldest first
+	room     int        // device.Sent.Room
+	follower *heldUnit  // the next job, until it begins
+	news     bool       // since the last answer, room has risen or a job ahead has made progress
 }
 
 const (

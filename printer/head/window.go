@@ -36,7 +36,6 @@ type window struct {
 // newWindow returns a window that begins with a unit, of the size that the driver would announce. The caller holds printing.
 func (s *Server) newWindow(t *task, u Unit) *window {
 	n := u.number()
-	total := u.PerCopy * u.Run.Copies
 	ready := &s.ready
 	w := &window{s: s, t: t, from: n - 1, out: n - 1, to: n, settings: u.Run.Settings}
 	w.labels = ready.Labels || ready.SingleLabels > 0
@@ -45,12 +44,12 @@ func (s *Server) newWindow(t *task, u Unit) *window {
 	}
 	w.size = ready.SlidingSize(s.about.Window, s.printer.Traits())
 	if !w.labels { // further labels join as they arrive
-		w.to = ready.WindowEnd(s.about.Window, w.from, total)
+		w.to = ready.WindowEnd(s.about.Window, w.from, u.total())
 	}
 	if w.size > 1 {
 		w.extended = make(chan int, 1)
 	}
-	if u.wholeJob() && (w.size > 1 || ready.SharesPrinter && u.Run.WarnsAhead) {
+	if u.shares() && (w.size > 1 || ready.SharesPrinter && u.Run.WarnsAhead) {
 		w.pass = make(chan struct{})
 	}
 	return w
@@ -119,7 +118,7 @@ func (w *window) end(ctx context.Context, first heldUnit, sent device.Sent, move
 	s, t := w.s, w.t
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if sent.Discarded && sent.PartAtMost == 0 && t.unit != first.Unit { // a follower
+	if sent.Discarded && sent.PartAtMost == 0 && sent.Out == 0 && t.unit.Attempt != first.Attempt { // a follower
 		s.noteDiscarded(t.unit.Attempt)
 	}
 	if sent.Cleared {
@@ -151,7 +150,10 @@ func (w *window) end(ctx context.Context, first heldUnit, sent device.Sent, move
 		s.ready.base, s.ready.Counter = sent.Out, sent.Counter
 	case s.store.record.Begun.Spoiled: // the counter may include sheets that were printed again
 		s.ready.Counts = false
+	case s.ready.Follows: // its first count was only expected
+		s.ready.base, s.ready.Counter = sent.Out, sent.Counter
 	}
+	s.ready.Follows = false
 	t.window = nil
 	return err
 }
@@ -257,7 +259,7 @@ func (w *window) extend() {
 	}
 	to := w.t.sent
 	for _, u := range w.t.held {
-		if to >= w.out+w.size || !w.admits(u.Run) {
+		if to >= w.out+w.size-w.t.unitsAhead() || !w.admits(u.Run) {
 			break
 		}
 		to++

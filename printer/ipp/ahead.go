@@ -11,12 +11,12 @@ import (
 	"printq/printer/device"
 )
 
-// This file lets several jobs of one sheet be in the printer at once.
+// This file lets several jobs be in the printer at once.
 
 const (
 	// defaultWindow keeps a printer running that has five sheets in its paper path.
 	defaultWindow = 6
-	// maxWindow is how many jobs the log lets into a printer.
+	// maxWindow is how many sheets the log lets into a printer.
 	maxWindow = 8
 )
 
@@ -63,7 +63,7 @@ func (c *capacity) noteBusy(err error, others int) {
 func (m *monitor) room(s *jobStatus) int {
 	c := m.printer.capacity
 	n := min(cmp.Or(m.printer.address.Window, defaultWindow), cmp.Or(c.takes, maxWindow), c.keeps)
-	if n < 2 || m.remote.Job.Total() != 1 || !m.delivery.accepted || !s.inLine() || s.isEmpty() || !m.capabilities.keepsOrder() {
+	if n < 2 || !m.delivery.accepted || !s.inLine() || s.isEmpty() || !m.capabilities.keepsOrder() {
 		return 0
 	}
 	return n

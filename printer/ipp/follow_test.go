@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"io"
+	"slices"
 	"strings"
 	"testing"
 	"testing/iotest"
@@ -45,7 +46,8 @@ func TestFollow(t *testing.T) {
 	if o.End != device.Completed || !o.Known || o.Out != 3 {
 		t.Errorf("outcome %+v", o)
 	}
-	if len(reported) != 4 || reported[0] != 0 || reported[3] != 3 { // the first report says that the printer has the document
+	// The first two reports say that the printer has the document, and room for more. The last one withdraws that room.
+	if !slices.Equal(reported, []int{0, 0, 1, 2, 3, 3}) {
 		t.Errorf("reported %v", reported)
 	}
 	sh.Delivered = true

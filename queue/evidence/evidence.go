@@ -34,7 +34,7 @@ type Facts struct {
 	Restarted bool // a restart of the printer is not ruled out
 	CalledOff bool // a job in the printer is being canceled, held or moved, so printq may have told the printer to drop its labels
 
-	// Ahead marks a job of one sheet that other jobs have followed (rule R36). Total is the count once all of them are out.
+	// Ahead marks a job that other jobs have followed (rule R36). Total is the count once all of them are out.
 	Ahead bool
 	Total uint64
 

@@ -33,7 +33,7 @@ var table = decision.Table[*count, outcome]{
 
 	// Did several jobs share the printer? A counter does not say whose sheet is missing (rule R36).
 	when("follower at an agent", follows).Then(doubt(all, "jobs-together"),
-		"An agent uses the next rows only for labels, and only if none can have been spoiled."),
+		"An agent uses the next rows only if no sheet can have been spoiled or torn."),
 	when("several jobs, restart", ahead, restarted).Then(doubt(all, "jobs-together"),
 		"Counted sheets may have stayed inside the printer."),
 	when("several jobs, no reprint", ahead, noReprint).Then(doubt(all, "jobs-together"),
@@ -44,8 +44,8 @@ var table = decision.Table[*count, outcome]{
 		"The page may be that of any job. For labels, the driver has already ruled out a gap."),
 	when("several jobs, labels dropped", since(14), ahead, labels, calledOff).Then(doubt(all, "jobs-together"),
 		"The count may include a spoiled label that printq dropped before the printer could repeat it."),
-	when("job not counted", ahead).Unless(rose).Then(doubt(all, "jobs-together"),
-		"The printer had the job, but the count ends before it."),
+	when("job not counted", ahead).Unless(allCounted).Then(doubt(all, "jobs-together"),
+		"The printer had the whole job, but the count ends before its last sheet."),
 	when("job may be torn", ahead).Unless(arrived).Then(doubt(all, "page-torn"),
 		"The printer may have lost the end of its data, and counted half a page."),
 	when("job counted", ahead).Then(confirm,

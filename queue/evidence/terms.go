@@ -63,6 +63,9 @@ var (
 	torn        = is("a counted unit had not arrived whole", func(c *count) bool { return c.torn })
 	stuck       = is("the count ends inside a unit that cannot be continued", (*count).stuck)
 
+	allCounted = is("all announced units were counted", func(c *count) bool {
+		return c.rise > 0 && c.rise >= c.pagesIn(c.Announced-c.Base)
+	})
 	exact = is("exactly the pages that arrived were counted", func(c *count) bool {
 		return c.PerUnit > 0 && c.rise == c.pagesIn(c.Arrived-c.Base)
 	})

@@ -294,8 +294,10 @@ type JobMark struct {
 	Out     bool                   `protobuf:"varint,2,opt,name=out,proto3" json:"out,omitempty"`
 	// As in Done.
 	OnlySent bool `protobuf:"varint,3,opt,name=only_sent,json=onlySent,proto3" json:"only_sent,omitempty"`
-	// The printer has dropped the job before it began to print. The current job is listed only in that case.
-	Discarded     bool `protobuf:"varint,4,opt,name=discarded,proto3" json:"discarded,omitempty"`
+	// The printer has dropped the units after the printed ones before they began. The current job is listed only in that case.
+	Discarded bool `protobuf:"varint,4,opt,name=discarded,proto3" json:"discarded,omitempty"`
+	// The units that are out, of a job that has several.
+	Printed       uint32 `protobuf:"varint,5,opt,name=printed,proto3" json:"printed,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -356,6 +358,13 @@ func (x *JobMark) GetDiscarded() bool {
 		return x.Discarded
 	}
 	return false
+}
+
+func (x *JobMark) GetPrinted() uint32 {
+	if x != nil {
+		return x.Printed
+	}
+	return 0
 }
 
 type Resume struct {
@@ -2305,12 +2314,13 @@ const file_decisions_proto_rawDesc = "" +
 	"\x06closed\x18\x04 \x01(\bR\x06closed\x12\x18\n" +
 	"\aunclear\x18\x05 \x01(\bR\aunclear\x12\x18\n" +
 	"\afurther\x18\x06 \x01(\rR\afurther\x120\n" +
-	"\x06recent\x18\a \x03(\v2\x18.printq.queue.v1.JobMarkR\x06recent\"p\n" +
+	"\x06recent\x18\a \x03(\v2\x18.printq.queue.v1.JobMarkR\x06recent\"\x8a\x01\n" +
 	"\aJobMark\x12\x18\n" +
 	"\aattempt\x18\x01 \x01(\x04R\aattempt\x12\x10\n" +
 	"\x03out\x18\x02 \x01(\bR\x03out\x12\x1b\n" +
 	"\tonly_sent\x18\x03 \x01(\bR\bonlySent\x12\x1c\n" +
-	"\tdiscarded\x18\x04 \x01(\bR\tdiscarded\"\xf6\x06\n" +
+	"\tdiscarded\x18\x04 \x01(\bR\tdiscarded\x12\x18\n" +
+	"\aprinted\x18\x05 \x01(\rR\aprinted\"\xf6\x06\n" +
 	"\x06Resume\x12\x16\n" +
 	"\x06device\x18\x01 \x01(\x04R\x06device\x12,\n" +
 	"\x05token\x18\x02 \x01(\v2\x16.printq.queue.v1.TokenR\x05token\x12)\n" +

@@ -3388,7 +3388,9 @@ type JobAhead struct {
 	// It was the last page on a connection that broke.
 	MayBeTorn bool `protobuf:"varint,7,opt,name=may_be_torn,json=mayBeTorn,proto3" json:"may_be_torn,omitempty"`
 	// Its time to live, or that of the job behind it, is over. A stopped printer is told to drop its labels.
-	Overdue       bool `protobuf:"varint,8,opt,name=overdue,proto3" json:"overdue,omitempty"`
+	Overdue bool `protobuf:"varint,8,opt,name=overdue,proto3" json:"overdue,omitempty"`
+	// The units that were out when the printer's counter had the value in counter.
+	Base          uint32 `protobuf:"varint,9,opt,name=base,proto3" json:"base,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -3477,6 +3479,13 @@ func (x *JobAhead) GetOverdue() bool {
 		return x.Overdue
 	}
 	return false
+}
+
+func (x *JobAhead) GetBase() uint32 {
+	if x != nil {
+		return x.Base
+	}
+	return 0
 }
 
 // AbandonedJob is an attempt that was ended by force, and that a whole-job device may still have.
@@ -4923,7 +4932,7 @@ const file_records_proto_rawDesc = "" +
 	"lateResets\x12\x19\n" +
 	"\aspoiled\x18\xeb\x01 \x01(\bR\aspoiled\x12 \n" +
 	"\vhanded_over\x18\xec\x01 \x01(\bR\n" +
-	"handedOver\"\x8b\x02\n" +
+	"handedOver\"\x9f\x02\n" +
 	"\bJobAhead\x12\x10\n" +
 	"\x03job\x18\x01 \x01(\x04R\x03job\x12\x18\n" +
 	"\aattempt\x18\x02 \x01(\x04R\aattempt\x124\n" +
@@ -4932,7 +4941,8 @@ const file_records_proto_rawDesc = "" +
 	"\x05batch\x18\x05 \x01(\v2\x1b.printq.queue.v1.LabelBatchR\x05batch\x12\x16\n" +
 	"\x06remote\x18\x06 \x01(\tR\x06remote\x12\x1e\n" +
 	"\vmay_be_torn\x18\a \x01(\bR\tmayBeTorn\x12\x18\n" +
-	"\aoverdue\x18\b \x01(\bR\aoverdue\"R\n" +
+	"\aoverdue\x18\b \x01(\bR\aoverdue\x12\x12\n" +
+	"\x04base\x18\t \x01(\rR\x04base\"R\n" +
 	"\fAbandonedJob\x12\x10\n" +
 	"\x03job\x18\x01 \x01(\x04R\x03job\x12\x18\n" +
 	"\aattempt\x18\x02 \x01(\x04R\aattempt\x12\x16\n" +

@@ -96,6 +96,9 @@ function adviceOn(job) {
 /** A move or a forced stop does not wait for a printer that has stopped, so it may still hold pages. */
 const mayBeInside = (job) => Boolean(job.prints_at) || job.in_doubt.code?.endsWith("-by-force");
 
+/** Later jobs were in the printer at the same time, and may have come out after this one. */
+const mayBeSplit = (job) => Boolean(job.reserved && job.inside);
+
 function Ask({ job, answered, isOver }) {
   const { from, to } = doubtOf(job), several = from < to, kind = unitOf(job), counted = isCounted(job);
   const [row, setRow] = useState(several && !counted); // all sheets in a row, to press the last one that is there
@@ -125,6 +128,7 @@ function Ask({ job, answered, isOver }) {
       <h1><span>${accident(job)}</span>${t(counted ? "doubt.count" : row ? "doubt.pressLast" : kind === "label" && total(job) === 1 ? "doubt.lookAtThis" : "doubt.look", aboutUnit(job, from))}</h1>
       <p><${GoTo} job=${job}/> ${!counted && html`<${Lies} job=${job} unit=${from} several=${several}/>`}${" "}
         <b>${adviceOn(job)}${row && ` ${t("doubt.gap")}`}${tornAdvice(job)}</b> ${t(sender ? "doubt.jobFrom" : "doubt.job", { job: link, sender })}${job.reserved && ` ${t("doubt.blocks")}`}</p>
+      ${mayBeSplit(job) && html`<p>${t("doubt.split")}</p>`}
       ${mayBeInside(job) && html`<p><b>${t("doubt.inside")}</b></p>`}
       ${job.in_doubt.gave_up_after && html`<p>${t("doubt.gaveUp", { tries: job.in_doubt.gave_up_after })}</p>`}
       <${EndsHold} jobs=${[job]}/>
@@ -138,6 +142,7 @@ function Ask({ job, answered, isOver }) {
       <div class="others">
         ${!counted && (!row ? from > 1 && html`<button class="word" type="button" onClick=${() => show(true, null)}>${t("doubt.earlier", { kind })}</button>`
           : !several && html`<button class="word" type="button" onClick=${() => show(false, null)}>${t("doubt.back")}</button>`)}
+        ${mayBeSplit(job) && html`<button class="word" type="button" onClick=${() => show(!counted, 0)}>${t("doubt.wholeAgain")}</button>`}
         ${!obstacle(job, "cancel") && html`<button class="word" type="button" onClick=${dropRest}>${t("doubt.dropRest")}</button>`}
         ${job.reserved && html`<button class="word" type="button" onClick=${() => stepAside(job)}>${t("doubt.stepAside")}</button>`}
       </div>
@@ -149,7 +154,7 @@ function Ask({ job, answered, isOver }) {
 function Lies({ job, unit, several }) {
   const { data } = useFetched(`/v1/jobs?printer=${encodeURIComponent(job.printer)}&limit=20`);
   if (!data) return null;
-  const since = !job.reserved && (job.inside || data.jobs.some((j) => j.id !== job.id && j.changed > job.changed && outOf(j) > 0));
+  const since = job.inside || (!job.reserved && data.jobs.some((j) => j.id !== job.id && j.changed > job.changed && outOf(j) > 0));
   if (!since && ["label", "batch"].includes(unitOf(job))) return t("doubt.strip");
   if (several) return t(since ? "doubt.lastBelow" : "doubt.lastOnTop", aboutUnit(job, unit));
   return t(since ? "doubt.below" : "doubt.onTop", aboutUnit(job, unit));

@@ -270,6 +270,8 @@ export default {
   },
   "doubt.size": { label: "Ein Exemplar des Auftrags hat {n} Etiketten.", other: "Ein Exemplar hat {n} Seiten." },
   "doubt.inside": "In einem angehaltenen Drucker kann noch mehr stecken. Lassen Sie ihn vor dem Zählen fertig drucken, oder schalten Sie ihn aus.",
+  "doubt.split": "Spätere Aufträge können nach diesem herausgekommen sein. Was fehlt, wird hinter ihnen gedruckt.",
+  "doubt.wholeAgain": "Den ganzen Auftrag neu drucken",
   "doubt.gap": "Prüfen Sie alle: Bei einer Lücke zählt nur, was davor liegt.",
   "doubt.mayLack": "Das letzte Blatt kann vollständig wirken, obwohl Teile fehlen: im Zweifel erneut drucken.",
   "doubt.go": { located: "Gehen Sie zum Drucker <b>{printer}</b>, {location}.", other: "Gehen Sie zum Drucker <b>{printer}</b>." },

@@ -256,6 +256,8 @@ export default {
   },
   "doubt.size": { label: "One copy of the job has {n} labels.", other: "One copy has {n} pages." },
   "doubt.inside": "A printer that has stopped may still have more inside. Before you count, let it finish or switch it off.",
+  "doubt.split": "Later jobs may have come out after this one. Anything that is missing prints behind them.",
+  "doubt.wholeAgain": "Print the whole job again",
   "doubt.gap": "Check all of them: if one is missing in between, only those before it count.",
   "doubt.mayLack": "The last sheet can look whole and still lack parts: if you are not sure, print it again.",
   "doubt.go": { located: "Go to <b>{printer}</b>, {location}.", other: "Go to <b>{printer}</b>." },

@@ -264,6 +264,8 @@ export default {
   },
   "doubt.size": { label: "Un ejemplar del trabajo tiene {n} etiquetas.", other: "Un ejemplar tiene {n} páginas." },
   "doubt.inside": "Una impresora detenida aún puede tener más dentro. Antes de contar, deje que termine o apáguela.",
+  "doubt.split": "Puede que hayan salido otros trabajos después de este. Lo que falte se imprime detrás de ellos.",
+  "doubt.wholeAgain": "Imprimir de nuevo todo el trabajo",
   "doubt.gap": "Revíselo todo: si falta algo en medio, solo cuenta lo anterior.",
   "doubt.mayLack": "La última hoja puede parecer completa sin estarlo: ante la duda, conviene repetirla.",
   "doubt.go": { located: "Vaya a la impresora <b>{printer}</b>, {location}.", other: "Vaya a la impresora <b>{printer}</b>." },

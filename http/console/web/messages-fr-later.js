@@ -273,6 +273,8 @@ export default {
   },
   "doubt.size": { label: "Un exemplaire de la tâche compte {n} étiquettes.", other: "Un exemplaire compte {n} pages." },
   "doubt.inside": "Une imprimante arrêtée peut encore contenir la suite. Avant de compter, laissez-la finir ou éteignez-la.",
+  "doubt.split": "D’autres travaux ont pu sortir après celui-ci. Ce qui manque s’imprime derrière eux.",
+  "doubt.wholeAgain": "Réimprimer tout le travail",
   "doubt.gap": "Vérifiez tout. S’il manque quelque chose au milieu, seul ce qui précède compte.",
   "doubt.mayLack": "La dernière feuille peut sembler complète sans l’être. En cas de doute, réimprimez.",
   "doubt.go": { located: "Allez à l’imprimante <b>{printer}</b>, {location}.", other: "Allez à l’imprimante <b>{printer}</b>." },

@@ -94,7 +94,7 @@ func (b *pageBurst) ended(attempt uint64, confirmed bool) {
 	b.wasOut = append(b.wasOut, b.isOut(int(attempt)))
 }
 
-func (b *pageBurst) aheadEnded(attempt uint64, o device.Outcome) {
+func (b *pageBurst) aheadReported(attempt uint64, o device.Outcome) {
 	if b.ahead--; o.PassedOn {
 		b.onlySent++
 	}
@@ -108,7 +108,7 @@ func (b *pageBurst) ready(ctx context.Context, job *device.Job) error {
 			b.runs[len(b.runs)-1]++
 			return err
 		}
-		if _, err := b.Device.Send(ctx, device.Window{Job: *job, AheadEnded: b.aheadEnded}); err != nil {
+		if _, err := b.Device.Send(ctx, device.Window{Job: *job, AheadReported: b.aheadReported}); err != nil {
 			return err
 		}
 	}
@@ -129,7 +129,7 @@ func (b *pageBurst) send(jobs int) error {
 			return err
 		}
 		w, pass := Window(job, 0, 1, func(int) (device.Piece, error) { return Piece(text), nil }), make(chan struct{})
-		if w.Pass, w.AheadEnded = pass, b.aheadEnded; n < last {
+		if w.Pass, w.AheadReported = pass, b.aheadReported; n < last {
 			close(pass)
 		}
 		switch sent, err := b.Device.Send(ctx, w); {

@@ -98,7 +98,7 @@ func TestSendNeedsItsOwnConnection(t *testing.T) {
 		"":                  func(*Window) {},
 		"another attempt":   func(s *Window) { s.Job.Attempt++ },
 		"nothing to follow": func(s *Window) { s.Job.Follows = true },
-		"jobs are ahead":    func(s *Window) { s.ahead = []uint64{7} },
+		"jobs are ahead":    func(s *Window) { s.ahead = []jobAhead{{attempt: 7}} },
 	} {
 		withUnitInFlight(t, func(t *testing.T, s *Window, _ *quietConn) {
 			change(s)
