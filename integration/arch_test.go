@@ -36,7 +36,7 @@ var walls = []wall{
 		of: "printq/node/consensus", never: []string{"printq/node", "net", "os/exec"},
 		allowed: []string{"printq/node/consensus", "printq/node/nodepb", "net/url", "net/netip"}, // these two only parse
 	},
-	{of: "printq/printer/render/encode", never: []string{"printq", "net"}, allowed: []string{"printq/printer/render/encode", "printq/printer/render/internal/display", "printq/printer/render/raster", "printq/printer/document", "printq/printer/internal/z64", "printq/internal/device/language", "printq/internal/device/pjlline", "printq/internal/device/escpos", "printq/internal/device/star", "printq/internal/device/ql"}},
+	{of: "printq/printer/render/encode", never: []string{"printq", "net"}, allowed: []string{"printq/printer/render/encode", "printq/printer/render/internal/display", "printq/printer/render/raster", "printq/printer/document", "printq/internal/text/lazy", "printq/printer/internal/z64", "printq/internal/device/language", "printq/internal/device/pjlline", "printq/internal/device/escpos", "printq/internal/device/star", "printq/internal/device/ql"}},
 	{of: "printq/node/peer", never: []string{"printq/node", "printq/queue"}, allowed: []string{"printq/node/peer", "printq/node/consensus", "printq/node/nodepb", "printq/queue"}},
 	{of: "printq/http/client", never: []string{"printq"}, allowed: []string{"printq/http/api", "printq/internal/connect"}},
 	{of: "printq/internal/device/uri", never: []string{"printq"}},

@@ -121,7 +121,7 @@ func TestAnnouncedValuesAreCarriedOut(t *testing.T) {
 				a := goipp.Attribute{Name: name, Values: supported[i : i+1]}
 				switch {
 				case v.T == goipp.TagRange, v.T == goipp.TagBoolean, name == ticket.Charset:
-				case name == ticket.Media && limitPattern.MatchString(v.V.String()):
+				case name == ticket.Media && limitPattern().MatchString(v.V.String()):
 				case isMediaMember(name):
 					p.carriesOutValue(collections("media-col", goipp.Collection{a}), name, a.Values)
 				default:

@@ -6,11 +6,11 @@ import (
 	"context"
 	"io"
 	"net/url"
-	"regexp"
 	"slices"
 
 	"github.com/OpenPrinting/goipp"
 
+	"printq/internal/text/lazy"
 	"printq/node"
 	"printq/queue"
 	"printq/queue/queuepb"
@@ -117,7 +117,7 @@ func (q *request) forLibcups(r requested, printer string, attrs []goipp.Attribut
 }
 
 // bannerFile matches what CUPS's tools send as a test page: a few lines that tell a filter of cupsd what to draw.
-var bannerFile = regexp.MustCompile(`^#(PDF|CUPS)-BANNER\r?\n`)
+var bannerFile = lazy.Compile(`^#(PDF|CUPS)-BANNER\r?\n`)
 
 // takeCUPSTestPage reports whether the document is a test page of CUPS, and consumes it if so.
 func takeCUPSTestPage(body *bufio.Reader, compression string) (bool, error) {
@@ -131,7 +131,7 @@ func takeCUPSTestPage(body *bufio.Reader, compression string) (bool, error) {
 	if err != io.EOF {
 		return false, err
 	}
-	if !bannerFile.Match(head) {
+	if !bannerFile().Match(head) {
 		return false, nil
 	}
 	_, err = body.Discard(len(head))

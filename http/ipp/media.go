@@ -3,10 +3,10 @@ package ipp
 import (
 	"cmp"
 	"errors"
-	"regexp"
 	"slices"
 	"strings"
 
+	"printq/internal/text/lazy"
 	"printq/internal/ticket"
 
 	"github.com/OpenPrinting/goipp"
@@ -44,12 +44,12 @@ func parseSize(name string) (s mediaSize, ok bool) {
 }
 
 // limitPattern matches the names for the limits of custom sizes (PWG 5101.1 §5.2).
-var limitPattern = regexp.MustCompile(`^(?:custom|roll)_(min|max)[_.]`)
+var limitPattern = lazy.Compile(`^(?:custom|roll)_(min|max)[_.]`)
 
 // parseSizes divides media names into distinct sizes and the names that are not sizes.
 func parseSizes(names []string) (sizes []mediaSize, others []string) {
 	for _, name := range names {
-		if s, ok := parseSize(name); !ok || strings.HasPrefix(name, "roll_") && limitPattern.MatchString(name) {
+		if s, ok := parseSize(name); !ok || strings.HasPrefix(name, "roll_") && limitPattern().MatchString(name) {
 			others = append(others, name)
 		} else if !slices.Contains(sizes, s) {
 			sizes = append(sizes, s)
@@ -62,7 +62,7 @@ func parseSizes(names []string) (sizes []mediaSize, others []string) {
 func (m media) customLimits() (least, most mediaSize, ok bool) {
 	for _, name := range m.others {
 		x, y, isSize := ticket.MediaSize(name)
-		switch limit := limitPattern.FindStringSubmatch(name); {
+		switch limit := limitPattern().FindStringSubmatch(name); {
 		case limit == nil || !isSize:
 		case limit[1] == "min":
 			least = mediaSize{name, x, y}

@@ -3,13 +3,13 @@ package ipp
 import (
 	"bytes"
 	"fmt"
-	"regexp"
 	"slices"
 	"strconv"
 	"strings"
 
 	"github.com/OpenPrinting/goipp"
 
+	"printq/internal/text/lazy"
 	"printq/internal/ticket"
 	"printq/node"
 	"printq/printer/document"
@@ -57,7 +57,7 @@ var ppdOptions = []ppdOption{
 }
 
 // ppdKeyword matches what can be the name of a choice.
-var ppdKeyword = regexp.MustCompile(`^[A-Za-z0-9][A-Za-z0-9._-]{0,39}$`)
+var ppdKeyword = lazy.Compile(`^[A-Za-z0-9][A-Za-z0-9._-]{0,39}$`)
 
 // choice returns the choice for a value. ok is false if a PPD cannot name it.
 func (o ppdOption) choice(v goipp.Values) (c ppdChoice, ok bool) {
@@ -71,7 +71,7 @@ func (o ppdOption) choice(v goipp.Values) (c ppdChoice, ok bool) {
 	}
 	_, numberErr := strconv.Atoi(typed)
 	reserved := strings.EqualFold(strings.Split(typed, ".")[0], "custom") // by CUPS, for values that people type
-	if err != nil || !ppdKeyword.MatchString(typed) || reserved || option.Syntax == goipp.TagEnum && numberErr == nil {
+	if err != nil || !ppdKeyword().MatchString(typed) || reserved || option.Syntax == goipp.TagEnum && numberErr == nil {
 		return c, false
 	}
 	words := strings.FieldsFunc(typed, func(r rune) bool { return r == '-' })

@@ -3,7 +3,6 @@ package ipp
 import (
 	"cmp"
 	"fmt"
-	"regexp"
 	"slices"
 	"time"
 
@@ -11,6 +10,7 @@ import (
 
 	"printq/http/internal/intake"
 	"printq/internal/text/clip"
+	"printq/internal/text/lazy"
 	"printq/internal/ticket"
 	"printq/printer/document"
 	"printq/queue"
@@ -91,13 +91,13 @@ func (c *capabilities) readTemplate(job goipp.Attributes) (*submission, error) {
 }
 
 // remarks are attributes that clients add by themselves, and that ask for nothing on paper.
-var remarks = regexp.MustCompile(`^(job-(name|uuid|originating-|cancel-after|account|billing|retain|password-encryption|k-limit|page-limit|quota-period)|auth-info|cups-browsed|(date-)?time-at-|document-|notify-|printer-|marker-|device-uri|com\.apple\.|AP_)`)
+var remarks = lazy.Compile(`^(job-(name|uuid|originating-|cancel-after|account|billing|retain|password-encryption|k-limit|page-limit|quota-period)|auth-info|cups-browsed|(date-)?time-at-|document-|notify-|printer-|marker-|device-uri|com\.apple\.|AP_)`)
 
 // ignore reports an attribute that is no option as unsupported.
 func (t *submission) ignore(a, reported goipp.Attribute) {
 	t.unsupported.Add(reported)
 	switch typed := ticket.Typed(a.Values); {
-	case remarks.MatchString(a.Name):
+	case remarks().MatchString(a.Name):
 	case reported.Values[0].T == goipp.TagUnsupportedValue && intake.IsOff(typed): // dialogs send all their switches
 	case reported.Values[0].T == goipp.TagUnsupportedValue:
 		t.Ignore(clip.UTF8(a.Name, 64), ticket.ErrUnknown)

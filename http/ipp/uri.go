@@ -6,12 +6,13 @@ import (
 	"net"
 	nethttp "net/http"
 	"net/url"
-	"regexp"
 	"slices"
 	"strconv"
 	"strings"
 
 	"github.com/OpenPrinting/goipp"
+
+	"printq/internal/text/lazy"
 )
 
 // A base is the address by which a client reached this server. The URIs in a response begin with it, so that they work for
@@ -136,11 +137,11 @@ func parsePrinterURI(uri string) (target, error) {
 
 // uriParts finds the scheme, the host with its port, and the path of a URI (RFC 3986, appendix B). Package url refuses hosts
 // that clients send, such as libcups's [v1.fe80::1+eth0].
-var uriParts = regexp.MustCompile(`^(?:([^:/?#]+):)?(?://(?:[^/?#]*@)?([^/?#]*))?([^?#]*)`)
+var uriParts = lazy.Compile(`^(?:([^:/?#]+):)?(?://(?:[^/?#]*@)?([^/?#]*))?([^?#]*)`)
 
 // parsePath returns the path of a URI, which may consist of nothing else.
 func parsePath(uri string) (string, error) {
-	parts := uriParts.FindStringSubmatch(uri)
+	parts := uriParts().FindStringSubmatch(uri)
 	path, err := url.PathUnescape(parts[3])
 	switch scheme := strings.ToLower(parts[1]); {
 	case err != nil || uri == "":
@@ -155,7 +156,7 @@ func parsePath(uri string) (string, error) {
 // client says in the Host header which one it used, and a proxy that replaces that says it in X-Forwarded-Host. libcups calls
 // any server localhost, with the default port or none.
 func (q *request) isOwn(uri string) bool {
-	host, port := splitHost(uriParts.FindStringSubmatch(uri)[2])
+	host, port := splitHost(uriParts().FindStringSubmatch(uri)[2])
 	if host == "" || host == "localhost" && (port == "" || port == "631") {
 		return true
 	}

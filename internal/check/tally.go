@@ -2,20 +2,20 @@ package check
 
 import (
 	"fmt"
-	"regexp"
 	"strings"
 
 	"printq/internal/device/dialect"
 	"printq/internal/device/escpos"
 	"printq/internal/device/quirk"
 	"printq/internal/device/uri"
+	"printq/internal/text/lazy"
 )
 
 // A receipt printer's counter is read before the step batch, and on a new connection after it, as it would be after a failover.
 // The two readings are the only counts in such a record.
 
 // epsonName matches the answer of an Epson to escpos.AskModel.
-var epsonName = regexp.MustCompile("EPSON\x00_[ -~]+")
+var epsonName = lazy.Compile("EPSON\x00_[ -~]+")
 
 // mayAskTally reports whether the printer is known not to print the query for its counter.
 func (c *checker) mayAskTally() bool {
@@ -27,7 +27,7 @@ func (c *checker) mayAskTally() bool {
 	}
 	c.link.send(escpos.AskModel)
 	return c.watch(silentTime, func() bool {
-		return c.link != nil && quirk.Confirms(strings.ReplaceAll(epsonName.FindString(c.link.firstBytes()), "\x00_", " "), c.dialect.Name)
+		return c.link != nil && quirk.Confirms(strings.ReplaceAll(epsonName().FindString(c.link.firstBytes()), "\x00_", " "), c.dialect.Name)
 	})
 }
 

@@ -41,7 +41,7 @@ func ippValue(syntax goipp.Tag, text string) goipp.Value {
 			return goipp.Range{Lower: r.First, Upper: r.Last}
 		}
 	case goipp.TagResolution:
-		if m := resolutionPattern.FindStringSubmatch(text); m != nil {
+		if m := resolutionPattern().FindStringSubmatch(text); m != nil {
 			return goipp.Resolution{Xres: int(number(m[1])), Yres: int(number(cmp.Or(m[2], m[1]))), Units: goipp.UnitsDpi}
 		}
 	default:

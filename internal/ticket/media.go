@@ -3,9 +3,10 @@ package ticket
 import (
 	"cmp"
 	"math"
-	"regexp"
 	"strconv"
 	"strings"
+
+	"printq/internal/text/lazy"
 )
 
 // papers are the names of PWG 5101.1 with what people, PPD files and PJL call them. The name in PPD files comes first.
@@ -42,9 +43,9 @@ var papers = spellings{
 
 var (
 	// A size or a width with a unit: 4x6in, 100 x 50 mm, Custom.10x15cm, 4"x6", 58mm.
-	sizePattern = regexp.MustCompile(`^(?:custom\.)?([\d.,]+)(?:(mm|cm|in|)x([\d.,]+))?(mm|cm|in)$`)
+	sizePattern = lazy.Compile(`^(?:custom\.)?([\d.,]+)(?:(mm|cm|in|)x([\d.,]+))?(mm|cm|in)$`)
 	// A size in points, as in PPD files: w288h432, Custom.288x432.
-	pointsPattern = regexp.MustCompile(`^(?:w|custom\.)([\d.]+)[hx]([\d.]+)(?:pt)?$`)
+	pointsPattern = lazy.Compile(`^(?:w|custom\.)([\d.]+)[hx]([\d.]+)(?:pt)?$`)
 	sizeSigns     = strings.NewReplacer(" ", "", "×", "x", `"`, "in", "inches", "in", "inch", "in")
 )
 
@@ -62,10 +63,10 @@ func knownMedia(typed string) string {
 	if _, _, ok := MediaSize(plain); ok {
 		return keyword(plain)
 	}
-	if m := pointsPattern.FindStringSubmatch(plain); m != nil {
+	if m := pointsPattern().FindStringSubmatch(plain); m != nil {
 		return formatSize("in", 1./72, m[1], m[2])
 	}
-	switch m := sizePattern.FindStringSubmatch(plain); {
+	switch m := sizePattern().FindStringSubmatch(plain); {
 	case m == nil || m[2] != "" && m[2] != m[4]:
 		return papers.find(typed)
 	case m[4] == "cm":

@@ -2,8 +2,9 @@ package ticket
 
 import (
 	"encoding/csv"
-	"regexp"
 	"strings"
+
+	"printq/internal/text/lazy"
 )
 
 // A Notation is a way to write several options in one text. Values contain commas too, so it must say where an option ends.
@@ -48,16 +49,16 @@ func csvFields(list string) []string {
 
 func lpdWords(list string) []string { return words(strings.ReplaceAll(list, ",", " ")) }
 
-var spacedEquals = regexp.MustCompile(`\s+=\s*`)
+var spacedEquals = lazy.Compile(`\s+=\s*`)
 
 // cellWord matches the text between spaces, commas and semicolons. These do not separate in a quoted value, and neither does
 // the space in Tray 2.
-var cellWord = func() *regexp.Regexp {
+var cellWord = func() lazy.Regexp {
 	const numbered = `(?i:tray|bin) \d+\b`
 	const part = `="(?:[^"\\]|\\.)*"|=` + numbered + `|[^\s\v\x85\pZ,;]`
-	return regexp.MustCompile(`(?:` + numbered + `|` + part + `)(?:` + part + `)*`)
+	return lazy.Compile(`(?:` + numbered + `|` + part + `)(?:` + part + `)*`)
 }()
 
 func cellWords(list string) []string {
-	return cellWord.FindAllString(spacedEquals.ReplaceAllString(list, "="), -1)
+	return cellWord().FindAllString(spacedEquals().ReplaceAllString(list, "="), -1)
 }

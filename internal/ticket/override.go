@@ -3,9 +3,9 @@ package ticket
 import (
 	"bytes"
 	"fmt"
-	"regexp"
 
 	"printq/internal/device/language"
+	"printq/internal/text/lazy"
 	"printq/printer/document"
 	"printq/queue"
 )
@@ -13,24 +13,24 @@ import (
 // ownCommands are those by which a document in a printer's language sets an option itself.
 var ownCommands = []struct {
 	format, option string
-	command        *regexp.Regexp
+	command        lazy.Regexp
 }{
-	{document.ZPL, Darkness, regexp.MustCompile(`\^MD`)},
-	{document.ZPL, Speed, regexp.MustCompile(`\^PR`)},
-	{document.EPL, Darkness, regexp.MustCompile(`(?m)^D\d`)},
-	{document.EPL, Speed, regexp.MustCompile(`(?m)^S\d`)},
-	{document.TSPL, Darkness, regexp.MustCompile(`(?m)^DENSITY `)},
-	{document.TSPL, Speed, regexp.MustCompile(`(?m)^SPEED `)},
-	{document.PCL, Sides, regexp.MustCompile(`\x1b&l(\d*[a-z])*\d+[sS]|SET DUPLEX`)},
-	{document.PCL, Media, regexp.MustCompile(`\x1b&l(\d*[a-z])*\d+[aA]|SET PAPER`)},
-	{document.PCL, MediaSource, regexp.MustCompile(`\x1b&l(\d*[a-z])*[1-9]\d*[hH]|SET MEDIASOURCE`)},
-	{document.PostScript, Sides, regexp.MustCompile(`/Duplex\s+(true|false)|true pdfSetup\b|SET DUPLEX`)},
-	{document.PostScript, Media, regexp.MustCompile(`/PageSize\s*\[|SET PAPER`)},
-	{document.PostScript, MediaSource, regexp.MustCompile(`/MediaPosition\s+\d|SET MEDIASOURCE`)},
+	{document.ZPL, Darkness, lazy.Compile(`\^MD`)},
+	{document.ZPL, Speed, lazy.Compile(`\^PR`)},
+	{document.EPL, Darkness, lazy.Compile(`(?m)^D\d`)},
+	{document.EPL, Speed, lazy.Compile(`(?m)^S\d`)},
+	{document.TSPL, Darkness, lazy.Compile(`(?m)^DENSITY `)},
+	{document.TSPL, Speed, lazy.Compile(`(?m)^SPEED `)},
+	{document.PCL, Sides, lazy.Compile(`\x1b&l(\d*[a-z])*\d+[sS]|SET DUPLEX`)},
+	{document.PCL, Media, lazy.Compile(`\x1b&l(\d*[a-z])*\d+[aA]|SET PAPER`)},
+	{document.PCL, MediaSource, lazy.Compile(`\x1b&l(\d*[a-z])*[1-9]\d*[hH]|SET MEDIASOURCE`)},
+	{document.PostScript, Sides, lazy.Compile(`/Duplex\s+(true|false)|true pdfSetup\b|SET DUPLEX`)},
+	{document.PostScript, Media, lazy.Compile(`/PageSize\s*\[|SET PAPER`)},
+	{document.PostScript, MediaSource, lazy.Compile(`/MediaPosition\s+\d|SET MEDIASOURCE`)},
 	// An attribute's number follows the byte F8, which is not UTF-8: SimplexPageMode, DuplexPageMode, MediaSize, MediaSource.
-	{document.PCLXL, Sides, regexp.MustCompile(`[\x00\x01]\x{fffd}[\x34\x35]`)},
-	{document.PCLXL, Media, regexp.MustCompile(`\x{fffd}\x25`)},
-	{document.PCLXL, MediaSource, regexp.MustCompile(`[\x01-\x1f]\x{fffd}\x26`)},
+	{document.PCLXL, Sides, lazy.Compile(`[\x00\x01]\x{fffd}[\x34\x35]`)},
+	{document.PCLXL, Media, lazy.Compile(`\x{fffd}\x25`)},
+	{document.PCLXL, MediaSource, lazy.Compile(`[\x01-\x1f]\x{fffd}\x26`)},
 }
 
 // Overrides warns of the options that a document which begins with head sets itself. Its commands come after printq's.
@@ -39,7 +39,7 @@ func Overrides(options Options, format string, head []byte) (warnings []Warning)
 		head = bytes.Replace(head, []byte("{ /Duplex true def } if"), nil, 1)
 	}
 	for _, own := range ownCommands {
-		if own.format == format && options[own.option] != "" && own.command.Match(head) {
+		if own.format == format && options[own.option] != "" && own.command().Match(head) {
 			message := Find(own.option).Say(options[own.option]) + " may have no effect: the document has its own command for that"
 			warnings = append(warnings, Warning{Option: own.option, Code: Overridden, Message: message})
 		}
@@ -55,15 +55,15 @@ const (
 )
 
 var (
-	pjlCopies = regexp.MustCompile(`@PJL +SET +(?:COPIES|QTY) *= *` + several)
+	pjlCopies = lazy.Compile(`@PJL +SET +(?:COPIES|QTY) *= *` + several)
 	// ownCopies are the commands by which a document asks for copies. In PCL XL it is the attribute PageCopies.
-	ownCopies = map[string]*regexp.Regexp{
-		document.PostScript: regexp.MustCompile(`(?:NumCopies|#copies)\s+` + several),
-		document.PCL:        regexp.MustCompile(`\x1b&l(?:\d*[a-z])*` + several + `\d*[xX]`),
-		document.PCLXL:      regexp.MustCompile(`\x{fffd}[\x02-\x7f]\x00\x{fffd}\x31`),
-		document.ZPL:        regexp.MustCompile(`\^[Pp][Qq] *` + several),
-		document.EPL:        regexp.MustCompile(`[\r\n] *PA? *` + severalLabels),
-		document.TSPL:       regexp.MustCompile(`[\r\n] *(?i:PRINT) +` + severalLabels),
+	ownCopies = map[string]lazy.Regexp{
+		document.PostScript: lazy.Compile(`(?:NumCopies|#copies)\s+` + several),
+		document.PCL:        lazy.Compile(`\x1b&l(?:\d*[a-z])*` + several + `\d*[xX]`),
+		document.PCLXL:      lazy.Compile(`\x{fffd}[\x02-\x7f]\x00\x{fffd}\x31`),
+		document.ZPL:        lazy.Compile(`\^[Pp][Qq] *` + several),
+		document.EPL:        lazy.Compile(`[\r\n] *PA? *` + severalLabels),
+		document.TSPL:       lazy.Compile(`[\r\n] *(?i:PRINT) +` + severalLabels),
 	}
 )
 
@@ -71,7 +71,7 @@ var (
 // Drivers that do both give nine copies for three.
 func MultipliedCopies(copies uint32, format string, head []byte) []Warning {
 	own := ownCopies[format]
-	if copies < 2 || format == document.Text || !pjlCopies.Match(head) && (own == nil || !own.Match(head)) {
+	if copies < 2 || format == document.Text || !pjlCopies().Match(head) && (own == nil || !own().Match(head)) {
 		return nil
 	}
 	message := fmt.Sprintf("more than %d copies may come out: the document has its own command for several", copies)

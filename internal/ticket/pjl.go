@@ -1,16 +1,16 @@
 package ticket
 
 import (
-	"regexp"
 	"slices"
 	"strconv"
 	"strings"
 
+	"printq/internal/text/lazy"
 	"printq/printer/document"
 )
 
 // pjlRemarks are the variables of a PJL header that describe the job, or tune the printer's own interpreter.
-var pjlRemarks = regexp.MustCompile(`^(JOB|USER|HOST|STRINGCODESET$|RESOLUTION$|BITSPERPIXEL$|RET$|PAGEPROTECT$|TIMEOUT$)`)
+var pjlRemarks = lazy.Compile(`^(JOB|USER|HOST|STRINGCODESET$|RESOLUTION$|BITSPERPIXEL$|RET$|PAGEPROTECT$|TIMEOUT$)`)
 
 // FromPJL returns what the settings of a PJL header ask for a document in that format (HP, PJL Technical Reference, chapter 6).
 // A warning names the settings that are not options, without their values: one may be a PIN.
@@ -20,7 +20,7 @@ func FromPJL(settings []document.Setting, format string) (o Options, copies int,
 	var unknown []string
 	for _, s := range settings {
 		switch n, err := strconv.Atoi(s.Value); {
-		case pjlRemarks.MatchString(s.Name), s.Name == "ORIENTATION" && format != document.Text: // pages have their own
+		case pjlRemarks().MatchString(s.Name), s.Name == "ORIENTATION" && format != document.Text: // pages have their own
 		case (s.Name == "QTY" || s.Name == "COPIES") && err == nil:
 			copies = max(copies, n)
 		case s.Name == "BINDING":

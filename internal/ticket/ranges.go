@@ -4,10 +4,11 @@ import (
 	"cmp"
 	"fmt"
 	"math"
-	"regexp"
 	"slices"
 	"strconv"
 	"strings"
+
+	"printq/internal/text/lazy"
 )
 
 // A Range is the pages from First to Last, numbered from 1.
@@ -50,13 +51,13 @@ func parseRange(part string) (Range, bool) {
 	return Range{int(first), int(min(last, lastPage))}, low+high != "" && errFirst == nil && errLast == nil && 1 <= first && first <= last
 }
 
-var plainRanges = regexp.MustCompile(`^[1-9]\d{0,8}(-\d{1,9})?( *, *[1-9]\d{0,8}(-\d{1,9})?)*$`)
+var plainRanges = lazy.Compile(`^[1-9]\d{0,8}(-\d{1,9})?( *, *[1-9]\d{0,8}(-\d{1,9})?)*$`)
 
 // pageRanges keeps a value that the queue reads correctly as it is: idempotency keys of older members cover its spelling.
 func pageRanges(typed string) string {
 	ranges, parts := ParseRanges(typed), strings.Split(typed, ",")
 	inOrder := slices.EqualFunc(ranges, parts, func(r Range, part string) bool { return slices.Equal(ParseRanges(part), Ranges{r}) })
-	if inOrder && plainRanges.MatchString(typed) && len(typed) <= maxValue {
+	if inOrder && plainRanges().MatchString(typed) && len(typed) <= maxValue {
 		return typed
 	}
 	return ranges.String()

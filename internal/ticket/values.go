@@ -3,13 +3,13 @@ package ticket
 import (
 	"fmt"
 	"math"
-	"regexp"
 	"strconv"
 	"strings"
 	"unicode"
 	"unicode/utf8"
 
 	"printq/internal/text/charset"
+	"printq/internal/text/lazy"
 )
 
 // The functions in this file are those of Option.parse.
@@ -55,21 +55,21 @@ func characterSet(typed string) string {
 	return ""
 }
 
-var trayPattern = regexp.MustCompile(`(?i)^(?:tray[ _-]?)?([1-9]\d?)$`)
+var trayPattern = lazy.Compile(`(?i)^(?:tray[ _-]?)?([1-9]\d?)$`)
 
 func tray(typed string) string {
-	if m := trayPattern.FindStringSubmatch(typed); m != nil {
+	if m := trayPattern().FindStringSubmatch(typed); m != nil {
 		return "tray-" + m[1]
 	}
 	return keyword(typed)
 }
 
-var speedPattern = regexp.MustCompile(`^([\d.,]+) ?(ips|in|in/s|mm|mm/s|)$`)
+var speedPattern = lazy.Compile(`^([\d.,]+) ?(ips|in|in/s|mm|mm/s|)$`)
 
 // speed returns hundredths of a millimeter per second, as in IPP. A small number without a unit is in inches per second,
 // as on a label printer's panel.
 func speed(typed string) string {
-	m := speedPattern.FindStringSubmatch(strings.ToLower(typed))
+	m := speedPattern().FindStringSubmatch(strings.ToLower(typed))
 	if m == nil {
 		return ""
 	}
@@ -83,10 +83,10 @@ func speed(typed string) string {
 	return integer(1000, 20*2540)(fmt.Sprintf("%.0f", n))
 }
 
-var resolutionPattern = regexp.MustCompile(`(?i)^([1-9]\d{0,3})(?:x([1-9]\d{0,3}))? ?(?:dpi)?$`)
+var resolutionPattern = lazy.Compile(`(?i)^([1-9]\d{0,3})(?:x([1-9]\d{0,3}))? ?(?:dpi)?$`)
 
 func resolution(typed string) string {
-	switch m := resolutionPattern.FindStringSubmatch(typed); {
+	switch m := resolutionPattern().FindStringSubmatch(typed); {
 	case m == nil:
 		return ""
 	case m[2] == "" || m[2] == m[1]:

@@ -2,10 +2,10 @@ package document
 
 import (
 	"io"
-	"regexp"
 
 	"printq/internal/device/language"
 	"printq/internal/device/ql"
+	"printq/internal/text/lazy"
 )
 
 // MaxUnits is the largest number of units that a document is cut into; a document with more is a single unit.
@@ -104,12 +104,12 @@ func (c *Counter) Write(p []byte) (int, error) {
 	return len(p), nil
 }
 
-var pjlCopies = regexp.MustCompile(`(?i)@PJL[^\r\n]*\b(?:COPIES|QTY)\s*=\s*0*([0-9]+)`)
+var pjlCopies = lazy.Compile(`(?i)@PJL[^\r\n]*\b(?:COPIES|QTY)\s*=\s*0*([0-9]+)`)
 
 // Pages returns the number of pages or labels that the document prints, or 0 if it is not known for certain. A document
 // that asks for copies of its own, in a PJL header, has an unknown number.
 func (c *Counter) Pages() int {
-	for _, copies := range pjlCopies.FindAllSubmatch(c.pjl, -1) {
+	for _, copies := range pjlCopies().FindAllSubmatch(c.pjl, -1) {
 		if string(copies[1]) != "1" {
 			return 0
 		}

@@ -4,13 +4,13 @@ import (
 	"bytes"
 	"cmp"
 	"encoding/base64"
-	"regexp"
 	"slices"
 	"strings"
 	"unicode/utf8"
 
 	"printq/internal/device/language"
 	"printq/internal/device/ql"
+	"printq/internal/text/lazy"
 )
 
 // cpcl is the language of Zebra's mobile printers. It is recognized only so that it is not printed as text.
@@ -50,12 +50,12 @@ type detector struct {
 	wide     bool // text has several bytes for each character, so any byte may occur in it
 }
 
-var wideCharset = regexp.MustCompile(`(?i)^(?:utf|ucs)[-_]?(?:16|32|2|4)`)
+var wideCharset = lazy.Compile(`(?i)^(?:utf|ucs)[-_]?(?:16|32|2|4)`)
 
 func newDetector(h Hints) detector {
 	d := detector{
 		edition: h.Edition, framed: h.Framed,
-		declared: declaredFormat(h.Declared), wide: h.Charset != "" && wideCharset.MatchString(h.Charset),
+		declared: declaredFormat(h.Declared), wide: h.Charset != "" && wideCharset().MatchString(h.Charset),
 		raw: h.Raw || strings.HasPrefix(strings.ToLower(h.Declared), "application/vnd.cups-raw"),
 	}
 	if strings.HasPrefix(d.declared, "text/") && !Foreign(d.declared) && d.declared != "text/rtf" || d.declared == "application/csv" {
@@ -108,7 +108,7 @@ func (d detector) format(head []byte, pjl header) (format, unconfirmed string, e
 		return OctetStream, "", nil
 	case pjl.size > maxHeader, len(pjl.settings) > maxSettings && unwraps(format):
 		return "", "", unreadable("its PJL header has more than %d bytes or %d settings; %s", maxHeader, maxSettings, rawRemedy)
-	case d.skipsPreamble(format, pjl) && ticketWaits.Match(pjl.preamble):
+	case d.skipsPreamble(format, pjl) && ticketWaits().Match(pjl.preamble):
 		return "", "", unreadable("its job ticket asks for a PIN or a later time, which the printer would not get; %s, for a device with pjl=off", rawRemedy)
 	case wrapped && format == OctetStream && (d.speaks(PCL) || d.speaks(PostScript)): // it may be the maker's own language
 		return format, "", nil
@@ -116,7 +116,7 @@ func (d detector) format(head []byte, pjl header) (format, unconfirmed string, e
 		return OctetStream, "", nil
 	case len(head) == 0:
 		return format, "", nil
-	case format == Text && d.edition >= textEdition && d.declared != Text && headerlessPDF.Match(head[:min(len(head), SniffLen)]):
+	case format == Text && d.edition >= textEdition && d.declared != Text && headerlessPDF().Match(head[:min(len(head), SniffLen)]):
 		return "", "", unreadable("it is a PDF without its header; save it as a PDF again, or declare it as text/plain to print its source")
 	case content == Text:
 		if err := checkEncoding(head); err != nil {
@@ -209,8 +209,8 @@ func (d detector) check(format string) error {
 
 // postScriptBeginning and pdfMention tell these formats from a text that begins with the same characters.
 var (
-	postScriptBeginning = regexp.MustCompile(`^%!(?: ?PS|[ \t]*[\r\n%/])`)
-	pdfMention          = regexp.MustCompile(`^%PDF-\S*(?: +\pL+){2}`)
+	postScriptBeginning = lazy.Compile(`^%!(?: ?PS|[ \t]*[\r\n%/])`)
+	pdfMention          = lazy.Compile(`^%PDF-\S*(?: +\pL+){2}`)
 )
 
 // sniff returns the format that head looks like. It has no PJL header.
@@ -231,9 +231,9 @@ func (d detector) sniff(head []byte) string {
 	}
 	rest := bytes.TrimLeft(bytes.TrimPrefix(head, []byte(utf8Mark)), pjlPadding)
 	switch {
-	case hasPrefix(rest, "%!") && (postScriptBeginning.Match(rest) || d.declared != Text && d.maySpeak(PostScript) && isText(start)):
+	case hasPrefix(rest, "%!") && (postScriptBeginning().Match(rest) || d.declared != Text && d.maySpeak(PostScript) && isText(start)):
 		return PostScript
-	case hasPrefix(rest, "%PDF-") && !pdfMention.Match(rest):
+	case hasPrefix(rest, "%PDF-") && !pdfMention().Match(rest):
 		return PDF
 	case pdfStart(head) >= 0 && d.declared == Text && d.distrusts(head) && isLinePrinterText(head) && utf8.Valid(head): // a text quotes it
 		return Text
@@ -291,7 +291,7 @@ func isLinePrinterText(head []byte) bool {
 }
 
 // base64Text is base64 as an API returns it: bare, quoted, or as a data URL.
-var base64Text = regexp.MustCompile(`^\s*(?:b?["'])?(?:data:[\w/.+;=-]*base64,)?([\w+/-]{16}[\w+/\\\r\n-]*)=*["']?\s*$`)
+var base64Text = lazy.Compile(`^\s*(?:b?["'])?(?:data:[\w/.+;=-]*base64,)?([\w+/-]{16}[\w+/\\\r\n-]*)=*["']?\s*$`)
 
 var base64Variants = strings.NewReplacer("-", "+", "_", "/", `\/`, "/", `\r`, "", `\n`, "")
 
@@ -308,7 +308,7 @@ func checkEncoding(head []byte) error {
 	if bytes.IndexByte(bytes.TrimSpace(head), ' ') >= 0 || !slices.ContainsFunc(head, func(b byte) bool { return 'A' <= b && b <= 'Z' }) {
 		return nil
 	}
-	match := base64Text.FindSubmatch(head)
+	match := base64Text().FindSubmatch(head)
 	if match == nil {
 		return nil
 	}
@@ -319,7 +319,7 @@ func checkEncoding(head []byte) error {
 		format = entered(pjl.language, format)
 	}
 	// A serial number may decode to a few bytes that look like a command.
-	byChance := pjl.size == 0 && (format == PCL && !pclSequence.Match(decoded) || format == ESCPOS && !escposCommand.Match(decoded))
+	byChance := pjl.size == 0 && (format == PCL && !pclSequence().Match(decoded) || format == ESCPOS && !escposCommand().Match(decoded))
 	if format == Text || format == OctetStream || byChance {
 		return nil
 	}

@@ -3,8 +3,9 @@ package document
 import (
 	"bytes"
 	"cmp"
-	"regexp"
 	"strings"
+
+	"printq/internal/text/lazy"
 )
 
 // The languages of label and receipt printers have no signature, so they are recognized by their grammar. Less evidence is
@@ -18,28 +19,28 @@ const (
 
 var (
 	// zplLead is what programs put before ZPL: control characters, tags, comments, a quote, or the mark for passing through a driver.
-	zplLead = regexp.MustCompile(`^(?:[\x00-\x20"']|\$\{|<[^<>^]*>|(?:[#;]|//|/\*|--)[^\n^]*\n)*`)
+	zplLead = lazy.Compile(`^(?:[\x00-\x20"']|\$\{|<[^<>^]*>|(?:[#;]|//|/\*|--)[^\n^]*\n)*`)
 	// zplCommands is a beginning that a sentence about a command does not have.
-	zplCommands = regexp.MustCompile(`^(?:CT~~C|! U1? +(?:[sg]etvar|do) +"|\{\}\{"|~C[CDT][[:punct:]\x10\x1e\x1f]|(?i:~D[BEGSTUY][\w:. -]+,)|` +
+	zplCommands = lazy.Compile(`^(?:CT~~C|! U1? +(?:[sg]etvar|do) +"|\{\}\{"|~C[CDT][[:punct:]\x10\x1e\x1f]|(?i:~D[BEGSTUY][\w:. -]+,)|` +
 		`(?:[~^][A-Z]{2}[A-Z\d,-]*\s*)+~DG[\w:.]+,\d+,\d+,|` + // a driver's settings before its bitmap
 		`(?:(?i:\^FX)[^^]*|[~^][A-Za-z]{2}[^\s^~]*\s*)*(?:(?i:\^XA)(?:[^\s^~]*\s*|\s*[\n;/][^^]*)[~^][A-Za-z]|\^XA\s*$)|` +
 		`(?:~(?:[HJPRW][A-Z]|SD|TA|EG|KB)[A-Z\d,.-]{0,4}\s*)+$)`)
 	// textAfterZPL matches words after the last label that are no comment.
-	textAfterZPL = regexp.MustCompile(`(?i:\^XZ)\s*\pL[^^~]*$`)
-	zplLabelLine = regexp.MustCompile(`\n\^XA\s*[~^][A-Z]`)
+	textAfterZPL = lazy.Compile(`(?i:\^XZ)\s*\pL[^^~]*$`)
+	zplLabelLine = lazy.Compile(`\n\^XA\s*[~^][A-Z]`)
 
-	cpclBeginning = regexp.MustCompile(`^! +\d+ +\d+ +\d+ +\d+ +\d+\s`)
+	cpclBeginning = lazy.Compile(`^! +\d+ +\d+ +\d+ +\d+ +\d+\s`)
 	// otherLabels begins a label in Printronix's IGP, Datamax's DPL, SATO's SBPL or Intermec's IPL.
-	otherLabels = regexp.MustCompile(`^(?:(?:[~^][A-Z]+\S*\s+)*[~^](?:CREATE|EXECUTE);\w|(?:[\x01\x02]\w+\s*)*\x02L\s*[A-Z\d]\d|\x02?\x1bA\s*\x1b|<STX><ESC>)`)
+	otherLabels = lazy.Compile(`^(?:(?:[~^][A-Z]+\S*\s+)*[~^](?:CREATE|EXECUTE);\w|(?:[\x01\x02]\w+\s*)*\x02L\s*[A-Z\d]\d|\x02?\x1bA\s*\x1b|<STX><ESC>)`)
 )
 
 // xpmlTags surround the commands of Seagull's drivers, in every language.
-var xpmlTags = regexp.MustCompile(`<xpml>.*?</xpml>`)
+var xpmlTags = lazy.Compile(`<xpml>.*?</xpml>`)
 
 // labelLanguage returns the label language in which head is written, or "".
 func (d detector) labelLanguage(head []byte) string {
 	if hasPrefix(head, "<xpml>") {
-		head = xpmlTags.ReplaceAll(head, nil)
+		head = xpmlTags().ReplaceAll(head, nil)
 	}
 	// Every submit comes here, and regular expressions are slow: the cheap tests keep most texts from them.
 	mayBeZPL := indexAny(head, "^~!{") >= 0
@@ -49,10 +50,10 @@ func (d detector) labelLanguage(head []byte) string {
 	if d.hasOtherPrefixes(head) { // it stays one unit: where its labels end depends on the settings of the printer
 		return OctetStream
 	}
-	if hasPrefix(head, "!") && cpclBeginning.Match(head) {
+	if hasPrefix(head, "!") && cpclBeginning().Match(head) {
 		return cpcl
 	}
-	if indexAny(head[:min(len(head), 1)], "~^\x01\x02\x1b<") == 0 && otherLabels.Match(head) {
+	if indexAny(head[:min(len(head), 1)], "~^\x01\x02\x1b<") == 0 && otherLabels().Match(head) {
 		return OctetStream
 	}
 	for _, format := range labelLanguages {
@@ -64,7 +65,7 @@ func (d detector) labelLanguage(head []byte) string {
 		return ""
 	}
 	// A printer skips a title before its labels. A text that quotes a label is mostly something else, or goes on after it.
-	if at := zplLabelLine.FindIndex(head); at != nil && at[0] < min(len(head)/4, SniffLen) &&
+	if at := zplLabelLine().FindIndex(head); at != nil && at[0] < min(len(head)/4, SniffLen) &&
 		(len(head) >= window || bytes.HasSuffix(bytes.TrimSpace(head), []byte("^XZ"))) {
 		return ZPL
 	}
@@ -76,10 +77,10 @@ func (d detector) quotesLabel(head []byte) bool {
 	if !d.distrusts(head) || indexAny(head[:1], "#;/-") < 0 {
 		return false
 	}
-	return d.declared == Text || hasPrefix(head, "---") || len(head) < window && textAfterZPL.Match(head)
+	return d.declared == Text || hasPrefix(head, "---") || len(head) < window && textAfterZPL().Match(head)
 }
 
-func beginsAsZPL(head []byte) bool { return zplCommands.Match(head[len(zplLead.Find(head)):]) }
+func beginsAsZPL(head []byte) bool { return zplCommands().Match(head[len(zplLead().Find(head)):]) }
 
 // hasOtherPrefixes reports whether head is ZPL for a printer that is set to other command prefixes. Hosts whose character set
 // lacks ^ and ~ mostly use RS and DLE. A visible prefix counts only if the device speaks ZPL.
@@ -125,10 +126,10 @@ func (l *lineSyntax) matches(head []byte, spoken bool) bool {
 		rest = rest[len(line):]
 		switch line = bytes.TrimSpace(line); {
 		case len(line) == 0:
-		case indexAny(line, `,"`) >= 0 && l.sure.Match(line):
+		case indexAny(line, `,"`) >= 0 && l.sure().Match(line):
 			return true
-		case l.command.Match(line):
-			if cleared && spoken && printCommand.Match(line) {
+		case l.command().Match(line):
+			if cleared && spoken && printCommand().Match(line) {
 				return true
 			}
 			known, cleared = known+1, cleared || string(line) == "N" || string(line) == "CLS"
@@ -142,13 +143,13 @@ func (l *lineSyntax) matches(head []byte, spoken bool) bool {
 }
 
 var (
-	printCommand = regexp.MustCompile(`^P(?:RINT +)?\d+(?:, *\d+)?$`)
+	printCommand = lazy.Compile(`^P(?:RINT +)?\d+(?:, *\d+)?$`)
 	// pclSequence is a parameterized escape sequence. Those of ESC/P and ESC/POS have binary parameters instead of digits.
-	pclSequence = regexp.MustCompile(`^(?:\x1b[E9]\s*)*\x1b(?:[&*][a-z][-+]?[\d.]*|[()]s?[\d.]+|%-?\d+)[A-Za-z]`)
+	pclSequence = lazy.Compile(`^(?:\x1b[E9]\s*)*\x1b(?:[&*][a-z][-+]?[\d.]*|[()]s?[\d.]+|%-?\d+)[A-Za-z]`)
 	// escposCommand is any command, and escposOnly one that ESC/P does not have: a cut, an image, a barcode, a character size,
 	// bold with a parameter, or a pulse for the drawer.
-	escposCommand = regexp.MustCompile(`^(?:\x1b[ -Z\\a-{]|\x1d[!$(*/:BHILPVW\\abfhkrvw]|\x1d8L|\x1c[!&(.CSWpq-]|\x10[\x04\x05\x14])`)
-	escposOnly    = regexp.MustCompile(`\x1d(?:V[\x00\x0101AB]|v0|\([kL]|8L|k[\x00-\x06A-I]|![\x00\x01\x10\x11])|\x1bE[\x00\x01]|\x1b[im]\s*$|\x1bp[\x00\x0101](?s:..)$`)
+	escposCommand = lazy.Compile(`^(?:\x1b[ -Z\\a-{]|\x1d[!$(*/:BHILPVW\\abfhkrvw]|\x1d8L|\x1c[!&(.CSWpq-]|\x10[\x04\x05\x14])`)
+	escposOnly    = lazy.Compile(`\x1d(?:V[\x00\x0101AB]|v0|\([kL]|8L|k[\x00-\x06A-I]|![\x00\x01\x10\x11])|\x1bE[\x00\x01]|\x1b[im]\s*$|\x1bp[\x00\x0101](?s:..)$`)
 )
 
 // escapeLanguage returns the language of the first control sequence in head, or "" if there is none or it may be part of a text.
@@ -163,9 +164,9 @@ func (d detector) escapeLanguage(head []byte) string {
 		return ""
 	case star != "":
 		return star
-	case pclSequence.Match(commands):
+	case pclSequence().Match(commands):
 		return PCL
-	case escposCommand.Match(commands) && (d.speaks(ESCPOS) || d.speaksStar() || escposOnly.Match(commands)):
+	case escposCommand().Match(commands) && (d.speaks(ESCPOS) || d.speaksStar() || escposOnly().Match(commands)):
 		return ESCPOS
 	case hasPrefix(head, pclReset) && d.maySpeak(PCL) && !bytes.Contains(head, []byte("\x1bF")): // in ESC/P, bold on and off
 		return PCL

@@ -4,8 +4,9 @@ import (
 	"bytes"
 	"fmt"
 	"io"
-	"regexp"
 	"slices"
+
+	"printq/internal/text/lazy"
 )
 
 // joinWords ask for something that involves several pages.
@@ -32,14 +33,14 @@ func joinsPages(line []byte) bool {
 	return false
 }
 
-var copies = regexp.MustCompile(`(?i)(?:numcopies|#copies)[\s(]*(\w*)`)
+var copies = lazy.Compile(`(?i)(?:numcopies|#copies)[\s(]*(\w*)`)
 
 // asksForCopies reports whether a line asks for more than one copy.
 func asksForCopies(line []byte) bool {
 	if !bytes.Contains(line, []byte("opies")) {
 		return false
 	}
-	m := copies.FindSubmatch(line)
+	m := copies().FindSubmatch(line)
 	return m != nil && !slices.Contains([]string{"", "1", "null", "false", "none"}, string(m[1]))
 }
 

@@ -2,8 +2,9 @@ package document
 
 import (
 	"bytes"
-	"regexp"
 	"slices"
+
+	"printq/internal/text/lazy"
 )
 
 // A psCode finds out whether PostScript uses one of the joinWords or only mentions it. Prologs mention them in comments, and in
@@ -68,13 +69,13 @@ func (c *psCode) readPageLine(line []byte) {
 }
 
 // request matches the comments that a printer or a spooler acts on.
-var request = regexp.MustCompile(`^%(?:%(?:(?:Page)?Requirements|(?:Include|Begin|BeginNonPPD)?Feature|OID_)|RBI|XRX|cupsJobTicket)`)
+var request = lazy.Compile(`^%(?:%(?:(?:Page)?Requirements|(?:Include|Begin|BeginNonPPD)?Feature|OID_)|RBI|XRX|cupsJobTicket)`)
 
 // turnedOff matches a mention that asks for nothing, in a comment or a string.
-var turnedOff = regexp.MustCompile(`(?i)copies[:(\s]*1\b|(?:duplex|tumble|collate|staple|booklet)\w*[:=\s]+(?:false|none|off)\b`)
+var turnedOff = lazy.Compile(`(?i)copies[:(\s]*1\b|(?:duplex|tumble|collate|staple|booklet)\w*[:=\s]+(?:false|none|off)\b`)
 
 func asksInWords(text []byte) bool {
-	return joinsPages(text) && joinsPages(turnedOff.ReplaceAll(text, nil))
+	return joinsPages(text) && joinsPages(turnedOff().ReplaceAll(text, nil))
 }
 
 // readLine reads the tokens of a line. With evaluated, a string that looks like code counts as code.
@@ -88,7 +89,7 @@ func (c *psCode) readLine(line []byte, evaluated bool) {
 		switch token := rest[:n]; {
 		case token[0] <= ' ':
 		case token[0] == '%':
-			c.joins = c.joins || mentions && request.Match(token) && asksInWords(token)
+			c.joins = c.joins || mentions && request().Match(token) && asksInWords(token)
 		case token[0] == '(':
 			c.token(token, false)
 			if at := bytes.IndexByte(token, '/'); mentions && evaluated && at >= 0 && asksInWords(token[at:]) {

@@ -5,78 +5,79 @@ import (
 	"cmp"
 	"io"
 	"math"
-	"regexp"
 	"strconv"
+
+	"printq/internal/text/lazy"
 )
 
 // A lineSyntax describes a label language with one command on each line. The patterns match from the beginning of a line.
 type lineSyntax struct {
-	command *regexp.Regexp // a line that may be a command
-	sure    *regexp.Regexp // a line that is hardly anything else
-	ends    string         // the characters that end a line
+	command lazy.Regexp // a line that may be a command
+	sure    lazy.Regexp // a line that is hardly anything else
+	ends    string      // the characters that end a line
 	// data is a command up to its binary data, whose size is the product of the groups.
-	data *regexp.Regexp
+	data lazy.Regexp
 	// print is a print command. Its groups are its numbers together, the sets, and the copies of each.
-	print *regexp.Regexp
-	clear *regexp.Regexp // empties the image buffer
+	print lazy.Regexp
+	clear lazy.Regexp // empties the image buffer
 	// plain commands draw or set something, and do no harm if they are repeated without printing.
-	plain        *regexp.Regexp
-	serial, rfid *regexp.Regexp
+	plain        lazy.Regexp
+	serial, rfid lazy.Regexp
 	// opaque commands make the number of labels unknown: programs, forms, and data of unknown size.
-	opaque *regexp.Regexp
-	flash  *regexp.Regexp // stores or deletes something in flash memory
-	erase  *regexp.Regexp // may remove other programs' files from RAM; nil: none does
+	opaque lazy.Regexp
+	flash  lazy.Regexp // stores or deletes something in flash memory
+	erase  lazy.Regexp // may remove other programs' files from RAM; nil: none does
 	// After a store command, the printer saves all lines up to endStore.
-	store    *regexp.Regexp
+	store    lazy.Regexp
 	endStore string
 }
 
 // From Zebra's EPL2 Programmer's Manual. Counters exist only in forms.
 var eplLines = &lineSyntax{
-	command: regexp.MustCompile(`^(?:;|EPL2$|[A-Za-z^?@]{1,3}(?:$|[\d,+"-]\S*$)|[VC]\d+,\d)`),
-	sure:    regexp.MustCompile(`^(?:[AB] ?\d+, ?\d+, ?[0-7], ?\w+, ?\d+, ?\d+,.*["VCT]|b\d+,\d+,[ADMPQ],|(?:GW|L[OEWS]|X)\d+,\d+,\d+,\d|GG\d+,\d+,"|(?:F[KRS]|G[KM])"[^"]+"\d*$)`),
+	command: lazy.Compile(`^(?:;|EPL2$|[A-Za-z^?@]{1,3}(?:$|[\d,+"-]\S*$)|[VC]\d+,\d)`),
+	sure:    lazy.Compile(`^(?:[AB] ?\d+, ?\d+, ?[0-7], ?\w+, ?\d+, ?\d+,.*["VCT]|b\d+,\d+,[ADMPQ],|(?:GW|L[OEWS]|X)\d+,\d+,\d+,\d|GG\d+,\d+,"|(?:F[KRS]|G[KM])"[^"]+"\d*$)`),
 	ends:    "\n",
-	store:   regexp.MustCompile(`^FS *"`), endStore: "FE",
-	data:   regexp.MustCompile(`^(?:GW ?\d+, ?\d+, ?(\d{1,9}), ?(\d{1,9})[^\d\r]|GW ?\d+, ?\d+, ?(\d{1,9}), ?(\d{1,9})\r\n|GM"[^"]*",?(\d{1,9})\r?\n)$`),
-	print:  regexp.MustCompile(`^P *((\d{1,9})(?: *, *(\d{1,9}))?)\s*$`),
-	clear:  regexp.MustCompile(`^N\s*$`),
-	plain:  regexp.MustCompile(`^(?:[ABbDfIiJLOoQqRrSXZ;]|G[GK]|U[NS])`),
-	serial: regexp.MustCompile(`^C\d+,`),
-	rfid:   regexp.MustCompile(`^RF`),
-	opaque: regexp.MustCompile(`^(?:P|F[RS]|ES|G[MW]|\?)`),
-	flash:  regexp.MustCompile(`^(?:[EF][KS]|G[KM]) *"`),
+	store:   lazy.Compile(`^FS *"`), endStore: "FE",
+	data:   lazy.Compile(`^(?:GW ?\d+, ?\d+, ?(\d{1,9}), ?(\d{1,9})[^\d\r]|GW ?\d+, ?\d+, ?(\d{1,9}), ?(\d{1,9})\r\n|GM"[^"]*",?(\d{1,9})\r?\n)$`),
+	print:  lazy.Compile(`^P *((\d{1,9})(?: *, *(\d{1,9}))?)\s*$`),
+	clear:  lazy.Compile(`^N\s*$`),
+	plain:  lazy.Compile(`^(?:[ABbDfIiJLOoQqRrSXZ;]|G[GK]|U[NS])`),
+	serial: lazy.Compile(`^C\d+,`),
+	rfid:   lazy.Compile(`^RF`),
+	opaque: lazy.Compile(`^(?:P|F[RS]|ES|G[MW]|\?)`),
+	flash:  lazy.Compile(`^(?:[EF][KS]|G[KM]) *"`),
 }
 
 // From TSC's TSPL/TSPL2 Programming Manual. A counter is named @0 to @55.
 var tsplLines = &lineSyntax{
-	command: regexp.MustCompile(`(?i)^(?:(?:SIZE|GAP|BLINE|OFFSET|SPEED|DENSITY|DIRECTION|REFERENCE|SHIFT|COUNTRY|(?:BACK|LIMIT)?FEED|SOUND|PRINT) +[\d.-]|` +
+	command: lazy.Compile(`(?i)^(?:(?:SIZE|GAP|BLINE|OFFSET|SPEED|DENSITY|DIRECTION|REFERENCE|SHIFT|COUNTRY|(?:BACK|LIMIT)?FEED|SOUND|PRINT) +[\d.-]|` +
 		`(?:SET|CODEPAGE|REM|KILL) |(?:CLS|HOME|CUT|FORMFEED)$|\x1b!|;)`),
-	sure: regexp.MustCompile(`(?i)^(?:(?:TEXT|BARCODE|PUTBMP|PUTPCX) +[\d.]+ *, *[\d.]+ *, *"|QRCODE +\d+ *, *\d+ *, *[LMQH] *,|` +
+	sure: lazy.Compile(`(?i)^(?:(?:TEXT|BARCODE|PUTBMP|PUTPCX) +[\d.]+ *, *[\d.]+ *, *"|QRCODE +\d+ *, *\d+ *, *[LMQH] *,|` +
 		`(?:BITMAP|BLOCK|DMATRIX|PDF417) +(?:\d+ *, *){4}|DOWNLOAD +(?:[FE] *, *)?"[^"]+\.\w+"|(?:GAP|BLINE) +[\d.]+ *(?:mm|dot)? *, *[\d.]+ *(?:mm|dot)?$)`),
 	ends:  "\r\n",
-	store: regexp.MustCompile(`(?i)^DOWNLOAD +(?:\w *, *)?"[^"]*\.BAS"\s*$`), endStore: "EOP",
-	data:  regexp.MustCompile(`(?i)^(?:BITMAP +\d+ *, *\d+ *, *(\d{1,9}) *, *(\d{1,9}) *, *[0-2] *,|DOWNLOAD +(?:\w *, *)?"[^"]*" *, *(\d{1,9}) *,)$`),
-	print: regexp.MustCompile(`(?i)^PRINT +((\d{1,9})(?: *, *(\d{1,9}))?)\s*$`),
-	clear: regexp.MustCompile(`(?i)^CLS\s*$`),
-	plain: regexp.MustCompile(`(?i)^(?:SIZE|GAP|BLINE|OFFSET|SPEED|DENSITY|DIRECTION|REFERENCE|SHIFT|COUNTRY|CODEPAGE|LIMITFEED|SET|SOUND|REM|KILL|` +
+	store: lazy.Compile(`(?i)^DOWNLOAD +(?:\w *, *)?"[^"]*\.BAS"\s*$`), endStore: "EOP",
+	data:  lazy.Compile(`(?i)^(?:BITMAP +\d+ *, *\d+ *, *(\d{1,9}) *, *(\d{1,9}) *, *[0-2] *,|DOWNLOAD +(?:\w *, *)?"[^"]*" *, *(\d{1,9}) *,)$`),
+	print: lazy.Compile(`(?i)^PRINT +((\d{1,9})(?: *, *(\d{1,9}))?)\s*$`),
+	clear: lazy.Compile(`(?i)^CLS\s*$`),
+	plain: lazy.Compile(`(?i)^(?:SIZE|GAP|BLINE|OFFSET|SPEED|DENSITY|DIRECTION|REFERENCE|SHIFT|COUNTRY|CODEPAGE|LIMITFEED|SET|SOUND|REM|KILL|` +
 		`BAR|BARCODE|BOX|CIRCLE|ELLIPSE|DIAGONAL|ERASE|REVERSE|TEXT|BLOCK|PUTBMP|PUTPCX|QRCODE|DMATRIX|PDF417|MPDF417|MAXICODE|AZTEC|CODABLOCK|RSS|TLC39|EOJ|END)\b`),
-	serial: regexp.MustCompile(`^(?:[^"]|"[^"]*")*@\d`),
-	rfid:   regexp.MustCompile(`(?i)^RFID`),
-	opaque: regexp.MustCompile(`(?i)^(?:PRINT|BITMAP|DOWNLOAD|RUN|FOR|WHILE|DO|IF|GOTO|GOSUB|SELFTEST)\b`),
-	flash:  regexp.MustCompile(`(?i)^(?:(?:DOWNLOAD|KILL) +[EF] *,|MOVE\s*$)`),
-	erase:  regexp.MustCompile(`(?i)^(?:KILL +(?:"\*(?:\.\*)?"|[A-Z]\w*\$)|MOVE\s*$|INITIALPRINTER|.*\x1b![CQR])`),
+	serial: lazy.Compile(`^(?:[^"]|"[^"]*")*@\d`),
+	rfid:   lazy.Compile(`(?i)^RFID`),
+	opaque: lazy.Compile(`(?i)^(?:PRINT|BITMAP|DOWNLOAD|RUN|FOR|WHILE|DO|IF|GOTO|GOSUB|SELFTEST)\b`),
+	flash:  lazy.Compile(`(?i)^(?:(?:DOWNLOAD|KILL) +[EF] *,|MOVE\s*$)`),
+	erase:  lazy.Compile(`(?i)^(?:KILL +(?:"\*(?:\.\*)?"|[A-Z]\w*\$)|MOVE\s*$|INITIALPRINTER|.*\x1b![CQR])`),
 }
 
-var anyPrint = regexp.MustCompile(`^(?:P *\d[\d ,]*\s*$|(?i:PRINT)\b)`)
+var anyPrint = lazy.Compile(`^(?:P *\d[\d ,]*\s*$|(?i:PRINT)\b)`)
 
 // tsplSize is TSPL's SIZE. Its groups are the length and its unit.
-var tsplSize = regexp.MustCompile(`(?i)^SIZE +[^,]+, *([\d.]{1,9}) *(mm|dot|)\s*$`)
+var tsplSize = lazy.Compile(`(?i)^SIZE +[^,]+, *([\d.]{1,9}) *(mm|dot|)\s*$`)
 
 // perInch has the units of SIZE. A dot is that of the finest printers.
 var perInch = map[string]float64{"": 1, "mm": 25.4, "dot": 600}
 
 // linePrefix is what may precede a command: blanks, and the markup of Seagull's Windows drivers.
-var linePrefix = regexp.MustCompile(`^(?:[\s\x00]|<xpml>.*?</xpml>)*`)
+var linePrefix = lazy.Compile(`^(?:[\s\x00]|<xpml>.*?</xpml>)*`)
 
 const (
 	// maxLine is how much of a line is looked at, and maxDataCommand how far into it binary data may begin.
@@ -163,7 +164,7 @@ func (c *lineCounter) beginsData() bool {
 	if name := string([]byte{upper(c.line[0]), upper(c.line[1])}); name != "GW" && name != "GM" && name != "BI" && name != "DO" {
 		return false // this only saves time
 	}
-	m := c.data.FindSubmatch(c.line)
+	m := c.data().FindSubmatch(c.line)
 	if m != nil {
 		if c.observe != nil {
 			c.observe(c.line)
@@ -188,33 +189,33 @@ func product(numbers [][]byte) int64 {
 }
 
 func (c *lineCounter) endLine() {
-	prefix := len(linePrefix.Find(c.line))
+	prefix := len(linePrefix().Find(c.line))
 	line, from := c.line[prefix:], c.from+int64(prefix)
 	c.line, c.from = c.line[:0], c.at
 	if c.observe != nil {
 		c.observe(line)
 	}
-	c.storing = c.store.Match(line) || c.storing && !bytes.EqualFold(bytes.TrimSpace(line), []byte(c.endStore))
-	c.anyPrint = c.anyPrint || anyPrint.Match(line)
-	if m := tsplSize.FindSubmatch(line); m != nil {
+	c.storing = c.store().Match(line) || c.storing && !bytes.EqualFold(bytes.TrimSpace(line), []byte(c.endStore))
+	c.anyPrint = c.anyPrint || anyPrint().Match(line)
+	if m := tsplSize().FindSubmatch(line); m != nil {
 		length, _ := strconv.ParseFloat(string(m[1]), 64) // 0 if it is no number
 		c.length = length / perInch[string(bytes.ToLower(m[2]))]
 	}
-	switch m := c.print.FindSubmatch(line); {
+	switch m := c.print().FindSubmatch(line); {
 	case len(line) == 0:
 	case m != nil:
 		numbers := Section{from + int64(bytes.Index(line, m[1])), int64(len(m[1]))}
 		c.count(product(m[2:]), Section{from, numbers.Off + numbers.Len - from}, numbers)
-	case c.clear.Match(line):
+	case c.clear().Match(line):
 		c.stale = false
-	case c.opaque.Match(line):
+	case c.opaque().Match(line):
 		c.unknown = true
-	case c.serial.Match(line):
+	case c.serial().Match(line):
 		c.obstacle = serialNumbers
 		c.numbered = true
-	case c.rfid.Match(line):
+	case c.rfid().Match(line):
 		c.obstacle = rfid
-	case !c.plain.Match(line):
+	case !c.plain().Match(line):
 		c.obstacle = cmp.Or(c.obstacle, oneDocument)
 	}
 }
@@ -236,7 +237,7 @@ func (c *lineCounter) count(labels int64, command, numbers Section) {
 // close returns what ends an open command, form or program, and takes it as read.
 func (c *lineCounter) close() []byte {
 	end := make([]byte, min(c.skip, maxPadding))
-	if line := c.line[len(linePrefix.Find(c.line)):]; c.skip > 0 || len(line) > 0 && line[0] > ' ' {
+	if line := c.line[len(linePrefix().Find(c.line)):]; c.skip > 0 || len(line) > 0 && line[0] > ' ' {
 		end = append(end, "\r\n"...)
 	}
 	c.endLine()

@@ -61,8 +61,8 @@ func NewLabelTracker(format string) *LabelTracker {
 		}
 	}
 	t.lines.observe = func(line []byte) {
-		t.Stores = t.Stores || t.lines.flash.Match(line)
-		t.Erases = t.Erases || t.lines.erase != nil && t.lines.erase.Match(line)
+		t.Stores = t.Stores || t.lines.flash().Match(line)
+		t.Erases = t.Erases || t.lines.erase != nil && t.lines.erase().Match(line)
 	}
 	return t
 }

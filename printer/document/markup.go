@@ -2,7 +2,8 @@ package document
 
 import (
 	"bytes"
-	"regexp"
+
+	"printq/internal/text/lazy"
 )
 
 // A markup says how much of a text is HTML or XML.
@@ -16,10 +17,10 @@ const (
 
 var (
 	// markupProlog is what may precede the first element: comments, and declarations other than HTML's.
-	markupProlog = regexp.MustCompile(`^(?:\s|(?s:<!--.*?-->)|<\?[^>]*>)*`)
+	markupProlog = lazy.Compile(`^(?:\s|(?s:<!--.*?-->)|<\?[^>]*>)*`)
 	// pageBeginning captures the first character after the tag.
-	pageBeginning = regexp.MustCompile(`^(?i)<(?:!doctype\s+html|html|head|body)(?:\s[^<>]*)?>\s*(\S?)`)
-	firstTag      = regexp.MustCompile(`^<(?:(?i:!doctype)\s|[A-Za-z][\w:.-]*(?:\s[^<>]*)?/?>)`)
+	pageBeginning = lazy.Compile(`^(?i)<(?:!doctype\s+html|html|head|body)(?:\s[^<>]*)?>\s*(\S?)`)
+	firstTag      = lazy.Compile(`^<(?:(?i:!doctype)\s|[A-Za-z][\w:.-]*(?:\s[^<>]*)?/?>)`)
 )
 
 // markupOf examines a text that begins with head. A sentence may begin with a tag, but it does not also end with one.
@@ -34,13 +35,13 @@ func markupOf(head []byte) markup {
 	}
 	text = bytes.TrimRight(text, pjlPadding+"\f\x1a")
 	start := text[:min(len(text), maxJunk)]
-	start = start[len(markupProlog.Find(start)):]
+	start = start[len(markupProlog().Find(start)):]
 	endsWithTag := !whole || text[len(text)-1] == '>'
-	if m := pageBeginning.FindSubmatch(start); m != nil && (endsWithTag || string(m[1]) == "<") {
+	if m := pageBeginning().FindSubmatch(start); m != nil && (endsWithTag || string(m[1]) == "<") {
 		return webPage
 	}
 	closes := func(tag string) bool { return bytes.Contains(text, []byte(tag)) }
-	if endsWithTag && firstTag.Match(start) && (closes("</") || closes("/>") || closes("<br>") || closes("<BR>") || closes("<img ")) {
+	if endsWithTag && firstTag().Match(start) && (closes("</") || closes("/>") || closes("<br>") || closes("<BR>") || closes("<img ")) {
 		return someTags
 	}
 	return noMarkup

@@ -3,11 +3,11 @@ package document
 import (
 	"bytes"
 	"io"
-	"regexp"
 	"strings"
 
 	"printq/internal/device/escpos"
 	"printq/internal/device/star"
+	"printq/internal/text/lazy"
 )
 
 const (
@@ -41,8 +41,8 @@ func PieceText(format string, document io.Reader, piece int) (text []byte, piece
 
 var (
 	// lineContent matches an EPL or TSPL command for a text or barcode. Its group is the content. Some first name a font or a type.
-	lineContent = regexp.MustCompile(`^(?:[ABb] ?\d|(?i:TEXT|BLOCK|BARCODE|RSS) [^"]*"[^"]*"|(?i:QRCODE|DMATRIX|M?PDF417|AZTEC|MAXICODE) )[^"]*"(.*)"`)
-	lineImage   = regexp.MustCompile(`^(?:G[GW]|(?i:BITMAP|PUTBMP|PUTPCX) )`)
+	lineContent = lazy.Compile(`^(?:[ABb] ?\d|(?i:TEXT|BLOCK|BARCODE|RSS) [^"]*"[^"]*"|(?i:QRCODE|DMATRIX|M?PDF417|AZTEC|MAXICODE) )[^"]*"(.*)"`)
+	lineImage   = lazy.Compile(`^(?:G[GW]|(?i:BITMAP|PUTBMP|PUTPCX) )`)
 	lineEscapes = strings.NewReplacer(`\"`, `"`, `\\`, `\`, `\["]`, `"`, `\[R]`, "", `\[L]`, "\n")
 )
 
@@ -57,19 +57,19 @@ type labelText struct {
 func (l *labelText) note(line []byte) {
 	switch line = bytes.TrimSpace(line); {
 	case l.labels >= l.label: // it has printed
-	case l.print.Match(line):
+	case l.print().Match(line):
 		l.values = false
-	case l.clear.Match(line) && !l.values:
+	case l.clear().Match(line) && !l.values:
 		l.text = nil
 	case len(l.text) >= maxPieceText:
 	case string(line) == "?":
 		l.values = true
 	case l.values:
 		l.text = append(append(l.text, line...), '\n')
-	case lineImage.Match(line): // drivers send one image in many strips
+	case lineImage().Match(line): // drivers send one image in many strips
 		l.text = append(bytes.TrimSuffix(l.text, []byte(imageMark+"\n")), imageMark+"\n"...)
 	default:
-		if m := lineContent.FindSubmatch(line); m != nil {
+		if m := lineContent().FindSubmatch(line); m != nil {
 			l.text = append(l.text, lineEscapes.Replace(string(m[1]))+"\n"...)
 		}
 	}

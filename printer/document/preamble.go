@@ -2,10 +2,10 @@ package document
 
 import (
 	"bytes"
-	"regexp"
 	"slices"
 
 	"printq/internal/device/pjlline"
+	"printq/internal/text/lazy"
 )
 
 // A preamble is what some drivers put before their PJL, for the printers of one maker. Any other printer takes it for text, and so
@@ -76,7 +76,7 @@ func dropsPreamble(format string, framed bool) bool {
 func HasPreamble(edition uint32, head []byte) bool { return edition >= 2 && preambleLen(head) > 0 }
 
 var (
-	ticketCopies = regexp.MustCompile(`(?:<copies\b[^>]*>|%XRXcopyCount:)\s*0*(?:[2-9]|[1-9]\d)`)
+	ticketCopies = lazy.Compile(`(?:<copies\b[^>]*>|%XRXcopyCount:)\s*0*(?:[2-9]|[1-9]\d)`)
 	// ticketWaits matches a PIN, or a time other than no-hold.
-	ticketWaits = regexp.MustCompile(`<job-password[\s>]|<job-hold-until[^>]*>\s*(?:night|[^n\s<])`)
+	ticketWaits = lazy.Compile(`<job-password[\s>]|<job-hold-until[^>]*>\s*(?:night|[^n\s<])`)
 )

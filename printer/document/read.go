@@ -6,10 +6,11 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"regexp"
 	"slices"
 	"strings"
 	"sync"
+
+	"printq/internal/text/lazy"
 )
 
 // ErrUnreadable means that the printer would print garbage, or nothing. The error that wraps it names the cause and the remedy.
@@ -200,7 +201,7 @@ func (d detector) finish(format string, pjl header, count *Counter, tail []byte)
 }
 
 // openPrintCommand is the end of a document in EPL or TSPL whose last print command has no line end.
-var openPrintCommand = regexp.MustCompile(`[\r\n] *P(?:RINT +)?\d+(?:, *\d+)? *$`)
+var openPrintCommand = lazy.Compile(`[\r\n] *P(?:RINT +)?\d+(?:, *\d+)? *$`)
 
 // isFigure reports whether a document is Encapsulated PostScript, which is made to be placed on the page of another.
 func isFigure(head []byte) bool {
@@ -222,7 +223,7 @@ func (f *Found) noteFlaws(s scanner, head, tail []byte) {
 		f.Unfinished = ok && c.InImage()
 	}
 	if lineSyntaxes[f.Format] != nil {
-		f.Unfinished = openPrintCommand.Match(tail[max(0, len(tail)-64):])
+		f.Unfinished = openPrintCommand().Match(tail[max(0, len(tail)-64):])
 		if c, ok := s.(*whole).count.(*lineCounter); ok {
 			inText := !c.unknown && bytes.Count(c.line, []byte{'"'})%2 == 1
 			c.endLine()

@@ -55,7 +55,7 @@ func (d detector) starLanguage(head []byte) string {
 	if d.edition >= drawerEdition && !s.Foreign {
 		text, pulses := star.CutPulses(head)
 		escape := bytes.IndexByte(head, esc)
-		hasCommands := escape >= 0 && !d.speaks(ESCPOS) && !pclSequence.Match(head[escape:]) && !hasPrefix(head[escape:], ansiSequence)
+		hasCommands := escape >= 0 && !d.speaks(ESCPOS) && !pclSequence().Match(head[escape:]) && !hasPrefix(head[escape:], ansiSequence)
 		switch {
 		case s.SeemsForeign(), !s.Native && bytes.HasSuffix(bytes.TrimSpace(head), []byte("\x1bi")): // a cut, but incomplete for a Star
 			return ""

@@ -2,11 +2,11 @@ package document
 
 import (
 	"bytes"
-	"regexp"
 	"slices"
 	"unicode/utf8"
 
 	"printq/internal/device/escpos"
+	"printq/internal/text/lazy"
 )
 
 // A document that begins with text may contain what a customer has typed, so its later commands are not trusted.
@@ -27,19 +27,19 @@ const (
 
 var (
 	// HarmfulCommand matches the commands with which a text would print labels, change a printer's settings or open a cash drawer.
-	HarmfulCommand = regexp.MustCompile(printableCommands + `|` + lastingPCL + `|` + escposPulse)
+	HarmfulCommand = lazy.Compile(printableCommands + `|` + lastingPCL + `|` + escposPulse)
 
-	leadingCommand = regexp.MustCompile(`^(?:` + printableCommands + `)`)
+	leadingCommand = lazy.Compile(`^(?:` + printableCommands + `)`)
 	// cutAndPulse is how a till ends a sale, in ESC/POS or at a Star.
-	cutAndPulse = regexp.MustCompile(`(?s)(?:\x1dV[AB]?.|\x1b[im]|\x1bd.)(?:(?:` + escposPulse + `)..?|(?:\x1b\a..?)?[\a\x19\x1a\x1c])$`)
+	cutAndPulse = lazy.Compile(`(?s)(?:\x1dV[AB]?.|\x1b[im]|\x1bd.)(?:(?:` + escposPulse + `)..?|(?:\x1b\a..?)?[\a\x19\x1a\x1c])$`)
 	// hiddenCommand also matches the commands of ESC/POS that switch the printer off or change its setup.
-	hiddenCommand = regexp.MustCompile(`^(?:` + escposPulse + `|\x10\x14\x02|\x1d\(E)`)
+	hiddenCommand = lazy.Compile(`^(?:` + escposPulse + `|\x10\x14\x02|\x1d\(E)`)
 )
 
 // BeginsWithText reports whether a document begins with a visible character that does not begin ZPL or PJL.
 func BeginsWithText(head []byte) bool {
 	head = bytes.TrimLeft(bytes.TrimPrefix(head, []byte(utf8Mark)), "\x00\t\n\v\f\r ")
-	return len(head) > 0 && head[0] > ' ' && !leadingCommand.Match(head)
+	return len(head) > 0 && head[0] > ' ' && !leadingCommand().Match(head)
 }
 
 // distrusts reports whether the commands in a document must not decide its format.
@@ -62,7 +62,7 @@ func (d detector) quotesCommand(format string, head []byte) bool {
 	line, _, _ := bytes.Cut(head, []byte("\n"))
 	isLine := utf8.Valid(line) && !slices.ContainsFunc(line, func(b byte) bool { return b < ' ' && b != '\t' && b != '\r' })
 	mayBeBinary := format == "" && d.declared != Text && !isLine
-	return !mayBeBinary && HarmfulCommand.Match(head)
+	return !mayBeBinary && HarmfulCommand().Match(head)
 }
 
 // onlyQuotesESCPOS reports whether a text has no command that would count, or ends inside an image that would swallow its rest.
@@ -80,7 +80,7 @@ func (d detector) refusesPulses(end []byte) bool {
 	return d.declared == Text && !endsSale(end)
 }
 
-func endsSale(receipt []byte) bool { return cutAndPulse.Match(receipt[max(0, len(receipt)-16):]) }
+func endsSale(receipt []byte) bool { return cutAndPulse().Match(receipt[max(0, len(receipt)-16):]) }
 
 // noteBlanks notes the commands that a document will lose because it begins with text. Only its head and its tail are searched.
 func (d detector) noteBlanks(f *Found, head, tail []byte) {
@@ -152,7 +152,7 @@ func clearIf(wanted bool, commands [][]byte) {
 // A printer executes real-time commands even there, and reads the data of a command that it rejects as further commands.
 func breakHidden(p []byte, size int) (found bool) {
 	for i := 1; i < size; i++ {
-		if (p[i] == dle || p[i] == esc || p[i] == gs) && hiddenCommand.Match(p[i:]) {
+		if (p[i] == dle || p[i] == esc || p[i] == gs) && hiddenCommand().Match(p[i:]) {
 			p[i], found = 0, true
 		}
 	}

@@ -4,11 +4,11 @@ import (
 	"bytes"
 	"fmt"
 	"io"
-	"regexp"
 	"slices"
 	"strings"
 
 	"printq/internal/device/pjlline"
+	"printq/internal/text/lazy"
 )
 
 const (
@@ -78,7 +78,7 @@ func parseHeader(head []byte) (h header) {
 }
 
 func (h header) asksForCopies() bool {
-	return h.preamble != nil && ticketCopies.Match(h.preamble) || slices.ContainsFunc(h.settings, func(s Setting) bool {
+	return h.preamble != nil && ticketCopies().Match(h.preamble) || slices.ContainsFunc(h.settings, func(s Setting) bool {
 		return (s.Name == "COPIES" || s.Name == "QTY") && strings.TrimLeft(s.Value, "0") != "1"
 	})
 }
@@ -89,17 +89,17 @@ func unwraps(format string) bool {
 }
 
 // pdfBeginning is a PDF up to its first object, which a text that mentions PDF does not have.
-var pdfBeginning = regexp.MustCompile(`%PDF-\d\.\d[^\r\n]{0,32}[\r\n]\s*(?:%[^\r\n]*\s+)*\d+\s+\d+\s+obj`)
+var pdfBeginning = lazy.Compile(`%PDF-\d\.\d[^\r\n]{0,32}[\r\n]\s*(?:%[^\r\n]*\s+)*\d+\s+\d+\s+obj`)
 
 // headerlessPDF is a PDF that has only comments before its first object.
-var headerlessPDF = regexp.MustCompile(`^\s*(?:%[^\r\n]*\s+)*\d+\s+\d+\s+obj\s*<<`)
+var headerlessPDF = lazy.Compile(`^\s*(?:%[^\r\n]*\s+)*\d+\s+\d+\s+obj\s*<<`)
 
 // pdfStart returns where a PDF begins in head, or -1.
 func pdfStart(head []byte) int {
 	if !bytes.Contains(head, []byte("%PDF")) {
 		return -1
 	}
-	if at := pdfBeginning.FindIndex(head[:min(len(head), maxJunk+SniffLen)]); at != nil {
+	if at := pdfBeginning().FindIndex(head[:min(len(head), maxJunk+SniffLen)]); at != nil {
 		return at[0]
 	}
 	return -1

@@ -4,10 +4,11 @@ import (
 	"bytes"
 	"cmp"
 	"fmt"
-	"regexp"
 	"slices"
 	"strconv"
 	"strings"
+
+	"printq/internal/text/lazy"
 )
 
 // serialEdition is the first edition in which a batch with decimal serial numbers can be continued.
@@ -21,7 +22,7 @@ const (
 )
 
 // serialValue matches a start value of ^SN, and finds its last number. A hexadecimal escape (^FH) could hide digits.
-var serialValue = regexp.MustCompile(`^(?:[^_\\\r\n]*[^_\\\r\n\d])?(\d{1,12})[^_\\\d]*$`)
+var serialValue = lazy.Compile(`^(?:[^_\\\r\n]*[^_\\\r\n\d])?(\d{1,12})[^_\\\d]*$`)
 
 // A serial is the counting part of a ^SN field.
 type serial struct {
@@ -46,7 +47,7 @@ func (s *serials) note(z *zplScanner, name string) {
 	case "SN": // ^SNstart,step,zeros
 		p := append(z.parameters(), "")
 		value, _, _ := bytes.Cut(z.command[3:], []byte{z.comma})
-		at := serialValue.FindSubmatchIndex(value)
+		at := serialValue().FindSubmatchIndex(value)
 		step, err := strconv.ParseInt(cmp.Or(p[1], "1"), 10, 32)
 		if at == nil || err != nil || len(z.command) == zplMaxParameters || len(s.fields) == maxSerials {
 			s.opaque = true

@@ -2,10 +2,10 @@ package render
 
 import (
 	"image"
-	"regexp"
 	"slices"
 	"strings"
 
+	"printq/internal/text/lazy"
 	"printq/printer/render/internal/display"
 )
 
@@ -21,7 +21,7 @@ type browser struct {
 	// The entry key of their information dictionary begins with name.
 	key, name string
 	// The group in header is the beginning of the document's title. A program that drives a browser can put its own text there.
-	header, footer *regexp.Regexp
+	header, footer lazy.Regexp
 }
 
 var browsers = []browser{
@@ -30,7 +30,7 @@ var browsers = []browser{
 	{"Producer", "Skia/PDF", wholeLine(dateAndTime + `(?: (.*?)…?)?`), wholeLine(pageURL + ` ?\d+/\d+`)}, // Chrome; last, because other browsers may use Skia too
 }
 
-func wholeLine(pattern string) *regexp.Regexp { return regexp.MustCompile(`^` + pattern + `$`) }
+func wholeLine(pattern string) lazy.Regexp { return lazy.Compile(`^` + pattern + `$`) }
 
 // browserBody returns the part of a page's picture between the header and the footer that a browser has added, or else all of it.
 // The page must be the one that was drawn last, and scale is in pixels per point.
@@ -61,8 +61,8 @@ func (e *engine) browserBody(picture *image.Gray, scale float64) image.Rectangle
 	}
 	header, top := outerLine(0, 1)
 	footer, bottom := outerLine(height-1, -1)
-	title := browsers[i].header.FindStringSubmatch(header)
-	if title == nil || !strings.HasPrefix(d.content.Info("Title"), title[1]) || !browsers[i].footer.MatchString(footer) {
+	title := browsers[i].header().FindStringSubmatch(header)
+	if title == nil || !strings.HasPrefix(d.content.Info("Title"), title[1]) || !browsers[i].footer().MatchString(footer) {
 		return picture.Rect
 	}
 	return image.Rect(0, top, picture.Rect.Dx(), bottom)

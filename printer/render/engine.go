@@ -4,13 +4,13 @@ import (
 	"bytes"
 	"image"
 	"io"
-	"regexp"
 	"slices"
 	"strings"
 	"time"
 
 	"github.com/klippa-app/go-pdfium"
 
+	"printq/internal/text/lazy"
 	"printq/printer/document"
 	"printq/printer/render/failure"
 	"printq/printer/render/internal/display"
@@ -101,7 +101,7 @@ func (e *engine) warmUp() {
 }
 
 // pdfObjects matches the header of a PDF and its first object, which a text that only mentions %PDF lacks.
-var pdfObjects = regexp.MustCompile(`(?s)%PDF.*?\d\s+\d+\s*obj\b`)
+var pdfObjects = lazy.Compile(`(?s)%PDF.*?\d\s+\d+\s*obj\b`)
 
 // formatOf returns the format in which a document is read. The signature of an image outweighs the declared format, which often
 // comes from a wrong file name.
@@ -116,7 +116,7 @@ func formatOf(head []byte, declared string) string {
 	case bytes.HasPrefix(head, []byte("GIF8")):
 		return document.GIF
 	case declared == document.PDF,
-		bytes.Contains(start, []byte("%PDF")) && (sniffed != document.Text || pdfObjects.Match(head)):
+		bytes.Contains(start, []byte("%PDF")) && (sniffed != document.Text || pdfObjects().Match(head)):
 		return document.PDF
 	}
 	return sniffed

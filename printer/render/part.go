@@ -3,9 +3,10 @@ package render
 import (
 	"bytes"
 	"io"
-	"regexp"
 
 	"github.com/klippa-app/go-pdfium/requests"
+
+	"printq/internal/text/lazy"
 )
 
 // A part is a PDF with some pages of a document: those that follow the first ones.
@@ -75,13 +76,13 @@ func (d *pdf) cutPart(from part, first, n int) []byte {
 }
 
 // fieldOrLayer finds the types of their dictionaries, as PDFium writes them. A match inside a stream only costs time.
-var fieldOrLayer = regexp.MustCompile(`/(?:Subtype/Widget|Type/OC(?:G|MD))\b`)
+var fieldOrLayer = lazy.Compile(`/(?:Subtype/Widget|Type/OC(?:G|MD))\b`)
 
 // copyPart returns a PDF with copies of n pages from first on, or nil if they are better cut out. Copies lose the document's
 // form and the states of its layers, so they must have neither fields nor layers.
 func (d *pdf) copyPart(first, n int) []byte {
 	saved, err := d.saveCopies(sequence(first-1, n))
-	if err != nil || fieldOrLayer.Match(saved) {
+	if err != nil || fieldOrLayer().Match(saved) {
 		return nil
 	}
 	return saved

@@ -7,6 +7,8 @@ import (
 
 	"github.com/klippa-app/go-pdfium"
 	"github.com/klippa-app/go-pdfium/requests"
+
+	"printq/internal/text/lazy"
 )
 
 // A page may measure in another unit than the point: its UserUnit (ISO 32000-1 §8.3.2.3). PDFium neither applies nor reports
@@ -61,11 +63,11 @@ func (d *pdf) wrongUnit(page int) bool {
 	return err != nil || math.Abs(d.inPoints(page, Size{s.Width, s.Height}).Width/s.Width/unit-1) > 0.001
 }
 
-var unitEntry = regexp.MustCompile(`/UserUnit ([\d.]+)( 0 R)?`)
+var unitEntry = lazy.Compile(`/UserUnit ([\d.]+)( 0 R)?`)
 
 // userUnit returns the unit in the result of saveCopies, or 1.
 func userUnit(saved []byte) float64 {
-	m := unitEntry.FindSubmatch(saved)
+	m := unitEntry().FindSubmatch(saved)
 	if m != nil && m[2] != nil {
 		m = regexp.MustCompile(`\n` + regexp.QuoteMeta(string(m[1])) + ` 0 obj\s*([\d.]+)`).FindSubmatch(saved)
 	}

@@ -3,10 +3,10 @@ package render
 import (
 	"bytes"
 	"fmt"
-	"regexp"
 	"slices"
 	"strconv"
 
+	"printq/internal/text/lazy"
 	"printq/printer/render/failure"
 )
 
@@ -18,11 +18,11 @@ import (
 const maxTreeDepth = 32
 
 var (
-	rootEntry  = regexp.MustCompile(`/Root (\d+) 0 R`)
-	pagesEntry = regexp.MustCompile(`(?s).*/Pages (\d+) 0 R`) // the last one: keys are sorted, and Names may have one, too
-	kidsEntry  = regexp.MustCompile(`/Kids(?:\[[^\]]*\]| (\d+) 0 R)`)
-	offEntry   = regexp.MustCompile(`/OFF\[? \d+ 0 R`)
-	reference  = regexp.MustCompile(`(\d+) 0 R`)
+	rootEntry  = lazy.Compile(`/Root (\d+) 0 R`)
+	pagesEntry = lazy.Compile(`(?s).*/Pages (\d+) 0 R`) // the last one: keys are sorted, and Names may have one, too
+	kidsEntry  = lazy.Compile(`/Kids(?:\[[^\]]*\]| (\d+) 0 R)`)
+	offEntry   = lazy.Compile(`/OFF\[? \d+ 0 R`)
+	reference  = lazy.Compile(`(\d+) 0 R`)
 )
 
 // repeatWithLayers returns a document of the pages with these indexes, or nil if copies of them will do. It fails if a layer is
@@ -53,7 +53,7 @@ func (f *layerFinder) Write(p []byte) (int, error) {
 	const overlap = 32 // more than a match
 	f.recent = append(append(f.recent[:0], f.recent[max(0, len(f.recent)-overlap):]...), p...)
 	f.layers = f.layers || bytes.Contains(f.recent, []byte("/OCProperties"))
-	f.off = f.off || bytes.Contains(f.recent, []byte("State/OFF")) || offEntry.Match(f.recent)
+	f.off = f.off || bytes.Contains(f.recent, []byte("State/OFF")) || offEntry().Match(f.recent)
 	if _, err := f.saved.Write(p); err != nil {
 		f.tooLarge = true
 	}
@@ -109,8 +109,8 @@ func readSaved(data []byte) *savedPDF {
 }
 
 // referenceIn returns the object number that a pattern finds, or 0.
-func referenceIn(text []byte, pattern *regexp.Regexp) (number int) {
-	if m := pattern.FindSubmatch(text); m != nil {
+func referenceIn(text []byte, pattern lazy.Regexp) (number int) {
+	if m := pattern().FindSubmatch(text); m != nil {
 		number, _ = strconv.Atoi(string(m[1]))
 	}
 	return number
@@ -134,14 +134,14 @@ func (s *savedPDF) paths(number int, above [][]byte) (paths [][][]byte) {
 	if !ok || len(above) > maxTreeDepth {
 		return nil
 	}
-	path, kids := append(slices.Clip(above), kidsEntry.ReplaceAll(node, nil)), kidsEntry.Find(node)
+	path, kids := append(slices.Clip(above), kidsEntry().ReplaceAll(node, nil)), kidsEntry().Find(node)
 	if kids == nil {
 		return [][][]byte{path}
 	}
 	if array := referenceIn(kids, kidsEntry); array != 0 {
 		kids = s.take(array)
 	}
-	for _, kid := range reference.FindAll(kids, -1) {
+	for _, kid := range reference().FindAll(kids, -1) {
 		paths = append(paths, s.paths(referenceIn(kid, reference), path)...)
 	}
 	return paths

@@ -2,16 +2,16 @@ package printers
 
 import (
 	nethttp "net/http"
-	"regexp"
 	"strings"
 
 	"printq/http/internal/call"
+	"printq/internal/text/lazy"
 	"printq/queue"
 	"printq/queue/queuepb"
 )
 
 // entityTag matches one element of If-Match (RFC 9110 §8.8.3).
-var entityTag = regexp.MustCompile(`^(W/)?"([!#-~]{0,128})"$`)
+var entityTag = lazy.Compile(`^(W/)?"([!#-~]{0,128})"$`)
 
 // maxTags is the number of entity tags that If-Match may list.
 const maxTags = 16
@@ -33,7 +33,7 @@ func conditionOf(r *nethttp.Request) (*queuepb.Precondition, error) {
 		return nil, call.Invalid("If-Match may list at most %d entity tags", maxTags)
 	}
 	for element := range strings.SplitSeq(list, ",") {
-		m := entityTag.FindStringSubmatch(strings.TrimSpace(element))
+		m := entityTag().FindStringSubmatch(strings.TrimSpace(element))
 		if m == nil {
 			return nil, call.Invalid("If-Match must be * or the printer's ETag with its quotes, got %.64q", element)
 		}

@@ -7,7 +7,6 @@ import (
 	"fmt"
 	"io"
 	nethttp "net/http"
-	"regexp"
 	"slices"
 	"strings"
 	"unicode/utf8"
@@ -17,6 +16,7 @@ import (
 	"printq/http/internal/call"
 	"printq/http/internal/intake"
 	"printq/internal/device/escpos"
+	"printq/internal/text/lazy"
 	"printq/internal/ticket"
 	"printq/node"
 	"printq/printer/document"
@@ -26,9 +26,9 @@ import (
 
 var (
 	// jsonEnvelope matches the beginning of a body that is meant for jobs:json.
-	jsonEnvelope = regexp.MustCompile(`^\s*\{(\s*"\w+"\s*:\s*("(\\.|[^"\\])*"|\w+|\{[^{}]*\})\s*,)*\s*"(content|text)"\s*:\s*"`)
+	jsonEnvelope = lazy.Compile(`^\s*\{(\s*"\w+"\s*:\s*("(\\.|[^"\\])*"|\w+|\{[^{}]*\})\s*,)*\s*"(content|text)"\s*:\s*"`)
 	// formEnvelope matches the beginning of a URL-encoded form with a document.
-	formEnvelope = regexp.MustCompile(`^(\w+=[^&\s]*&)*(file|content|text)=\S+$`)
+	formEnvelope = lazy.Compile(`^(\w+=[^&\s]*&)*(file|content|text)=\S+$`)
 )
 
 // A firstBytes keeps the beginning of what is read through it.
@@ -47,9 +47,9 @@ func (f *firstBytes) Read(p []byte) (int, error) {
 // envelopeOf says what a body is if it only contains or names a document, and how to send that. Otherwise it returns "".
 func envelopeOf(head []byte, contentType string) string {
 	switch mediaType := document.Canonical(contentType); {
-	case jsonEnvelope.Match(head):
+	case jsonEnvelope().Match(head):
 		return "the body is JSON around a document: send it to jobs:json instead of jobs"
-	case mediaType == "application/x-www-form-urlencoded" && formEnvelope.Match(head):
+	case mediaType == "application/x-www-form-urlencoded" && formEnvelope().Match(head):
 		return "the body is a URL-encoded form: send multipart/form-data (curl -F file=@FILE), or only the document"
 	case mediaType == "text/uri-list":
 		return "the body is a URL, which printq does not fetch: send the document itself"
@@ -71,18 +71,18 @@ func (t *submission) refuseEnvelope(r *nethttp.Request, head []byte, refusal err
 }
 
 // writtenPulse matches a pulse for a cash drawer whose times were written as characters.
-var writtenPulse = regexp.MustCompile(`\x1bp[\x00\x0101][\x00-\x{ff}]{2}`)
+var writtenPulse = lazy.Compile(`\x1bp[\x00\x0101][\x00-\x{ff}]{2}`)
 
 // receiveText is receive for a document that came as a JSON string, and so is UTF-8. If a character stands for a byte of a command, UTF-8
 // has changed it. That is undone in a pulse, and refuses a receipt whose text it has spoiled.
 func (h *Handler) receiveText(ctx context.Context, written string, t *submission) (*intake.Document, error) {
 	t.IsUTF8 = true
-	text := writtenPulse.ReplaceAllStringFunc(written, func(pulse string) string {
+	text := writtenPulse().ReplaceAllStringFunc(written, func(pulse string) string {
 		pulse, _ = charmap.ISO8859_1.NewEncoder().String(pulse) // it has no other characters
 		return pulse
 	})
 	doc, err := h.receive(ctx, strings.NewReader(text), int64(len(text)), t)
-	if err != nil || !strings.ContainsFunc(writtenPulse.ReplaceAllString(written, ""), func(r rune) bool { return r >= utf8.RuneSelf }) {
+	if err != nil || !strings.ContainsFunc(writtenPulse().ReplaceAllString(written, ""), func(r rune) bool { return r >= utf8.RuneSelf }) {
 		return doc, err
 	}
 	const cure = "each character beyond ASCII reaches the printer as two or more bytes of UTF-8, also inside a command: " +

@@ -6,10 +6,10 @@ import (
 	"encoding/json"
 	"io"
 	nethttp "net/http"
-	"regexp"
 
 	"printq/http/internal/call"
 	"printq/http/internal/intake"
+	"printq/internal/text/lazy"
 	"printq/printer/document"
 )
 
@@ -20,9 +20,9 @@ const typeJSON = "application/json"
 
 var (
 	// lostBytes matches the beginning of a stringified Blob or ArrayBuffer, typed array and Node.js Buffer.
-	lostBytes = regexp.MustCompile(`^(\{\}$|\{"0":\d+(,"1":\d|\}$)|\{"type":"Buffer","data":\[)`)
+	lostBytes = lazy.Compile(`^(\{\}$|\{"0":\d+(,"1":\d|\}$)|\{"type":"Buffer","data":\[)`)
 	// lostForm matches the beginning of a stringified Form of openapi.json.
-	lostForm = regexp.MustCompile(`^\{("(name|user|copies|priority|hold|ttl|wait|format)":("(\\.|[^"\\])*"|\w+),)*"file":`)
+	lostForm = lazy.Compile(`^\{("(name|user|copies|priority|hold|ttl|wait|format)":("(\\.|[^"\\])*"|\w+),)*"file":`)
 )
 
 // mayBeStringified reports whether a body may have gone through JSON.stringify unasked. With the parameter format=application/json
@@ -43,7 +43,7 @@ func (h *Handler) receiveStringified(r *nethttp.Request, body io.Reader, t *subm
 	switch {
 	case err != nil && err != io.EOF:
 		return nil, call.Unread(err)
-	case lostBytes.Match(head), byFetch(r) && lostForm.Match(head):
+	case lostBytes().Match(head), byFetch(r) && lostForm().Match(head):
 		return nil, call.Invalid("the body is what JSON.stringify leaves of a Blob, a byte array or a form, not a document: send it in base64 to " +
 			"jobs:json, or unchanged (in openapi-fetch, bodySerializer: (body) => body); to print this JSON, send it as text to jobs:json, " +
 			"or add format=application/json if the printer reads JSON")

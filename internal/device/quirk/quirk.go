@@ -3,19 +3,19 @@
 package quirk
 
 import (
-	"regexp"
 	"slices"
 	"strings"
 
 	"printq/internal/device/language"
 	"printq/internal/device/uri"
+	"printq/internal/text/lazy"
 )
 
 // A row is one fact about some models.
 type row struct {
 	models string // for the manual
 	// match finds them by maker and model, as in a device ID or the name of a driver; nil: all models.
-	match *regexp.Regexp
+	match lazy.Regexp
 	// speaks has the languages for which the fact holds. The first is that of a driver whose name has none.
 	speaks []string
 
@@ -28,10 +28,10 @@ type row struct {
 	fact, source string
 }
 
-func named(pattern string) *regexp.Regexp { return regexp.MustCompile(`(?i)` + pattern) }
+func named(pattern string) lazy.Regexp { return lazy.Compile(`(?i)` + pattern) }
 
 func (r row) fits(name, speaks string) bool {
-	return slices.Contains(r.speaks, speaks) && (r.match == nil || r.match.MatchString(name))
+	return slices.Contains(r.speaks, speaks) && (r.match == nil || r.match().MatchString(name))
 }
 
 var dpiInName = named(`\b(152|180|200|203|300|600) ?dpi\b`)
@@ -39,7 +39,7 @@ var dpiInName = named(`\b(152|180|200|203|300|600) ?dpi\b`)
 // Apply adds the options that a model needs in a language to a device URI, and returns sentences for the person who adds it. Options
 // that the URI has are kept, unless the model cannot print with them.
 func Apply(device, name, speaks string) (_ string, notes []string) {
-	if dpi := dpiInName.FindStringSubmatch(name); dpi != nil && language.Named(speaks).Roll() && !uri.Has(device, "dpi") {
+	if dpi := dpiInName().FindStringSubmatch(name); dpi != nil && language.Named(speaks).Roll() && !uri.Has(device, "dpi") {
 		device = uri.With(device, "dpi", strings.Replace(dpi[1], "200", "203", 1))
 	}
 	for _, r := range table {
@@ -95,10 +95,10 @@ var (
 
 // RollLanguage returns the keyword of the label or receipt language that the name of a driver states or implies, or "".
 func RollLanguage(name string) string {
-	candidates := word.FindAllString(epsonLaser.ReplaceAllString(name, ""), -1)
+	candidates := word().FindAllString(epsonLaser().ReplaceAllString(name, ""), -1)
 	candidates = slices.DeleteFunc(candidates, func(c string) bool { return strings.EqualFold(c, "Star") }) // the maker, not the language
 	for _, r := range table {
-		if r.match != nil && r.match.MatchString(name) {
+		if r.match != nil && r.match().MatchString(name) {
 			candidates = append(candidates, r.speaks[0])
 		}
 	}

@@ -4,11 +4,11 @@ import (
 	"bytes"
 	"fmt"
 	"io"
-	"regexp"
 	"slices"
 	"strconv"
 	"strings"
 
+	"printq/internal/text/lazy"
 	"printq/printer/internal/z64"
 )
 
@@ -21,9 +21,9 @@ const (
 
 var (
 	// download matches the parameters of ~DG: the name, the size, and the bytes in a row.
-	download = regexp.MustCompile(`^~DG` + graphicName + `,0*([1-9]\d{0,7}),0*([1-9]\d{0,3}),\s*`)
+	download = lazy.Compile(`^~DG` + graphicName + `,0*([1-9]\d{0,7}),0*([1-9]\d{0,3}),\s*`)
 	// base64Data matches the data of a graphic in Zebra's encodings B64 and Z64, and its checksum.
-	base64Data = regexp.MustCompile(`^:[BZ]64:[0-9A-Za-z+/=\r\n]+:[0-9A-Fa-f]{4}$`)
+	base64Data = lazy.Compile(`^:[BZ]64:[0-9A-Za-z+/=\r\n]+:[0-9A-Fa-f]{4}$`)
 )
 
 // A bitmap is a graphic that a document has stored with ~DG.
@@ -38,7 +38,7 @@ type bitmap struct {
 // It returns nil if the command is malformed.
 func (r *rewriter) readBitmap(c command) *bitmap {
 	text := withoutTags(c.text)
-	m := download.FindSubmatch(text[:min(len(text), maxHead)])
+	m := download().FindSubmatch(text[:min(len(text), maxHead)])
 	if m == nil {
 		return nil
 	}
@@ -49,7 +49,7 @@ func (r *rewriter) readBitmap(c command) *bitmap {
 	b := &bitmap{name: string(m[1]), size: size}
 	switch {
 	case size%width != 0:
-	case !base64Data.Match(data):
+	case !base64Data().Match(data):
 		b.fields = hexBands(data, from, size/width, width)
 	case size <= maxField:
 		b.fields = []part{bandStart(0, size/width, width), {from: from, size: int64(len(data))}}

@@ -9,9 +9,10 @@ import (
 	"bufio"
 	"bytes"
 	"io"
-	"regexp"
 	"slices"
 	"strings"
+
+	"printq/internal/text/lazy"
 )
 
 const (
@@ -92,9 +93,9 @@ const (
 
 var (
 	// LPrint 1.1 writes ~MD for ^MD. The commands that change the syntax are accepted only with their default values.
-	immediateSetting = regexp.MustCompile(`^(~(SD|TA|JS|MD)[-0-9A-Z]{1,4}|[~^](CC\^|CT~|CD,))$`)
+	immediateSetting = lazy.Compile(`^(~(SD|TA|JS|MD)[-0-9A-Z]{1,4}|[~^](CC\^|CT~|CD,))$`)
 	// The name of each control command has two letters. The escape sequences of a Data Matrix, such as ~1 and ~d029, do not.
-	controlName = regexp.MustCompile(`^~[A-Z ]{2}`)
+	controlName = lazy.Compile(`^~[A-Z ]{2}`)
 
 	storingCommands = []string{"~DB", "~DE", "~DG", "~DS", "~DT", "~DU", "~DY", "~EF", "~EG"}
 )
@@ -107,11 +108,11 @@ func (c command) effect() effect {
 		return harms
 	case !c.hasTilde() && c.name != "^CC" && c.name != "^CT" && c.name != "^CD":
 		return inOrder
-	case immediateSetting.MatchString(c.head):
+	case immediateSetting().MatchString(c.head):
 		return sets
 	case slices.Contains(storingCommands, c.name):
 		return stores
-	case !c.hasTilde(), controlName.MatchString(c.name):
+	case !c.hasTilde(), controlName().MatchString(c.name):
 		return harms
 	}
 	return inOrder

@@ -5,10 +5,10 @@ import (
 	"bytes"
 	"errors"
 	"io"
-	"regexp"
 	"slices"
 	"strings"
 
+	"printq/internal/text/lazy"
 	"printq/printer/document"
 )
 
@@ -30,12 +30,12 @@ const (
 
 var (
 	// tags matches the tags that Seagull's drivers write for BarTender. They are not ZPL.
-	tags         = regexp.MustCompile(`^(?:\s|<xpml><[^<>]*></xpml>)*$`)
-	headerFormat = regexp.MustCompile(`^\^XA` + settingCommands + `\^XZ$`)
-	bitmapFormat = regexp.MustCompile(`^\^XA` + settingCommands + `(?:\^PQ[0-9, NY]+)?\^FO0,0\^XG[^^]+\^FS(?:\^PQ[0-9, NY]+)?\^XZ$`)
-	deleteFormat = regexp.MustCompile(`^\^XA(?:\^ID[^^]+(?:\^FS)?)+\^XZ$`)
-	recall       = regexp.MustCompile(`^\^XG` + graphicName + `(?:,1){0,2}$`) // without magnification
-	deletion     = regexp.MustCompile(`^\^ID` + graphicName + `$`)
+	tags         = lazy.Compile(`^(?:\s|<xpml><[^<>]*></xpml>)*$`)
+	headerFormat = lazy.Compile(`^\^XA` + settingCommands + `\^XZ$`)
+	bitmapFormat = lazy.Compile(`^\^XA` + settingCommands + `(?:\^PQ[0-9, NY]+)?\^FO0,0\^XG[^^]+\^FS(?:\^PQ[0-9, NY]+)?\^XZ$`)
+	deleteFormat = lazy.Compile(`^\^XA(?:\^ID[^^]+(?:\^FS)?)+\^XZ$`)
+	recall       = lazy.Compile(`^\^XG` + graphicName + `(?:,1){0,2}$`) // without magnification
+	deletion     = lazy.Compile(`^\^ID` + graphicName + `$`)
 
 	// objectCommands can read, list or delete a stored graphic.
 	objectCommands = []string{"~DG", "^EG", "^HG", "^HW", "^HY", "^ID", "^IM", "^TO", "^WD", "^XG"}
@@ -115,7 +115,7 @@ func (r *rewriter) replace(from, to int64, with ...part) {
 
 // withoutTags returns the text of a command without the white space and tags that follow it.
 func withoutTags(text []byte) []byte {
-	if i := bytes.IndexByte(text, '<'); i >= 0 && tags.Match(text[i:]) {
+	if i := bytes.IndexByte(text, '<'); i >= 0 && tags().Match(text[i:]) {
 		text = text[:i]
 	}
 	return bytes.TrimSpace(text)
@@ -202,8 +202,8 @@ func (r *rewriter) inline(c command) bool {
 }
 
 // named returns the stored bitmap that a command names, or nil unless the command is inside a format and matches the pattern.
-func (r *rewriter) named(pattern *regexp.Regexp, c command) *bitmap {
-	if m := pattern.FindStringSubmatch(c.head); m != nil && r.shape != nil {
+func (r *rewriter) named(pattern lazy.Regexp, c command) *bitmap {
+	if m := pattern().FindStringSubmatch(c.head); m != nil && r.shape != nil {
 		return r.bitmaps[m[1]]
 	}
 	return nil
@@ -218,13 +218,13 @@ func (r *rewriter) endFormat(end command) bool {
 		return false
 	case r.deletes:
 		r.replace(r.start.at, end.end())
-		return !r.prints && deleteFormat.MatchString(shape)
-	case r.banded && !bitmapFormat.MatchString(shape): // the bands have fixed positions, and would not share a ^FR
+		return !r.prints && deleteFormat().MatchString(shape)
+	case r.banded && !bitmapFormat().MatchString(shape): // the bands have fixed positions, and would not share a ^FR
 		return false
 	case r.prints && h.end > 0 && h.labelAt == r.start.at && r.start.head == "^XA":
 		r.replace(h.commands.from, h.end)
 		r.replace(r.start.at, r.start.end(), h.commands)
-	case (strings.Contains(shape, "~") || strings.Contains(shape, "^SZ2")) && headerFormat.MatchString(shape):
+	case (strings.Contains(shape, "~") || strings.Contains(shape, "^SZ2")) && headerFormat().MatchString(shape):
 		r.header = headerSpan{part{from: r.start.at, size: end.at - r.start.at}, end.end(), end.end()}
 	}
 	return true

@@ -4,9 +4,9 @@ import (
 	"bufio"
 	"context"
 	"io"
-	"regexp"
 
 	"printq/internal/device/language"
+	"printq/internal/text/lazy"
 	"printq/internal/ticket"
 	"printq/printer/device"
 	"printq/printer/document"
@@ -15,7 +15,7 @@ import (
 
 // printableCommand matches the commands that need no control character: those of ZPL, the print commands of EPL and TSPL, and the
 // beginnings of CPCL, Zebra's SGD, PJL and PostScript.
-var printableCommand = regexp.MustCompile(`(?i:\^XA|~[A-Z]{2})|(?:^|[\r\n\f])\s*(?:P(?:RINT +)?\d[\d, ]*[\r\n]|! +[\dU]|@PJL|%!|%PDF-)`)
+var printableCommand = lazy.Compile(`(?i:\^XA|~[A-Z]{2})|(?:^|[\r\n\f])\s*(?:P(?:RINT +)?\d[\d, ]*[\r\n]|! +[\dU]|@PJL|%!|%PDF-)`)
 
 // handleCommands deals with the printer commands in a text or a receipt. With the option text-only, no command may reach the printer.
 // The renderer skips commands, so only a text that is sent unrendered has to change.
@@ -54,8 +54,8 @@ func (r *Reader) quotesCommand(w *queue.Work) bool {
 }
 
 // contains reports whether the document has a match.
-func (r *Reader) contains(pattern *regexp.Regexp) bool {
-	return pattern.MatchReader(bufio.NewReader(io.NewSectionReader(r.document, 0, r.document.Size())))
+func (r *Reader) contains(pattern lazy.Regexp) bool {
+	return pattern().MatchReader(bufio.NewReader(io.NewSectionReader(r.document, 0, r.document.Size())))
 }
 
 // withoutControls is a text that has spaces instead of its control characters, and instead of the character after each ESC.

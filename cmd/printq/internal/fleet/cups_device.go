@@ -4,10 +4,10 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
-	"regexp"
 	"strings"
 
 	"printq/internal/device/uri"
+	"printq/internal/text/lazy"
 )
 
 // otherBackends says what to do instead, for the backends of CUPS whose URIs name no address that a member can use.
@@ -28,13 +28,13 @@ const (
 )
 
 // networkURI matches the scheme, user information, host, path and query of a URI. A password may contain anything.
-var networkURI = regexp.MustCompile(`(?i)^(socket|lpd|ipps?|https?)://(?:([^/]*|[^/:\[]*:\d*[^/\d].*)@)?([^/?]+)([^?]*)\??(.*)$`)
+var networkURI = lazy.Compile(`(?i)^(socket|lpd|ipps?|https?)://(?:([^/]*|[^/:\[]*:\d*[^/\d].*)@)?([^/?]+)([^?]*)\??(.*)$`)
 
-var hasPort = regexp.MustCompile(`:\d+$`)
+var hasPort = lazy.Compile(`:\d+$`)
 
 // deviceOf translates the DeviceURI of a queue. No error or warning contains its password.
 func (l *List) deviceOf(q *cupsQueue) (string, error) {
-	m := networkURI.FindStringSubmatch(q.uri)
+	m := networkURI().FindStringSubmatch(q.uri)
 	if m == nil {
 		return "", backendError(q.uri)
 	}
@@ -59,7 +59,7 @@ func (l *List) deviceOf(q *cupsQueue) (string, error) {
 		}
 		return l.streamDevice(q, "lpd://"+host+cmp.Or(strings.ReplaceAll(path, " ", "%20"), "/"), o), nil
 	}
-	if o.encrypted && scheme == "http" && !hasPort.MatchString(host) {
+	if o.encrypted && scheme == "http" && !hasPort().MatchString(host) {
 		host += ":80"
 	}
 	if o.encrypted || strings.HasSuffix(host, ":443") { // CUPS always uses TLS on that port (cups/http.c)
@@ -123,7 +123,7 @@ func reserveOf(value string) string {
 
 // streamDevice returns a socket: or lpd: device, with the options for its driver and its backend.
 func (l *List) streamDevice(q *cupsQueue, address string, o backend) string {
-	if qlDriver.MatchString(q.model) && uri.Scheme(address) == "socket" && !o.noSNMP {
+	if qlDriver().MatchString(q.model) && uri.Scheme(address) == "socket" && !o.noSNMP {
 		q.speaks = "ql"
 		return uri.With(address, "status", "ql")
 	}

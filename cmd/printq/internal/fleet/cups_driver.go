@@ -1,13 +1,13 @@
 package fleet
 
 import (
-	"regexp"
 	"slices"
 	"strconv"
 	"strings"
 
 	"printq/internal/device/language"
 	"printq/internal/device/quirk"
+	"printq/internal/text/lazy"
 	"printq/internal/ticket"
 	"printq/printer/render/encode"
 )
@@ -35,7 +35,7 @@ func (p ppd) officeLanguage() string {
 }
 
 // qlDriver matches the name of a driver for a Brother QL. Such a printer reports its model and roll by SNMP.
-var qlDriver = regexp.MustCompile(`(?i)\bBrother.*\bQL-?\d`)
+var qlDriver = lazy.Compile(`(?i)\bBrother.*\bQL-?\d`)
 
 // qlNeedsStatus is the warning for a QL that cannot be asked. The driver's paper size is no substitute, because a QL drops labels for another roll.
 const qlNeedsStatus = "printq renders for a Brother QL only if it knows the roll: turn on SNMP at the printer, and change the device to socket://HOST?status=ql"
@@ -76,7 +76,7 @@ func (l *List) languageOptions(q *cupsQueue, canAsk bool) []string {
 	case q.speaks != "":
 		l.warnOfLabels(q)
 		return rollOptions(q.model, q.speaks, canAsk)
-	case qlDriver.MatchString(q.model):
+	case qlDriver().MatchString(q.model):
 		l.warn(q.Place, qlNeedsStatus)
 	case canAsk && office != "":
 		return []string{"pjl=auto"}
@@ -97,11 +97,11 @@ func (l *List) languageOptions(q *cupsQueue, canAsk bool) []string {
 }
 
 // cupsLabelDriver matches the names of CUPS's own label drivers, for a queue whose PPD file is missing.
-var cupsLabelDriver = regexp.MustCompile(`^Zebra (ZPL|EPL2) Label Printer$`)
+var cupsLabelDriver = lazy.Compile(`^Zebra (ZPL|EPL2) Label Printer$`)
 
 // warnOfLabels names what CUPS's label filter (filter/rastertolabel.c) does differently from printq.
 func (l *List) warnOfLabels(q *cupsQueue) {
-	if !q.ppd.filters["rastertolabel"] && (len(q.ppd.defaults) > 0 || !cupsLabelDriver.MatchString(q.model)) {
+	if !q.ppd.filters["rastertolabel"] && (len(q.ppd.defaults) > 0 || !cupsLabelDriver().MatchString(q.model)) {
 		return
 	}
 	// It sends ^POI. The default is no exact match: it ends the rotation of pages to fit, and a job's own orientation replaces it.
@@ -114,7 +114,7 @@ func (l *List) warnOfLabels(q *cupsQueue) {
 }
 
 // mediaPosition matches the code of a tray in a PPD file.
-var mediaPosition = regexp.MustCompile(`/MediaPosition\s+(\d+)`)
+var mediaPosition = lazy.Compile(`/MediaPosition\s+(\d+)`)
 
 // trayOf returns the media-source for a choice of InputSlot, or "" if there is none.
 func (l *List) trayOf(q *cupsQueue, choice string) string {
@@ -123,7 +123,7 @@ func (l *List) trayOf(q *cupsQueue, choice string) string {
 	if err != nil {
 		return ""
 	}
-	position := mediaPosition.FindStringSubmatch(code)
+	position := mediaPosition().FindStringSubmatch(code)
 	if !q.ppd.filters["rastertohp"] || position == nil {
 		if code != "" && code != `""` && named != "auto" && !q.isIPP() {
 			l.warn(q.Place, "its tray %.64s is imported by its name, but the driver may select another one than printq: check with printq printer test", choice)

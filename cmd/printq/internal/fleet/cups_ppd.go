@@ -6,10 +6,10 @@ import (
 	"maps"
 	"os"
 	"path/filepath"
-	"regexp"
 	"slices"
 	"strings"
 
+	"printq/internal/text/lazy"
 	"printq/internal/text/typed"
 	"printq/internal/ticket"
 )
@@ -89,8 +89,8 @@ func (l *List) checkPPD(q *cupsQueue) {
 // leftToPrinter matches a choice, or its label, with which the driver sends nothing. neutral matches one that asks for nothing
 // special.
 var (
-	leftToPrinter = regexp.MustCompile(`(?i)^(|saved|unknown|(use )?printer('s)? ?(default|setting)s?)$`)
-	neutral       = regexp.MustCompile(`(?i)^(none|off|false|no|default|auto(matic|select)?|normal)$`)
+	leftToPrinter = lazy.Compile(`(?i)^(|saved|unknown|(use )?printer('s)? ?(default|setting)s?)$`)
+	neutral       = lazy.Compile(`(?i)^(none|off|false|no|default|auto(matic|select)?|normal)$`)
 )
 
 // maxNamed is how many settings of a driver one warning names.
@@ -110,7 +110,7 @@ func (l *List) driverDefaults(q *cupsQueue) ticket.Options {
 	var left []string
 	for _, name := range slices.Sorted(maps.Keys(p.defaults)) {
 		value := p.defaults[name]
-		if name == "PageRegion" || leftToPrinter.MatchString(value) || leftToPrinter.MatchString(cmp.Or(p.labels[name+" "+value], value)) {
+		if name == "PageRegion" || leftToPrinter().MatchString(value) || leftToPrinter().MatchString(cmp.Or(p.labels[name+" "+value], value)) {
 			continue
 		}
 		if own := q.ownName(name, value); own == "InputSlot" {
@@ -123,7 +123,7 @@ func (l *List) driverDefaults(q *cupsQueue) ticket.Options {
 				maps.Copy(defaults, option)
 				continue
 			}
-		} else if !p.offered[name] || neutral.MatchString(value) {
+		} else if !p.offered[name] || neutral().MatchString(value) {
 			continue
 		}
 		left = append(left, showOption(name, value))
@@ -144,24 +144,24 @@ func (q *cupsQueue) ownName(name, value string) string {
 	switch {
 	case name == "PageSize", isLabel && name == "Resolution", !isLabel && slices.Contains([]string{"InputSlot", "MediaType", "Duplex"}, name):
 		return name
-	case name == "zePrintRate" && q.speaks == "zpl" && !neutral.MatchString(value): // in inches per second
+	case name == "zePrintRate" && q.speaks == "zpl" && !neutral().MatchString(value): // in inches per second
 		return ticket.Speed
 	case name == "ColorModel" && !isLabel:
 		if mode, _ := ticket.Find(name).Normalize(value); mode == "monochrome" || mode == "color" && (isIPP || q.color) {
 			return name
 		}
-	case name == "cupsPrintQuality" && isIPP && !neutral.MatchString(value):
+	case name == "cupsPrintQuality" && isIPP && !neutral().MatchString(value):
 		return name
 	}
 	return ""
 }
 
 // secretName matches the options in which drivers keep a password or the code of an account.
-var secretName = regexp.MustCompile(`(?i:passw|passcode|secret|usercode)|PIN|Pin`)
+var secretName = lazy.Compile(`(?i:passw|passcode|secret|usercode)|PIN|Pin`)
 
 // showOption returns an option for a warning, without a value that may be secret.
 func showOption(name, value string) string {
-	if secretName.MatchString(name) || name != "PageSize" && strings.HasPrefix(value, "Custom.") {
+	if secretName().MatchString(name) || name != "PageSize" && strings.HasPrefix(value, "Custom.") {
 		return fmt.Sprintf("%.64s", name)
 	}
 	return fmt.Sprintf("%.64s=%.64s", name, value)

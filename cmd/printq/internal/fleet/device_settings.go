@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
-	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -14,6 +13,7 @@ import (
 	"printq/internal/device/language"
 	"printq/internal/device/uri"
 	"printq/internal/printersetting"
+	"printq/internal/text/lazy"
 	"printq/printer"
 )
 
@@ -38,11 +38,11 @@ func ParsePaper(typed string) (string, error) {
 	return size, nil
 }
 
-var resolution = regexp.MustCompile(`(?i)^(\d+)(?:\.00?)?(?:x(\d+))?(?:dpi)?$`)
+var resolution = lazy.Compile(`(?i)^(\d+)(?:\.00?)?(?:x(\d+))?(?:dpi)?$`)
 
 // ParseDPI reads a resolution, such as 300, 300 dpi or 300x300.
 func ParseDPI(typed string) (int, error) {
-	if m := resolution.FindStringSubmatch(field.Compact(typed)); m != nil && cmp.Or(m[2], m[1]) == m[1] {
+	if m := resolution().FindStringSubmatch(field.Compact(typed)); m != nil && cmp.Or(m[2], m[1]) == m[1] {
 		if dpi, _ := strconv.Atoi(m[1]); dpi >= 72 && dpi <= 1200 {
 			return dpi, nil
 		}

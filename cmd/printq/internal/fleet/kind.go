@@ -1,7 +1,6 @@
 package fleet
 
 import (
-	"regexp"
 	"slices"
 	"strings"
 
@@ -9,21 +8,22 @@ import (
 	"printq/internal/device/language"
 	"printq/internal/device/quirk"
 	"printq/internal/device/uri"
+	"printq/internal/text/lazy"
 )
 
 var (
-	zebraDriver = regexp.MustCompile(`(?i)\b(Zebra|ZDesigner)\b`)
-	epsonDriver = regexp.MustCompile(`(?i)\bEpson\b.*\bTM-`)
+	zebraDriver = lazy.Compile(`(?i)\b(Zebra|ZDesigner)\b`)
+	epsonDriver = lazy.Compile(`(?i)\bEpson\b.*\bTM-`)
 )
 
 // kindOf returns the kind of printer that a ZPL or ESC/POS driver is for. It returns nil for any other driver.
 func kindOf(driver string) *language.Kind {
 	switch speaks := quirk.RollLanguage(driver); {
-	case speaks == "zpl" && zebraDriver.MatchString(driver):
+	case speaks == "zpl" && zebraDriver().MatchString(driver):
 		return language.KindNamed("zebra")
 	case speaks == "zpl":
 		return language.KindNamed("zpl")
-	case speaks == "escpos" && epsonDriver.MatchString(driver):
+	case speaks == "escpos" && epsonDriver().MatchString(driver):
 		return language.KindNamed("epson")
 	case speaks == "escpos":
 		return language.KindNamed("receipt")
@@ -38,7 +38,7 @@ func (l *List) withKind(r *Row, device, driver string) string {
 	if uri.Get(device, "status") == "escpos" && !quirk.Confirms(driver, k.Language) {
 		device = uri.With(device, "confirm", "off")
 	}
-	if cupsLabelDriver.MatchString(driver) { // other brands use this driver, too
+	if cupsLabelDriver().MatchString(driver) { // other brands use this driver, too
 		l.warn(r.Place, "it was not detected, so it is taken for a Zebra: if it is another brand and its jobs wait, run printq printer check")
 	}
 	return device

@@ -5,10 +5,10 @@ import (
 	"cmp"
 	"fmt"
 	"io"
-	"regexp"
 	"slices"
 	"strings"
 
+	"printq/internal/text/lazy"
 	"printq/internal/text/typed"
 )
 
@@ -76,7 +76,7 @@ func (l *List) taken() []*Row {
 	return slices.DeleteFunc(slices.Clone(l.Rows), func(r *Row) bool { return r.refused })
 }
 
-var cupsFile = regexp.MustCompile(`(?im)\A# (Printer|Class) configuration file|^\s*<(Default)?(Printer|Class)\s`)
+var cupsFile = lazy.Compile(`(?im)\A# (Printer|Class) configuration file|^\s*<(Default)?(Printer|Class)\s`)
 
 // Read adds the rows of a file, whose format is recognized by its content. An error means that none of it can be used. The
 // PPD files of CUPS queues are looked for in the folder ppd beside it.
@@ -91,7 +91,7 @@ func (l *List) Read(file string, r io.Reader) error {
 		return fmt.Errorf("%s is a workbook or an archive: save the sheet as CSV", file)
 	}
 	text := strings.TrimRight(string(typed.Text(saved)), "\x1a") // the end-of-file mark of DOS
-	if cupsFile.MatchString(text) {
+	if cupsFile().MatchString(text) {
 		l.readCUPS(file, strings.ToValidUTF8(text, "?"))
 		return nil
 	}

@@ -2,18 +2,18 @@ package fleet
 
 import (
 	"cmp"
-	"regexp"
 	"strings"
 	"unicode"
 
 	"golang.org/x/text/unicode/norm"
 
 	"printq/internal/text/clip"
+	"printq/internal/text/lazy"
 	"printq/queue"
 )
 
 var (
-	notInName = regexp.MustCompile(`-*[^A-Za-z0-9._-][^A-Za-z0-9._]*`)
+	notInName = lazy.Compile(`-*[^A-Za-z0-9._-][^A-Za-z0-9._]*`)
 	// plainLetters spells the Latin letters that are not another one with an accent.
 	plainLetters = strings.NewReplacer("ß", "ss", "æ", "ae", "Æ", "Ae", "œ", "oe", "Œ", "Oe", "ø", "o", "Ø", "O", "ł", "l", "Ł", "L",
 		"đ", "d", "Đ", "D", "ð", "d", "Ð", "D", "þ", "th", "Þ", "Th", "ı", "i")
@@ -26,7 +26,7 @@ func ValidName(name string) string {
 	if strings.ContainsFunc(plain, func(r rune) bool { return r > unicode.MaxASCII && unicode.IsLetter(r) }) {
 		return ""
 	}
-	valid := strings.TrimLeft(notInName.ReplaceAllString(plain, "-"), ".-")
+	valid := strings.TrimLeft(notInName().ReplaceAllString(plain, "-"), ".-")
 	if valid = valid[:min(len(valid), queue.MaxPrinterName)]; valid == name {
 		return name
 	}

@@ -3,7 +3,6 @@ package fleet
 import (
 	"fmt"
 	"net/netip"
-	"regexp"
 	"slices"
 	"strings"
 
@@ -12,6 +11,7 @@ import (
 	"printq/internal/device/quirk"
 	"printq/internal/device/uri"
 	"printq/internal/text/clip"
+	"printq/internal/text/lazy"
 )
 
 // This file reads what Get-Printer | Export-Csv writes on a Windows print server. It is CSV with the column PortName.
@@ -42,7 +42,7 @@ func windowsColumns(header, columns []string) bool {
 }
 
 // virtualPort matches the ports of printers that make files or faxes.
-var virtualPort = regexp.MustCompile(`(?i)^(PORTPROMPT:|nul:?|SHRFAX:|FILE:|XPSPort:|Microsoft\.Office\.OneNote.*)$`)
+var virtualPort = lazy.Compile(`(?i)^(PORTPROMPT:|nul:?|SHRFAX:|FILE:|XPSPort:|Microsoft\.Office\.OneNote.*)$`)
 
 // maxDescription is how many bytes the server takes as info or location.
 const maxDescription = 127
@@ -55,7 +55,7 @@ func (l *List) finishWindows(first int) {
 	for _, r := range rows {
 		switch {
 		case r.refused:
-		case virtualPort.MatchString(r.Cells[portColumn]):
+		case virtualPort().MatchString(r.Cells[portColumn]):
 			l.warn(r.Place, "it is left out, because it prints to a file, a fax or a program")
 			continue
 		case strings.Contains(r.Name, "?"):
@@ -77,19 +77,19 @@ func (l *List) finishWindows(first int) {
 }
 
 // addressPort matches the names that Windows and installers give to TCP/IP ports: IP_10.0.0.7, 10.0.0.7 and 10.0.0.7_1.
-var addressPort = regexp.MustCompile(`(?i)^(?:IP_)?([\d.]+)(?:_\w+)?$`)
+var addressPort = lazy.Compile(`(?i)^(?:IP_)?([\d.]+)(?:_\w+)?$`)
 
 // placesOfPorts returns the URIs or addresses of the ports of a printer. A pool has several.
 func placesOfPorts(cell string) (places []string, err error) {
 	for port := range strings.SplitSeq(cell, ",") {
 		port = strings.TrimSpace(port)
-		ip, notIP := netip.ParseAddr(addressPort.ReplaceAllString(port, "$1"))
+		ip, notIP := netip.ParseAddr(addressPort().ReplaceAllString(port, "$1"))
 		switch {
 		case strings.Contains(port, "://"):
 			places = append(places, port)
 		case notIP == nil && ip.Is4():
 			places = append(places, ip.String())
-		case localPort.MatchString(port):
+		case localPort().MatchString(port):
 			return nil, fmt.Errorf("its port %.64q is attached to a computer: make that computer a site with printq site add, and add the printer with printq printer add --site", port)
 		case strings.HasPrefix(port, "WSD"):
 			return nil, fmt.Errorf("its port %.64q is a WSD port, which has no fixed address: write the printer's address into PortName", port)
@@ -102,16 +102,16 @@ func placesOfPorts(cell string) (places []string, err error) {
 }
 
 // localPort matches USB, parallel and serial ports, and the shares of other computers.
-var localPort = regexp.MustCompile(`(?i)^((USB|DOT4_|LPT|COM)\d+:?$|\\\\)`)
+var localPort = lazy.Compile(`(?i)^((USB|DOT4_|LPT|COM)\d+:?$|\\\\)`)
 
 // withDriver adds what the name of a label or receipt printer's driver tells to a device that was not detected.
 func (l *List) withDriver(r *Row, device string) string {
 	driver := r.Cells[driverColumn]
 	switch speaks, scheme := quirk.RollLanguage(driver), uri.Scheme(device); {
 	case driver == "", device != uri.Base(device), scheme != "socket" && scheme != "lpd":
-	case qlDriver.MatchString(driver) && scheme == "socket":
+	case qlDriver().MatchString(driver) && scheme == "socket":
 		return uri.With(device, "status", "ql")
-	case qlDriver.MatchString(driver):
+	case qlDriver().MatchString(driver):
 		l.warn(r.Place, qlNeedsStatus)
 	case kindOf(driver) != nil:
 		return l.withModel(r, l.withKind(r, device, driver), speaks)
