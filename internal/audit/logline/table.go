@@ -2,7 +2,10 @@ package logline
 
 import (
 	"bytes"
-	"encoding/json"
+	"encoding/json/jsontext"
+	"iter"
+	"slices"
+	"sync"
 	"time"
 
 	"printq/internal/text/spreadsheet"
@@ -10,6 +13,9 @@ import (
 
 // textColumns are the fields that have a column of their own if they are strings.
 var textColumns = []string{"type", "printer", "by", "by_name", "via", "from", "for", "why", "name", "state"}
+
+// leftOut are the other fields that are no details.
+var leftOut = []string{"time", "index", "term", "hash"}
 
 // Header returns the first row of a table of lines, for a [spreadsheet.Writer].
 func Header() []any {
@@ -23,24 +29,52 @@ func Header() []any {
 // Row returns a line as a row, with its time in a zone. The last cell is a JSON object of the fields that have no column,
 // except index, term and hash.
 func Row(line []byte, zone *time.Location) []any {
-	var fields map[string]json.RawMessage
-	_ = json.Unmarshal(line, &fields) // a member wrote it
-	row := []any{spreadsheet.Plain(fields["seq"]), spreadsheet.Plain(Time(line).In(zone).Format(time.RFC3339)), spreadsheet.Plain(fields["job"])}
-	for _, name := range textColumns {
-		var text string
-		if json.Unmarshal(fields[name], &text) == nil {
-			delete(fields, name)
+	row := []any{spreadsheet.Plain(""), spreadsheet.Plain(Time(line).In(zone).Format(time.RFC3339)), spreadsheet.Plain("")}
+	row = slices.Grow(row, len(textColumns)+1)
+	for range textColumns {
+		row = append(row, "")
+	}
+	texts := row[len(row)-len(textColumns):]
+	details := make([][]byte, 0, 16)
+	for name, value := range fields(line) {
+		switch column := slices.Index(textColumns, string(name)); {
+		case string(name) == "seq":
+			row[0] = spreadsheet.Plain(value)
+		case string(name) == "job":
+			row[2] = spreadsheet.Plain(value)
+		case column >= 0 && value.Kind() == '"':
+			text, _ := jsontext.AppendUnquote(make([]byte, 0, 64), value) // the decoder has checked it
+			texts[column] = string(text)
+		case !slices.Contains(leftOut, string(name)):
+			details = append(details, slices.Concat([]byte(`"`), name, []byte(`":`), value))
 		}
-		row = append(row, text)
 	}
-	for _, name := range []string{"seq", "time", "job", "index", "term", "hash"} {
-		delete(fields, name)
+	if len(details) == 0 {
+		return append(row, "")
 	}
-	var details bytes.Buffer
-	if len(fields) > 0 {
-		e := json.NewEncoder(&details)
-		e.SetEscapeHTML(false)
-		_ = e.Encode(fields) // they were just decoded
+	slices.SortFunc(details, bytes.Compare)
+	return append(row, "{"+string(bytes.Join(details, []byte(",")))+"}")
+}
+
+var decoders = sync.Pool{New: func() any { return new(jsontext.Decoder) }}
+
+// fields yields the name and the value of each field of a line. No name has escapes.
+func fields(line []byte) iter.Seq2[[]byte, jsontext.Value] {
+	return func(yield func([]byte, jsontext.Value) bool) {
+		d := decoders.Get().(*jsontext.Decoder)
+		defer decoders.Put(d)
+		d.Reset(bytes.NewBuffer(line), jsontext.AllowDuplicateNames(true)) // a member wrote it, and that check is slow
+		_, err := d.ReadToken()
+		next := func() (v []byte) { // the decoder's own result is valid only until its next call
+			v, err = d.ReadValue()
+			return line[int(d.InputOffset())-len(v) : d.InputOffset()]
+		}
+		for err == nil && d.PeekKind() == '"' {
+			name := next()
+			value := next()
+			if err != nil || !yield(bytes.Trim(name, `"`), value) {
+				return
+			}
+		}
 	}
-	return append(row, string(bytes.TrimSpace(details.Bytes())))
 }

@@ -1,12 +1,14 @@
 package spreadsheet
 
 import (
-	"regexp"
 	"strings"
+	"unicode"
+
+	"printq/internal/text/lazy"
 )
 
 // notText matches what a spreadsheet takes for a formula, a number, a date or a truth value.
-var notText = regexp.MustCompile(`(?i)^[=+\-@]|^(true|false)$` +
+var notText = lazy.Compile(`(?i)^[=+\-@]|^(true|false)$` +
 	`|^[$€£(]?\.?\d+([.,:/ -]+\d+){0,2}(e[+-]?\d+)? ?([%)€]|[ap]m)?$` +
 	`|^\d+[ ./-]*` + month + `[ ./-]*\d*$|^` + month + `[ ./-]*\d+$`)
 
@@ -21,20 +23,30 @@ const (
 )
 
 var (
-	innerFormula = regexp.MustCompile(`([` + breaks + `])` + formulaStart)
-	innerGuard   = regexp.MustCompile(`([` + breaks + `])'` + formulaStart)
+	innerFormula = lazy.Compile(`([` + breaks + `])` + formulaStart)
+	innerGuard   = lazy.Compile(`([` + breaks + `])'` + formulaStart)
 )
 
 // needsGuard reports whether a text would not come back as it is from a spreadsheet or from Unguard.
 func needsGuard(text string) bool {
 	text = strings.TrimLeft(text, "'")
-	return text != strings.TrimSpace(text) || notText.MatchString(text)
+	return text != strings.TrimSpace(text) || !isPlainlyText(text) && notText().MatchString(text)
+}
+
+// isPlainlyText recognizes most cells much faster than notText, which matches none of them: an empty cell, a JSON object, and a word
+// that is no truth value and does not end in a digit, as a date does.
+func isPlainlyText(text string) bool {
+	if text == "" || text[0] == '{' {
+		return true
+	}
+	first, last := rune(text[0]), rune(text[len(text)-1])
+	return unicode.IsLetter(first) && first <= unicode.MaxASCII && !unicode.IsDigit(last) && !strings.EqualFold(text, "true") && !strings.EqualFold(text, "false")
 }
 
 // guard puts an apostrophe before a text that needs one to stay text, and before each part of it that could become a formula.
 func guard(text string) string {
 	if strings.ContainsAny(text, breaks) {
-		text = innerFormula.ReplaceAllString(text, "$1'$2")
+		text = innerFormula().ReplaceAllString(text, "$1'$2")
 	}
 	if needsGuard(text) {
 		return "'" + text
@@ -49,5 +61,5 @@ func Unguard(cell string) string {
 	if !ok || !needsGuard(text) {
 		text = strings.TrimSpace(cell)
 	}
-	return innerGuard.ReplaceAllString(text, "$1$2")
+	return innerGuard().ReplaceAllString(text, "$1$2")
 }

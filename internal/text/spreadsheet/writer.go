@@ -64,9 +64,13 @@ func WriteAll(w io.Writer, rows [][]any) error {
 func record(cells []any) []string {
 	texts := make([]string, len(cells))
 	for i, cell := range cells {
-		switch cell.(type) {
+		switch cell := cell.(type) {
 		case nil:
-		case Plain, int, int32, int64, uint, uint32, uint64:
+		case string:
+			texts[i] = guard(cell)
+		case Plain:
+			texts[i] = string(cell)
+		case int, int32, int64, uint, uint32, uint64:
 			texts[i] = fmt.Sprint(cell)
 		default:
 			texts[i] = guard(fmt.Sprint(cell))
