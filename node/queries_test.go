@@ -52,9 +52,12 @@ func TestListingsSkipHistory(t *testing.T) {
 		c := newCluster(t)
 		c.all()
 		defer c.end()
+		keys := 0
 		add := func(printer string, ends bool) uint64 {
 			command := submit(printer, []byte("x"))
 			command.By = "owner of " + printer
+			keys++
+			command.GetSubmit().Key = fmt.Sprint("shop/", printer, "/", keys)
 			a, err := c.leader().Propose(t.Context(), command, []byte("x"))
 			if err != nil {
 				t.Fatal(err)
@@ -81,6 +84,9 @@ func TestListingsSkipHistory(t *testing.T) {
 				{JobFilter{EndedAt: "quiet", Limit: 50}, []uint64{waiting, ended}},
 				{JobFilter{EndedAt: "quiet", Before: waiting, Limit: 50}, []uint64{ended}},
 				{JobFilter{EndedAt: "qu*", Limit: 50}, []uint64{waiting, ended}},
+				{JobFilter{EndedOf: []string{"nobody", "owner of quiet"}, Limit: 50}, []uint64{waiting, ended}},
+				{JobFilter{EndedUnder: "shop/quiet/1", Limit: 50}, []uint64{waiting, ended}},
+				{JobFilter{EndedUnder: "shop/quiet/", Limit: 50}, []uint64{waiting, ended}},
 				{JobFilter{Printer: "busy", Limit: 50}, all[:50]},
 				{JobFilter{Limit: 2 * history}, all},
 			} {

@@ -138,7 +138,6 @@ const sliceBytes = 64 << 10
 func (s *boltStore) usageSlice(g usage.Range, after []byte, records []usage.Record) (_ []usage.Record, last []byte, err error) {
 	var groups [][]byte
 	var slice usage.Group
-	printer := []byte(g.Printer)
 	err = s.db.View(func(tx *bbolt.Tx) error {
 		c := summaryOf(tx).groups.Cursor()
 		step := c.Next
@@ -148,7 +147,8 @@ func (s *boltStore) usageSlice(g usage.Range, after []byte, records []usage.Reco
 		key, group := seekSlice(c, g, after)
 		for size := 0; key != nil && size < sliceBytes; key, group = step() {
 			// Searching is much faster than decoding. The first group stays, so that the walk sees how far it has come.
-			if size == 0 || bytes.Contains(group, printer) {
+			has := func(text string) bool { return bytes.Contains(group, []byte(text)) }
+			if size == 0 || len(g.Texts) == 0 || slices.ContainsFunc(g.Texts, has) {
 				groups = append(groups, group)
 			}
 			last, size = key, size+len(group)

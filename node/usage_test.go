@@ -225,7 +225,7 @@ func TestUsageOfOnePrinterSkipsOthers(t *testing.T) {
 		}
 		lines = append(lines, usageLine(r))
 	}
-	got, _ := walked(t, tailOf(t, lines, len(lines)), usage.Range{}, usage.Range{Newest: true, Printer: "quiet"}, len(lines))
+	got, _ := walked(t, tailOf(t, lines, len(lines)), usage.Range{}, usage.Range{Newest: true, Texts: []string{"nowhere", "quiet"}}, len(lines))
 	decoded := len(got)
 	got = slices.DeleteFunc(got, func(r usage.Record) bool { return r.Printer != "quiet" && r.At != "quiet" })
 	if len(got) != 2 || decoded > len(lines)/5 {

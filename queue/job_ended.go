@@ -15,9 +15,10 @@ type finished struct {
 	document []Extent // nil once it is released
 	sum      uint64   // what its record adds to the digest
 	bytes    int64    // see ownBytes
-	// These two fields have small types, so that the struct stays within 96 bytes.
-	names [3]uint16 // the nameHash of the user, the owner and the owner's name
-	state uint8     // a JobState
+	// These fields have small types, so that the struct stays within 112 bytes.
+	names [3]uint16           // the nameHash of the user, the owner and the owner's name
+	keys  [2][keyDepth]uint16 // the keyHashes of its key, and of its original's
+	state uint8               // a JobState
 }
 
 // finishedOf returns the summary of an ended job. It does not set document and sum.
@@ -25,6 +26,7 @@ func finishedOf(j *Job) *finished {
 	return &finished{
 		id: j.Id, ended: j.Ended, printer: j.Printer, printsAt: j.PrintsAt, bytes: ownBytes(j), state: uint8(j.State),
 		names: [...]uint16{nameHash(j.User), nameHash(cmp.Or(j.Owner, j.User)), nameHash(cmp.Or(j.OwnerName, j.User))},
+		keys:  [...][keyDepth]uint16{keyHashes(j.Key), keyHashes(cmp.Or(j.OfKey, j.Key))},
 	}
 }
 

@@ -14,26 +14,45 @@ import (
 type endedIndex struct {
 	byPrinter idLists[string] // the printer that a job was sent to, the printer at which it printed, and "" for all jobs
 	byName    idLists[uint16] // see nameHash
+	byKey     idLists[uint16] // see keyHashes
 	byState   idLists[uint8]
 }
 
 func newEndedIndex() endedIndex {
-	return endedIndex{idLists[string]{}, idLists[uint16]{}, idLists[uint8]{}}
+	return endedIndex{idLists[string]{}, idLists[uint16]{}, idLists[uint16]{}, idLists[uint8]{}}
 }
 
 // nameHash returns the index key for a user or owner name. Clients choose their user names, so the hash is short to bound the number
 // of keys. If two names collide, a listing only reads a few extra records and discards them.
 func nameHash(name string) uint16 { return uint16(crc32.ChecksumIEEE([]byte(name))) }
 
+// keyDepth is how many parts of an idempotency key are indexed. Slashes separate the parts.
+const keyDepth = 3
+
+// keyHashes returns the index keys for the beginnings of an idempotency key: a, a/b and a/b/c for a/b/c/d. A shorter key repeats its last.
+func keyHashes(key string) (hashes [keyDepth]uint16) {
+	end := 0
+	for i := range hashes {
+		part, _, _ := strings.Cut(key[min(end, len(key)):], "/")
+		end += len(part) + 1
+		hashes[i] = nameHash(key[:min(end-1, len(key))])
+	}
+	return hashes
+}
+
 func (x endedIndex) add(f *finished) {
 	x.byPrinter.add(f.id, "", f.printer, f.printsAt)
 	x.byName.add(f.id, f.names[:]...)
+	x.byKey.add(f.id, f.keys[0][:]...)
+	x.byKey.add(f.id, f.keys[1][:]...)
 	x.byState.add(f.id, f.state)
 }
 
 func (x endedIndex) remove(f *finished) {
 	x.byPrinter.remove(f.id, "", f.printer, f.printsAt)
 	x.byName.remove(f.id, f.names[:]...)
+	x.byKey.remove(f.id, f.keys[0][:]...)
+	x.byKey.remove(f.id, f.keys[1][:]...)
 	x.byState.remove(f.id, f.state)
 }
 
@@ -132,22 +151,39 @@ func (s *State) LastEnded(printer string) EndedJob {
 	return EndedJob{ID: f.id, State: JobState(f.state), Ended: timeOf(f.ended)}
 }
 
+// An EndedFilter says which ended jobs a listing needs. A zero field matches all jobs.
+type EndedFilter struct {
+	// Printer is the printer that a job was sent to or printed at. It may be a pattern.
+	Printer string
+	// Names has a job's User, Owner or OwnerName.
+	Names []string
+	// Under is a job's Key or OfKey, or its beginning up to a slash.
+	Under  string
+	States []JobState
+}
+
 // JobIDs yields the job ids that are less than the parameter before, newest first, each with a flag that says whether the job has
 // ended. The iterator reads no records, and is valid only until the next Apply.
 //
-// It yields all live jobs. An ended job must have been sent to printer or printed there, have user as its User, Owner or OwnerName, and
-// be in one of the states. printer may be a pattern, and an empty argument matches all jobs. The filters may let other ended jobs
-// through, so the caller must check each record.
-func (s *State) JobIDs(before uint64, printer, user string, states []JobState) iter.Seq2[uint64, bool] {
+// It yields all live jobs, and the ended jobs that match the filter. It may let other ended jobs through, so the caller must check
+// each record.
+func (s *State) JobIDs(before uint64, f EndedFilter) iter.Seq2[uint64, bool] {
 	x := s.ended.ids
-	sets := []idUnion{x.atPrinters(printer)}
-	if user != "" {
-		sets = append(sets, idUnion{x.byName[nameHash(user)]})
+	sets := []idUnion{x.atPrinters(f.Printer)}
+	if len(f.Names) > 0 && len(f.Names) <= maxUnionLength {
+		var named idUnion
+		for _, name := range f.Names {
+			named = append(named, x.byName[nameHash(name)])
+		}
+		sets = append(sets, named)
 	}
-	if len(states) > 0 {
+	if f.Under != "" {
+		sets = append(sets, idUnion{x.byKey[keyHashes(strings.TrimSuffix(f.Under, "/"))[keyDepth-1]]})
+	}
+	if len(f.States) > 0 {
 		var inStates idUnion
 		for state, ids := range x.byState {
-			if slices.Contains(states, JobState(state)) {
+			if slices.Contains(f.States, JobState(state)) {
 				inStates = append(inStates, ids)
 			}
 		}

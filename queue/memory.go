@@ -14,7 +14,7 @@ import (
 // The size in bytes of each kind of object and its index entries, not counting strings.
 const (
 	liveJobMemory  = int(unsafe.Sizeof(job{})) + 480
-	endedJobMemory = 272
+	endedJobMemory = 304
 	keyMemory      = 128
 	unseenMemory   = 384
 	elementMemory  = 112 // one element of a list in a job, such as an option

@@ -1,6 +1,7 @@
 package nodetest
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"slices"
@@ -63,12 +64,12 @@ func (n *Node) ChangedJobs(ids []uint64, index uint64) (changed []*queue.Job, er
 func (n *Node) Jobs(f node.JobFilter) (found []*node.JobStatus, err error) {
 	n.mu.Lock()
 	defer n.mu.Unlock()
-	id := n.state.LastJob()
-	if f.Before != 0 {
-		id = min(id, f.Before-1)
-	}
 	keyed, _ := n.state.JobOfKey(f.KeyOwner, f.Key, noRecords{})
-	for ; id > 0 && len(found) < f.Limit; id-- {
+	needed := queue.EndedFilter{Names: f.EndedOf, Under: f.EndedUnder}
+	for id := range n.state.JobIDs(cmp.Or(f.Before, n.state.LastJob()+1), needed) {
+		if len(found) >= f.Limit {
+			break
+		}
 		job, err := n.job(id)
 		if err != nil {
 			continue // it was deleted

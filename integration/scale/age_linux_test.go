@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"net/http"
 	"net/url"
+	"os"
 	"os/exec"
 	"path/filepath"
 	"slices"
@@ -40,6 +41,9 @@ var listings = [...]listing{
 	{"list the waiting jobs", url.Values{"state": {"pending,held,processing,stopped"}, "limit": {"100"}}, 1},
 	{"list one printer's last 50 jobs", url.Values{"printer": {quietPrinter}, "limit": {fmt.Sprint(quietJobs)}}, quietJobs},
 	{"list one owner's 50 jobs", url.Values{"owner": {quietOwner}, "limit": {"100"}}, quietJobs},
+	{"list one user's 50 jobs", url.Values{"user": {quietOwner}, "limit": {"100"}}, quietJobs},
+	{"find a job by a key that none has", url.Values{"with_key": {"unknown"}}, 0},
+	{"the same with `--history`", url.Values{"with_key": {"unknown"}, "history": {"true"}}, 0},
 	{"list the aborted jobs, of which there are none", url.Values{"state": {"aborted"}, "limit": {"100"}}, 0},
 	{"list the 50 jobs of a printer pattern", url.Values{"printer": {"ret*"}, "limit": {"100"}}, quietJobs},
 }
@@ -137,7 +141,25 @@ func (c *comparison) age(t *testing.T) {
 		}
 		c.requestCost(t, pair, "list one owner's 50 jobs over IPP", func(m *harness.Member) { getMyJobs(ctx, t, m, tokens[m]) })
 		c.requestCost(t, pair, "`printq job show` for the oldest job", func(m *harness.Member) { mustRun(ctx, t, m, "job", "show", "1") })
+		for what, args := range map[string][]string{
+			"`printq log --job` for the oldest job": {"log", "--job", "1"}, "`printq log --user` without a match": {"log", "--user", "nobody"},
+		} {
+			c.requestCost(t, pair, what, func(m *harness.Member) { mustRun(ctx, t, m, args...) })
+		}
 		c.requestCost(t, pair, "`printq status`", func(m *harness.Member) { mustRun(ctx, t, m, "status") })
+	})
+	t.Run("commands", func(t *testing.T) {
+		server := pair[1].Members[0].Addr
+		c.commandCosts(ctx, t, "`printq log`, and with `-o csv`", 1, "at most 3",
+			[]string{harness.Program(), "log", "--server", server}, []string{harness.Program(), "log", "-o", "csv", "--server", server})
+		if _, ok := harness.LookPath("lp"); ok {
+			label := filepath.Join(t.TempDir(), "label.zpl")
+			if err := os.WriteFile(label, []byte("^XA^FO50,50^FDa^FS^XZ"), 0o600); err != nil {
+				t.Fatal(err)
+			}
+			c.commandCosts(ctx, t, "`lp`, and `printq submit`", 7, "at most 2",
+				[]string{"lp", "-h", server, "-d", labelPrinter, label}, []string{harness.Program(), "submit", "-p", labelPrinter, label, "--server", server})
+		}
 	})
 	t.Run("backup", func(t *testing.T) {
 		alone := c.byTurns(pair, func(cluster *harness.Cluster) []float64 { return labelsFor(ctx, t, cluster, c.turn) })
@@ -227,6 +249,21 @@ func (c *comparison) requestCost(t *testing.T, pair [2]*harness.Cluster, what st
 		return []float64{milliseconds(cpuTime(t, cluster)-before) / float64(requests)}
 	})
 	c.ratio(t, "CPU time: "+what, "ms", v, "at most 2")
+}
+
+// commandCosts compares the CPU times of two commands, without that of the members. Each runs so often in a turn.
+func (c *comparison) commandCosts(ctx context.Context, t *testing.T, what string, runs int, aim string, first, second []string) {
+	var samples [2][]float64
+	for range c.turns * runs {
+		for i, args := range [][]string{first, second} {
+			cmd := exec.CommandContext(ctx, args[0], args[1:]...)
+			if err := cmd.Run(); err != nil {
+				t.Fatalf("%s: %v", cmd, err)
+			}
+			samples[i] = append(samples[i], milliseconds(cmd.ProcessState.UserTime()+cmd.ProcessState.SystemTime()))
+		}
+	}
+	c.ratio(t, "CPU time: "+what, "ms", [2]float64{median(samples[0]), median(samples[1])}, aim)
 }
 
 // labelsDuringBackups prints labels while printq backup runs. A short backup is repeated, so that enough labels meet one.

@@ -68,8 +68,8 @@ type Range struct {
 	From, Before uint64
 	// Newest reverses the order.
 	Newest bool
-	// Printer allows a Source to skip records in which neither Printer nor At begins with this text. Empty: it skips none.
-	Printer string
+	// Texts allows a Source to skip the records in which no field contains any of these texts. Empty: it skips none.
+	Texts []string
 }
 
 // Place says whether a record lies before the range (-1), in it (0) or after it (1). The log's time never goes back, so

@@ -1,5 +1,5 @@
-// Package history searches the lines that the audit log keeps. It has no index, and needs none for a start: lines are in the
-// order of their times and of the jobs that they create, so a binary search finds where to begin.
+// Package history searches the lines that the audit log keeps. Lines are in the order of their times and of the jobs
+// that they create, so a binary search finds where to begin. A [Sieve] then skips the lines about other jobs or people.
 //
 // A search reads beside the node's loop, holds one batch of lines at a time, and ends with its context.
 package history
@@ -34,10 +34,14 @@ type Node interface {
 type Log struct {
 	node  Node
 	turns chan struct{}
+
+	jobs, names index
 }
 
 // New returns the Log of a node.
-func New(n Node) *Log { return &Log{n, make(chan struct{}, max(runtime.GOMAXPROCS(0)/2, 1))} }
+func New(n Node) *Log {
+	return &Log{node: n, turns: make(chan struct{}, max(runtime.GOMAXPROCS(0)/2, 1))}
+}
 
 // A Reader reads the log for one request. It has a turn from each read until the next, so its user must call [Reader.Rest]
 // before waiting for anything, and at the end.
@@ -106,11 +110,11 @@ func (r *Reader) read(from, to, n uint64) []queue.Line {
 	return nil
 }
 
-// Forward returns the kept lines in [from, to), oldest first.
-func (r *Reader) Forward(from, to uint64) iter.Seq[queue.Line] {
+// Forward returns the kept lines in [from, to) that the sieve does not skip, oldest first.
+func (r *Reader) Forward(from, to uint64, sieve *Sieve) iter.Seq[queue.Line] {
 	return func(yield func(queue.Line) bool) {
 		for next, n := from, uint64(8); ; n = min(4*n, batch) { // a binary search needs only the first few
-			lines := r.read(next, to, n)
+			lines := r.read(sieve.Next(next, to), to, n)
 			if len(lines) == 0 {
 				return
 			}
@@ -124,10 +128,11 @@ func (r *Reader) Forward(from, to uint64) iter.Seq[queue.Line] {
 	}
 }
 
-// Backward returns the kept lines in [from, to), newest first.
-func (r *Reader) Backward(from, to uint64) iter.Seq[queue.Line] {
+// Backward returns the kept lines in [from, to) that the sieve does not skip, newest first.
+func (r *Reader) Backward(from, to uint64, sieve *Sieve) iter.Seq[queue.Line] {
 	return func(yield func(queue.Line) bool) {
 		for end := min(to, r.End); end > max(from, r.Oldest) && r.err == nil; {
+			end = sieve.previous(from, end)
 			start := max(from, end-min(end, batch))
 			lines := r.read(start, end, batch)
 			for _, line := range slices.Backward(lines) {

@@ -29,7 +29,7 @@ func (r *Reader) seek(counts, reached func(queue.Line) bool) uint64 {
 }
 
 func (r *Reader) first(from, to uint64, counts func(queue.Line) bool) (queue.Line, bool) {
-	for line := range r.Forward(from, to) {
+	for line := range r.Forward(from, to, nil) {
 		if counts(line) {
 			return line, true
 		}

@@ -32,7 +32,7 @@ func (h *Handler) finished(ctx context.Context, f *filter, low, high uint64, lim
 	var floor time.Time
 	j, seen := new(queue.Job), 0
 	wanted := f.states == nil || slices.ContainsFunc(f.states, queue.JobState.Ended)
-	lines := usage.Range{Since: f.period.Since.Truncate(time.Microsecond), Newest: true, Printer: strings.TrimSuffix(f.printer, "*")}
+	lines := usage.Range{Since: f.period.Since.Truncate(time.Microsecond), Newest: true, Texts: f.texts()}
 	coverage, err := h.usage.Usage(ctx, lines, func(r *usage.Record) bool {
 		if seen++; !wanted || r.Time.Before(floor) || seen%recordsPerTurn == 0 && !log.AwaitTurn() {
 			return false
@@ -54,6 +54,19 @@ func (h *Handler) finished(ctx context.Context, f *filter, low, high uint64, lim
 		known = log.OldestTime()
 	}
 	return jobs, known, cmp.Or(err, log.Err())
+}
+
+// texts returns the [usage.Range.Texts] for the records that f may select.
+func (f *filter) texts() []string {
+	switch {
+	case f.key != "":
+		return []string{f.key}
+	case f.user != nil:
+		return f.user.Names(f.people)
+	case f.owner != "":
+		return []string{f.owner}
+	}
+	return []string{strings.TrimSuffix(f.printer, "*")}
 }
 
 func later(a, b time.Time) time.Time {

@@ -41,6 +41,10 @@ func (h *Handler) jobs(w *call.Response, r *nethttp.Request) (err error) {
 		return err
 	}
 	f.people = h.Node.Access()
+	records.EndedUnder = f.key
+	if f.user != nil {
+		records.EndedOf = f.user.Names(f.people)
+	}
 	if err := h.startAt(r.Context(), f, starting); err != nil {
 		return err
 	}

@@ -45,7 +45,7 @@ func (h *Handler) candidates(ctx context.Context, s api.Selector, m *queuepb.Tog
 		states = []queue.JobState{queue.Completed}
 	}
 	var turns []queue.Turn
-	err := h.eachJob(ctx, m.Printer, states, func(j *queue.Job) {
+	err := h.eachJob(ctx, node.JobFilter{EndedAt: m.Printer, States: states}, func(j *queue.Job) {
 		if queue.Fits(m, j) && f.selects(j, "") {
 			turns = append(turns, queue.TurnOf(m, j))
 		}
@@ -65,7 +65,7 @@ func (h *Handler) startAt(ctx context.Context, f *filter, starting string) (err 
 	}
 	key := redact.Tokens(starting)
 	f.first = 0
-	err = h.eachJob(ctx, "", nil, func(j *queue.Job) {
+	err = h.eachJob(ctx, node.JobFilter{EndedUnder: key}, func(j *queue.Job) {
 		if j.Of == 0 && f.hasKey(key, j) { // a reprint has the key of its original, but not its place
 			f.first = j.Id
 		}
@@ -76,11 +76,13 @@ func (h *Handler) startAt(ctx context.Context, f *filter, starting string) (err 
 	return err
 }
 
-// eachJob visits jobs, newest first. An empty printer and nil states mean all. visit must not wait, or keep the record.
-func (h *Handler) eachJob(ctx context.Context, printer string, states []queue.JobState, visit func(*queue.Job)) error {
-	_, err := h.node.Jobs(node.JobFilter{EndedAt: printer, States: states, Limit: 1, Context: ctx, Visible: func(j *queue.Job) bool {
+// eachJob visits the jobs that a filter selects, newest first. visit must not wait, or keep the record.
+func (h *Handler) eachJob(ctx context.Context, f node.JobFilter, visit func(*queue.Job)) error {
+	f.Limit, f.Context = 1, ctx
+	f.Visible = func(j *queue.Job) bool {
 		visit(j)
 		return false
-	}})
+	}
+	_, err := h.node.Jobs(f)
 	return err
 }

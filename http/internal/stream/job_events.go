@@ -31,7 +31,7 @@ func (h *Handler) events(w *call.Response, r *nethttp.Request) error {
 	w.Header().Set("Content-Type", api.TypeNDJSON)
 	w.Header().Set("Cache-Control", "no-store")
 	flushed := false
-	for line := range log.Forward(log.StartOfJob(job.Id), log.End) {
+	for line := range log.Forward(log.StartOfJob(job.Id), log.End, log.JobSieve(job.Id)) {
 		if history.Deletes(line, job.Id) {
 			break
 		}

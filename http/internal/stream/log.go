@@ -38,6 +38,10 @@ func (h *Handler) log(w *call.Response, r *nethttp.Request) error {
 	defer t.log.Rest()
 	if user != "" {
 		t.trail = t.log.Trail(history.NewPerson(user), h.Node.Access())
+		t.sieve = t.trail.Sieve()
+	}
+	if t.job != 0 {
+		t.sieve = t.log.JobSieve(t.job)
 	}
 	first, end := t.log.Oldest, t.log.End
 	if t.searches {

@@ -12,7 +12,7 @@ import (
 // no place for that, so it takes as long as it needs.
 func (t *tail) runBackward(r *nethttp.Request, from, before uint64) error {
 	began, examined := time.Now(), 0
-	for line := range t.log.Backward(from, before) {
+	for line := range t.log.Backward(from, before, t.sieve) {
 		if t.full() || t.table == nil && examined%linesAtOnce == 1 && time.Since(began) >= history.PageTime {
 			if t.table == nil {
 				t.out.Write(append(encode(api.Older{Before: line.Seq + 1}), '\n'))

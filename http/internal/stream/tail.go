@@ -32,6 +32,7 @@ type tail struct {
 	// The request has filters that may pass over millions of lines, so it takes turns with other searches.
 	searches bool
 	log      *history.Reader
+	sieve    *history.Sieve
 	// How many lines to send at most (0: all), and how many were selected.
 	limit, selected uint64
 
@@ -133,6 +134,14 @@ func (t *tail) untilBookmark() time.Duration {
 func (t *tail) read() (lines []queue.Line, more <-chan struct{}, err error) {
 	if t.searches && !t.log.AwaitTurn() {
 		return nil, nil, t.log.Err()
+	}
+	if t.claimed == "" { // otherwise the next line is needed to check the hash
+		if next := t.sieve.Next(t.next, t.last+1); next > t.next {
+			t.next, t.previous = next, queue.Line{}
+		}
+	}
+	if err := t.log.Err(); err != nil {
+		return nil, nil, err
 	}
 	if t.follow {
 		lines, more, err = t.handler.feed.lines(t.next)
