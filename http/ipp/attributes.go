@@ -180,6 +180,16 @@ func (r requested) anyWithPrefix(prefix string) bool {
 	return false
 }
 
+// onlyAmong reports whether each requested name is that of one of the attributes, or one of the other names.
+func (r requested) onlyAmong(attrs []goipp.Attribute, others []string) bool {
+	for name := range r {
+		if find(attrs, name) == nil && !slices.Contains(others, name) {
+			return false
+		}
+	}
+	return true
+}
+
 // of returns those attributes of an object that were requested.
 func (r requested) of(groups ...attributeGroup) goipp.Attributes {
 	attrs := goipp.Attributes{}

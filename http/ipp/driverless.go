@@ -9,23 +9,11 @@ import (
 	"printq/internal/device/language"
 	"printq/internal/text/clip"
 	"printq/internal/ticket"
-	"printq/node"
 	"printq/printer/document"
 )
 
 // This file describes a printer's capabilities in the terms of the clients that print without a driver, or look for one: CUPS,
 // IEEE 1284, AirPrint and IPP Everywhere.
-
-// printerType returns CUPS's printer-type (cups_ptype_t).
-func printerType(p *node.PrinterStatus, c *capabilities) int {
-	t := 0x0004 | 0x0040 | 0x0080 // prints black, copies, collates
-	for bit, set := range map[int]bool{0x0008: c.color, 0x0010: c.duplex(), 0x20000: p.Default, 0x80000: p.Rejecting} {
-		if set {
-			t |= bit
-		}
-	}
-	return t
-}
 
 func (c *capabilities) duplex() bool {
 	return contains(c.find(ticket.Sides).supported.Values, goipp.String("two-sided-long-edge"))

@@ -31,7 +31,7 @@ func TestPrintersDifferInMakeAndModel(t *testing.T) {
 		`4x6" labels`: "printq - 4x6 labels", "a\\b\r\nc": "printq - a b c",
 	} {
 		p := &node.PrinterStatus{Printer: &queue.Printer{Name: "office", Description: &queuepb.PrinterDescription{Info: info}}}
-		if got := textsIn(h.printerIdentity(base{}, p, capabilitiesOf(p)), "printer-make-and-model"); got[0] != want {
+		if got := textsIn(h.printerIdentity(base{}, p), "printer-make-and-model"); got[0] != want {
 			t.Errorf("got %q, want %q", got, want)
 		}
 	}

@@ -113,6 +113,7 @@ type Handler struct {
 	node     Node
 	seen     *intake.Receipts
 	listings memlimit.Pool
+	types    typeCache
 	cluster  atomic.Pointer[string] // the cluster's id once it is known; it never changes
 
 	// The supported operations, and the same as operations-supported lists them.

@@ -79,9 +79,16 @@ func (q *request) forClient(printer string, attrs []goipp.Attribute) []goipp.Att
 	})
 }
 
+// summaryExtras are what lpstat -p requests besides the state and the identity of each printer. printq has no lists of users.
+var summaryExtras = []string{"requesting-user-name-allowed", "requesting-user-name-denied"}
+
 // printerAttributes returns at least the requested attributes. It skips the long lists that have none of them, because
 // CUPS-Get-Printers asks for a few attributes of thousands of printers.
 func (h *Handler) printerAttributes(b base, p *node.PrinterStatus, r requested) []attributeGroup {
+	summary := slices.Concat(printerStatus(p), h.printerIdentity(b, p))
+	if r.onlyAmong(summary, summaryExtras) {
+		return []attributeGroup{{"printer-description", summary}}
+	}
 	c := capabilitiesOf(p)
 	var supported, subscriptions, database []goipp.Attribute
 	if r.whole("printer-description") || slices.ContainsFunc(h.general, func(a goipp.Attribute) bool { return r[a.Name] }) {
@@ -91,7 +98,7 @@ func (h *Handler) printerAttributes(b base, p *node.PrinterStatus, r requested) 
 		database = append(database, c.mediaDatabase())
 	}
 	description := slices.Concat(
-		printerStatus(p), h.printerIdentity(b, p, c), supported, c.formatAttributes(), c.speeds(), subscriptions,
+		summary, []goipp.Attribute{texts("printer-device-id", c.deviceID())}, supported, c.formatAttributes(), c.speeds(), subscriptions,
 		printerAlerts(p), printerSupplies(p.Devices), h.classDriverAttributes())
 	return []attributeGroup{
 		{"printer-description", description},
@@ -101,7 +108,7 @@ func (h *Handler) printerAttributes(b base, p *node.PrinterStatus, r requested) 
 }
 
 // printerIdentity returns the printer's names and addresses.
-func (h *Handler) printerIdentity(b base, p *node.PrinterStatus, c *capabilities) []goipp.Attribute {
+func (h *Handler) printerIdentity(b base, p *node.PrinterStatus) []goipp.Attribute {
 	page := b.uri("http", "v1", "printers", p.Name)
 	location := outOfBand("printer-geo-location", goipp.TagUnknown)
 	if geo := p.Description.GetGeoLocation(); geo != "" {
@@ -116,8 +123,7 @@ func (h *Handler) printerIdentity(b base, p *node.PrinterStatus, c *capabilities
 		uris("printer-icons", b.uri("http", "icons", "printer-48.png"), b.uri("http", "icons", "printer-128.png"), b.uri("http", "icons", "printer-512.png")),
 		uris("printer-more-info", page), uris("printer-supply-info-uri", page),
 		uris("printer-uuid", uuid(h.clusterID(), "printer", p.Name)),
-		texts("printer-device-id", c.deviceID()),
-		enums("printer-type", printerType(p, c)), boolean("printer-is-shared", true),
+		enums("printer-type", h.types.printerType(p)), boolean("printer-is-shared", true),
 	}
 	attrs = append(attrs, printerURIs(b, p.Name)...)
 	if len(p.Settings.Devices) > 0 {

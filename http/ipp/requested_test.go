@@ -36,15 +36,15 @@ func TestEachAttributeAlone(t *testing.T) {
 	}
 }
 
-// lpstatAttributes are among those that lpstat -p requests of every printer.
-var lpstatAttributes = requested{
-	"printer-name": true, "printer-state": true, "printer-type": true, "printer-uri-supported": true, "requesting-user-name-allowed": true,
+// destinationAttributes are among those that libcups requests of every printer.
+var destinationAttributes = requested{
+	"printer-name": true, "printer-state": true, "printer-type": true, "printer-uri-supported": true, "marker-names": true,
 }
 
 func TestListingBuildsNoLongLists(t *testing.T) {
 	n := setup{devices: "tray:/office"}.node(t)
 	p, _ := n.Printer("office")
-	for _, g := range handler(t, n).printerAttributes(base{host: "h"}, p, lpstatAttributes) {
+	for _, g := range handler(t, n).printerAttributes(base{host: "h"}, p, destinationAttributes) {
 		if g.name != "printer-description" && len(g.attrs) > 0 || find(g.attrs, "operations-supported") != nil {
 			t.Errorf("built %d attributes of group %q", len(g.attrs), g.name)
 		}
