@@ -69,7 +69,7 @@ const settled = ["completed", "canceled", "aborted", "held"];
 const retry = [408, 502, 503, 504, 507];
 const wrongOrigin = "does not allow this page's origin";
 const piece = 16 << 10; // bytes of a request that are sent at a time, and that a slow line carries in a second
-const large = 1 << 20; // a page sends a document with more bytes as it is, because JSON is slow to encode and has a size limit
+const large = 1 << 20; // a page sends up to this many bytes in JSON, because each URL with other parameters needs its own preflight
 const inline = 256 << 10; // a member looks for the printer before it reads a body with more bytes
 const inPage = "isSecureContext" in globalThis; // also true in a web worker
 
@@ -136,7 +136,7 @@ export class Client {
     const path = `/v1/printers/${encodeURIComponent(printer)}/jobs`;
     if (typeof document === "string") return this.call("POST", `${path}:json`, { ...rest, text: document }, { key });
     const blob = blobOf(document);
-    if (inPage && blob.size > large) return this.call("POST", `${path}?${query(rest)}`, blob, { key });
+    if (!inPage || blob.size > large) return this.call("POST", `${path}?${query(rest)}`, blob, { key });
     const content = btoa(latin1(new Uint8Array(await blob.arrayBuffer())));
     return this.call("POST", `${path}:json`, { ...rest, content }, { key });
   }
@@ -252,10 +252,10 @@ export class Client {
    * Sends JSON to any route. A change needs a key, since it may be sent twice. wait is how many seconds the path asks to wait.
    * @param {string} method
    * @param {string} path
-   * @param {unknown} [body] in a page, a Blob is sent as it is
+   * @param {unknown} [body] a Blob is sent as it is
    */
   async call(method, path, body, { key = "", wait = 0 } = {}) {
-    const raw = inPage && body instanceof Blob;
+    const raw = body instanceof Blob;
     const request = { method, body: raw ? body : JSON.stringify(body), headers: new Headers(this.#headers) };
     request.headers.set("Content-Type", raw ? "application/octet-stream" : "application/json");
     if (key) request.headers.set("Idempotency-Key", latin1(new TextEncoder().encode(key)));
@@ -267,7 +267,7 @@ export class Client {
         return JSON.parse((await this.#send(member, path, request, limit + wait)) || "null");
       } catch (error) {
         if (error instanceof Refused && !retry.includes(error.status)) throw error;
-        const cutOff = raw && error instanceof TypeError && (await this.#checkUpload(member, path, request, limit));
+        const cutOff = inPage && raw && error instanceof TypeError && (await this.#checkUpload(member, path, request, limit));
         await this.#leave(member, cutOff || error);
       }
     }
@@ -319,7 +319,7 @@ export class Client {
     try {
       if (!inPage) return await this.#stream(member, path, request, seconds, connection);
       this.#guard(member, new Blob([request.body ?? ""]).size, seconds, connection);
-      return await (await this.#open(member, path, { ...request, cache: "no-store", signal: connection.signal })).text();
+      return await (await this.#open(member, path, { ...request, signal: connection.signal })).text();
     } finally {
       connection.abort();
     }
@@ -370,7 +370,7 @@ export class Client {
    * @param {AbortController} connection
    */
   async #stream(member, path, request, seconds, connection) {
-    const data = new TextEncoder().encode(/** @type {string | undefined} */ (request.body));
+    const data = request.body instanceof Blob ? await request.body.bytes() : new TextEncoder().encode(request.body);
     const expire = () => connection.abort(new Error("timed out"));
     let timer = setTimeout(expire, 1000 * seconds);
     let sent = 0;
@@ -506,13 +506,14 @@ function blobOf(document) {
 }
 
 /**
- * Returns the fields of jobs:json as the parameters of jobs.
+ * Returns the fields of jobs:json as the parameters of jobs. The default format says that the body is the document, whatever it looks like.
  * @param {Omit<JobFields, "key">} fields
  */
 function query({ options, ...fields }) {
+  fields.format ||= "application/octet-stream";
   const given = Object.entries(fields).filter(([, value]) => (value ?? "") !== "");
   const chosen = Object.entries(options ?? {}).filter(([, value]) => value !== undefined);
-  return new URLSearchParams([...given, ...chosen].map(([name, value]) => [name, String(value)]));
+  return new URLSearchParams([...given, ...chosen.map(([name, value]) => [`options[${name}]`, value ?? ""])].map(([name, value]) => [name, String(value)]));
 }
 
 /**

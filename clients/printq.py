@@ -5,14 +5,17 @@ docs/programming.md in printq's sources is the guide. To trust the cluster's cer
 
 from __future__ import annotations
 
-import base64
+import atexit
 import contextlib
+import functools
 import http.client
 import json
 import logging
 import math
+import os
 import re
 import ssl
+import threading
 import time
 import urllib.parse
 import uuid
@@ -22,7 +25,9 @@ from typing import Any, Literal, TypedDict, cast
 _SETTLED = ("completed", "canceled", "aborted", "held")
 _RETRY = (408, 502, 503, 504, 507)
 _BROKEN = (OSError, http.client.HTTPException, json.JSONDecodeError, UnicodeDecodeError)  # the last two: an answer that broke off
+_HUNG_UP = (ConnectionError, ssl.SSLEOFError, ssl.SSLZeroReturnError)
 _PIECE = 16 << 10  # bytes of a request that are sent at a time, and that a slow line carries in a second
+_IDLE_MOST, _IDLE_SECONDS = 16, 30  # how many unused connections are kept, and for how long: a firewall may forget them
 
 
 class Doubt(TypedDict, total=False):
@@ -105,8 +110,11 @@ class Client:
         """Makes one job for each key, however often it is called. fields are those of jobs:json, such as name, copies and options."""
         if not key or not isinstance(key, str):
             raise ValueError('a submit needs a string as its idempotency key, such as "order-1042"')
-        body = {"text": document} if isinstance(document, str) else {"content": base64.b64encode(document).decode()}
-        return cast(Job, self.call("POST", f"/v1/printers/{urllib.parse.quote(printer, safe='')}/jobs:json", {**fields, **body}, key=key))
+        path = f"/v1/printers/{urllib.parse.quote(printer, safe='')}/jobs"
+        if isinstance(document, str):
+            return cast(Job, self.call("POST", f"{path}:json", {**fields, "text": document}, key=key))
+        data = document if isinstance(document, bytes) else memoryview(document).tobytes()
+        return cast(Job, self.call("POST", f"{path}?{_query(**fields)}", data, key=key))
 
     def wait(self, job: Job, seconds: float = math.inf, *, attention: bool = False) -> Job:
         """Returns the job once it has ended or is held for a person, or as it is after that many seconds.
@@ -161,9 +169,10 @@ class Client:
         return cast(Job, self.call("POST", f"/v1/jobs/{job['id']}/resolve", {**fields, "doubt": doubt, "came_out": came_out}, key=f"doubt-{doubt}"))
 
     def call(self, method: str, path: str, body: Any = None, *, key: str = "", wait: float = 0) -> Any:
-        """Sends JSON to any route. A change needs a key, since it may be sent twice. wait is how long the path asks to wait."""
-        data = None if body is None else json.dumps(body).encode()
-        headers = {"Content-Type": "application/json", **({"Idempotency-Key": key.encode().decode("latin-1")} if key else {})}
+        """Sends JSON, or bytes as they are, to any route. A change needs a key, since it may be sent twice. wait is how long the path asks to wait."""
+        raw = isinstance(body, bytes)
+        data = body if raw or body is None else json.dumps(body).encode()
+        headers = {"Content-Type": "application/octet-stream" if raw else "application/json", **({"Idempotency-Key": key.encode().decode("latin-1")} if key else {})}
         began = time.monotonic()
         while (spent := time.monotonic() - began) < self._timeout:
             member = self._current
@@ -205,21 +214,43 @@ class Client:
     @contextlib.contextmanager
     def _open(self, member: int, method: str, path: str, data: bytes | None, headers: dict[str, str], seconds: float) -> Iterator[http.client.HTTPResponse]:
         url = urllib.parse.urlsplit(self._members[member])
-        connect = http.client.HTTPConnection if url.scheme == "http" else http.client.HTTPSConnection
-        with contextlib.closing(connect(url.netloc, timeout=seconds)) as connection:
-            connection.connect()
-            body = self._pieces(data, connection, seconds) if data and len(data) > _PIECE else data
-            length = {"Content-Length": str(len(data))} if data else {}
-            # A member may refuse a large document, and hang up, before all of it is sent.
-            with contextlib.suppress(ConnectionError, ssl.SSLEOFError):
-                connection.request(method, url.path + path, body, {**self._headers, **headers, **length})
-            with connection.getresponse() as response:
+        tls = None if url.scheme == "http" else _tls(os.environ.get("SSL_CERT_FILE"), os.environ.get("SSL_CERT_DIR"))
+        connection, response = _idle.take((url.netloc, tls)), None
+        request = (method, url.path + path, data, {**self._headers, **headers}, seconds)
+        try:
+            if connection:
+                with contextlib.suppress(*_HUNG_UP):  # a member closes idle connections, which is no failure
+                    response = self._send(connection, *request)
+            if not response:
+                if connection:
+                    connection.close()
+                connection = http.client.HTTPSConnection(url.netloc, context=tls) if tls else http.client.HTTPConnection(url.netloc)
+                connection.timeout = seconds
+                connection.connect()
+                response = self._send(connection, *request)
+            with response:
                 if response.status >= 300:
                     text = response.read().decode(errors="replace")
                     ours = response.headers.get_content_type() == "application/problem+json"  # a proxy's is not
                     raise Refused(response.status, json.loads(text) if ours else {"detail": text.strip()[:200]})
                 self._failures.pop(member, None)
                 yield response
+                if connection and connection.sock and response.isclosed():  # all of it was read
+                    _idle.put((url.netloc, tls), connection)
+                    connection = None
+        finally:
+            if connection:
+                connection.close()
+
+    def _send(
+        self, connection: http.client.HTTPConnection, method: str, path: str, data: bytes | None, headers: dict[str, str], seconds: float
+    ) -> http.client.HTTPResponse:
+        connection.sock.settimeout(seconds)
+        body = self._pieces(data, connection, seconds) if data and len(data) > _PIECE else data
+        length = {"Content-Length": str(len(data))} if data else {}
+        with contextlib.suppress(*_HUNG_UP):  # a member may refuse a large document before all of it is sent
+            connection.request(method, path, body, {**headers, **length})
+        return connection.getresponse()
 
     def _pieces(self, data: bytes, connection: http.client.HTTPConnection, seconds: float) -> Iterator[bytes]:
         """Limits the time for each piece, not for the whole upload. Earlier pieces may still be in network buffers, and extend the limit.
@@ -236,8 +267,59 @@ class Client:
         if self._failures.get(member) != failure:  # once, not at every retry
             logging.getLogger("printq").warning("%s", failure)
         self._failures[member] = failure
+        _tls.cache_clear()  # the file of trusted certificates may have changed
         self._current = (member + 1) % len(self._members)
         time.sleep(0.2)
+
+
+class _Idle:
+    """The connections that no request uses. All clients share them, so that a program may make a client for each request."""
+
+    def __init__(self) -> None:
+        self._lock = threading.Lock()
+        self._kept: list[tuple[object, float, http.client.HTTPConnection]] = []  # oldest first, each with its destination and its last use
+
+    def take(self, destination: object) -> http.client.HTTPConnection | None:
+        self.close(_IDLE_SECONDS)
+        with self._lock:
+            found = [i for i, kept in enumerate(self._kept) if kept[0] == destination]
+            return self._kept.pop(found[-1])[2] if found else None
+
+    def put(self, destination: object, connection: http.client.HTTPConnection) -> None:
+        with self._lock:
+            self._kept.append((destination, time.monotonic(), connection))
+        self.close(_IDLE_SECONDS)
+
+    def close(self, seconds: float = 0) -> None:
+        """Closes the connections that have been unused for that long, and those that are too many."""
+        with self._lock:
+            while self._kept and (len(self._kept) > _IDLE_MOST or time.monotonic() - self._kept[0][1] >= seconds):
+                self._kept.pop(0)[2].close()
+
+    def after_fork(self) -> None:
+        """A child process must not use its parent's connections, or wait for a thread that it does not have."""
+        self._lock = threading.Lock()
+        self.close()
+
+
+_idle = _Idle()
+atexit.register(_idle.close)
+if hasattr(os, "register_at_fork"):
+    os.register_at_fork(after_in_child=_idle.after_fork)
+
+
+@functools.lru_cache(maxsize=1)
+def _tls(*_environment: str | None) -> ssl.SSLContext:
+    """Loading the trusted certificates takes far longer than a request. The arguments are the variables that name them."""
+    return ssl.create_default_context()
+
+
+def _query(options: dict[str, str] | None = None, format: str | None = None, **fields: Any) -> str:
+    """Returns the fields of jobs:json as the parameters of jobs. The default format says that the body is the document, whatever it looks like."""
+    given = {name: value for name, value in fields.items() if value not in (None, "")}
+    given |= {f"options[{name}]": "" if value is None else value for name, value in (options or {}).items()}
+    given["format"] = format or "application/octet-stream"
+    return urllib.parse.urlencode({name: json.dumps(value) if isinstance(value, bool) else value for name, value in given.items()})
 
 
 def _url(member: str) -> str:

@@ -216,7 +216,7 @@ export declare class Client {
      * Sends JSON to any route. A change needs a key, since it may be sent twice. wait is how many seconds the path asks to wait.
      * @param {string} method
      * @param {string} path
-     * @param {unknown} [body] in a page, a Blob is sent as it is
+     * @param {unknown} [body] a Blob is sent as it is
      */
     call(method: string, path: string, body?: unknown, { key, wait }?: {
         key?: string | undefined;

@@ -4,6 +4,9 @@ import (
 	"fmt"
 	"io"
 	"net/http"
+	"net/http/httptest"
+	"net/http/httputil"
+	"net/url"
 	"slices"
 	"strings"
 	"sync/atomic"
@@ -147,6 +150,38 @@ func TestDocumentsFromPage(t *testing.T) {
 		const next = printers.next();
 		leaving.abort();
 		return [value.name, (await next).done];`), "labels,true")
+}
+
+func TestPageReusesPreflights(t *testing.T) {
+	t.Parallel()
+	ctx := harness.Within(t, time.Minute)
+	tab := shopTab{t, chromium.Start(ctx, t)}
+	shop, _ := newShop(t)
+	shop.Start()
+	c := harness.StartSingle(ctx, t, "--allow-origin", shop.URL)
+	token := addLabels(ctx, c)
+	var preflights, reads atomic.Int32
+	member := &httputil.ReverseProxy{Rewrite: func(r *httputil.ProxyRequest) {
+		switch r.SetURL(&url.URL{Scheme: "http", Host: c.Members[0].Addr}); r.In.Method {
+		case http.MethodOptions:
+			preflights.Add(1)
+		case http.MethodGet:
+			reads.Add(1)
+		}
+	}}
+	counter := httptest.NewServer(member)
+	t.Cleanup(counter.Close)
+	tab.visit(shop.URL + "/empty")
+	wantText(t, tab.run(`
+		const client = new Client(%q, %q);
+		for (let i = 0; i < 5; i++) {
+			await client.submit("labels", new Blob(["^XA^XZ"]), { key: "k" + i, name: "order " + i });
+			await client.call("GET", "/v1/printers/labels");
+		}
+		return "done";`, counter.URL, token), "done")
+	if preflights.Load() != 2 || reads.Load() != 5 {
+		t.Errorf("%d preflights and %d reads, want one preflight for each of two routes, and no read from the cache", preflights.Load(), reads.Load())
+	}
 }
 
 // The time that the document may take to upload is far longer than the client's timeout.

@@ -34,7 +34,7 @@ func TestClientsUploadOverSlowLine(t *testing.T) {
 					}
 				}
 				time.Sleep(6 * time.Second)
-				if size > 24<<20 && size == r.ContentLength {
+				if size == 18<<20 && size == r.ContentLength {
 					io.WriteString(w, `{"id":1,"state":"pending"}`)
 				}
 			}))
