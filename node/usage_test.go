@@ -89,7 +89,7 @@ func TestUsageWalksAnyRange(t *testing.T) {
 		tail := tailOf(t, lines, stored)
 		for _, g := range ranges {
 			want := slices.DeleteFunc(slices.Clone(all), func(r usage.Record) bool {
-				return g != usage.Range{} && (r.Seq < g.From || r.Seq >= g.Before) && (r.Time.Before(g.Since) || !r.Time.Before(g.Until))
+				return !reflect.ValueOf(g).IsZero() && (r.Seq < g.From || r.Seq >= g.Before) && (r.Time.Before(g.Since) || !r.Time.Before(g.Until))
 			})
 			for _, g.Newest = range []bool{false, true} {
 				for _, limit := range []int{2, n} {
