@@ -172,7 +172,9 @@ class Client:
         """Sends JSON, or bytes as they are, to any route. A change needs a key, since it may be sent twice. wait is how long the path asks to wait."""
         raw = isinstance(body, bytes)
         data = body if raw or body is None else json.dumps(body).encode()
-        headers = {"Content-Type": "application/octet-stream" if raw else "application/json", **({"Idempotency-Key": key.encode().decode("latin-1")} if key else {})}
+        headers = {"Content-Type": "application/octet-stream" if raw else "application/json"}
+        if key:
+            headers["Idempotency-Key"] = key.encode().decode("latin-1")
         began = time.monotonic()
         while (spent := time.monotonic() - began) < self._timeout:
             member = self._current
