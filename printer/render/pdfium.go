@@ -7,6 +7,7 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
+	"runtime"
 	"runtime/debug"
 	"time"
 
@@ -34,14 +35,18 @@ func newEngine(cache string) (*engine, error) {
 	return startEngine(wazero.NewCompilationCache())
 }
 
+// maxCompilers limits the goroutines that compile PDFium, because each needs its own memory.
+const maxCompilers = 4
+
 func startEngine(compiled wazero.CompilationCache) (_ *engine, err error) {
 	defer func() {
 		if p := recover(); p != nil { // wazero trusts the lengths in a cached file
 			err = fmt.Errorf("start PDFium: %v", p)
 		}
 	}()
+	ctx := experimental.WithCompilationWorkers(context.Background(), min(runtime.GOMAXPROCS(0), maxCompilers))
 	pool, err := webassembly.Init(webassembly.Config{
-		Context: experimental.WithMemoryAllocator(context.Background(), experimental.MemoryAllocatorFunc(allocate)),
+		Context: experimental.WithMemoryAllocator(ctx, experimental.MemoryAllocatorFunc(allocate)),
 		RuntimeConfig: wazero.NewRuntimeConfig().WithCompilationCache(compiled).
 			WithCoreFeatures(api.CoreFeaturesV2 | experimental.CoreFeaturesExceptionHandling),
 		FSConfig: fonts(), // without it, PDFium could read and write all files
@@ -73,7 +78,7 @@ const (
 )
 
 // revision counts the changes to how this package draws, and to its substitute fonts.
-const revision = "5"
+const revision = "6"
 
 // Version names the PDFium and the fonts that draw. Others may draw the same page differently.
 func Version() string { return pdfiumVersion() + "-" + revision + "-" + text.Version() }
