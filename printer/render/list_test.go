@@ -82,16 +82,18 @@ func TestListStaysNearSheet(t *testing.T) {
 func TestListLimits(t *testing.T) {
 	testsize.SkipQuick(t, "it renders very large pages")
 	t.Parallel()
-	var letters, holes, circle strings.Builder
+	var letters, moreLetters, holes, circle strings.Builder
 	for i := range 500 {
 		fmt.Fprintf(&letters, "BT /B %.1f Tf 5 5 Td (W) Tj ET ", 40+float64(i/8)/10)
+		fmt.Fprintf(&moreLetters, "BT /B %.2f Tf 5 5 Td (W) Tj ET ", 40+float64(i)/100)
 		fmt.Fprintf(&holes, "%d %d 1 1 re f ", i%25*4, i/25*2)
 		sin, cos := math.Sincos(float64(i) * 2 * math.Pi / 500)
 		fmt.Fprintf(&circle, "%f %f l ", 50+50*cos, 50+50*sin)
 	}
 	s := newStamper(t)
 	for _, c := range []struct{ name, content, want string }{
-		{"glyphs", letters.String(), "text hole"},
+		{"glyphs for the fonts", letters.String(), "text"},
+		{"glyphs for the cache", moreLetters.String(), "text hole"},
 		{"holes", "/Half gs " + holes.String(), "hole"},
 		{"work", "[.15] 0 d 0 w " + strings.Repeat("0 9 m 100 9 l S ", 200), "hole"},
 		{"changes of a long clip", "100 50 m " + circle.String() + "W n " + strings.Repeat("q 40 40 5 5 re W n 30 30 12 12 re f Q 50 50 2 2 re f ", 500), "hole"},

@@ -219,7 +219,7 @@ func TestListedFiles(t *testing.T) {
 	}
 }
 
-// A page with more glyphs than a printer may keep goes as pixels.
+// A page with more glyphs than a printer may keep is still listed as letters.
 func TestListedTextWithManyGlyphs(t *testing.T) {
 	t.Parallel()
 	var letters []rune
@@ -227,7 +227,7 @@ func TestListedTextWithManyGlyphs(t *testing.T) {
 		letters = append(letters, '一'+r)
 	}
 	items, _, err := newStamper(t).ListFile([]byte(string(letters)), encode.Setup{DPI: 1200})
-	if err != nil || len(items) == 0 || items[0].Letters != nil {
-		t.Errorf("%d items, %v; want some without letters", len(items), err)
+	if err != nil || kindsOf(items) != "text" {
+		t.Errorf("listed as %q, %v; want only text", kindsOf(items), err)
 	}
 }

@@ -66,7 +66,7 @@ func (d textDocument) list(page int, p place, s Sheet) ([]display.Item, bool) {
 	item := display.Item{Clip: display.Clip{Box: p.clip}}
 	glyphs := map[*image.Alpha]*display.Glyph{}
 	ok := true
-	limit, room := image.Rectangle{}.Inset(-display.MaxGlyph), display.MaxFontBytes/max(1, s.PerSide)
+	limit, room := image.Rectangle{}.Inset(-display.MaxGlyph), display.MaxPixels/max(1, s.PerSide)
 	d.Glyphs(page, 72*scale, func(mask *image.Alpha, at image.Point) {
 		r := mask.Rect
 		ok = ok && r.In(limit) && max(r.Dx(), r.Dy()) <= display.MaxGlyph && len(item.Letters) < maxLetters && room > 0
@@ -74,7 +74,7 @@ func (d textDocument) list(page int, p place, s Sheet) ([]display.Item, bool) {
 			return
 		}
 		if _, known := glyphs[mask]; !known {
-			glyphs[mask], room = display.NewGlyph(mask), room-len(mask.Pix)/8
+			glyphs[mask], room = display.NewGlyph(mask), room-len(mask.Pix)
 		}
 		if g := glyphs[mask]; g != nil {
 			item.Letters = append(item.Letters, display.Letter{Glyph: g, At: at})

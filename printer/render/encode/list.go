@@ -59,23 +59,47 @@ const (
 	firstCode, fontGlyphs = 32, 256 - 32
 	// maxWord is how many letters are printed with one command. They fit a line of PostScript, which has up to 255 bytes.
 	maxWord = 80
+	// maxFontBytes is how many bytes the fonts of a side may have together, as in Ghostscript's driver for PCL XL.
+	maxFontBytes = 500_000
 )
 
 // glyphNumbers numbers the glyphs of a page through all its fonts.
 type glyphNumbers map[*display.Glyph]int
 
-// fontsOf divides the glyphs of a page into fonts.
+// fontsOf divides the glyphs of a page into fonts. A glyph that would exceed maxFontBytes gets no number.
 func fontsOf(items []display.Item) ([][]*display.Glyph, glyphNumbers) {
 	var all []*display.Glyph
-	numbers := glyphNumbers{}
+	numbers, room := glyphNumbers{}, maxFontBytes
 	for _, it := range items {
 		for _, l := range it.Letters {
-			if _, known := numbers[l.Glyph]; !known {
+			if _, known := numbers[l.Glyph]; !known && len(l.Bits) <= room {
 				numbers[l.Glyph], all = len(all), append(all, l.Glyph)
+				room -= len(l.Bits)
 			}
 		}
 	}
 	return slices.Collect(slices.Chunk(all, fontGlyphs)), numbers
+}
+
+// split separates the letters that the fonts have from those that must be painted as masks, of which a printer keeps nothing.
+func (n glyphNumbers) split(letters []display.Letter) (inFonts, masks []display.Letter) {
+	inFonts = make([]display.Letter, 0, len(letters))
+	for _, l := range letters {
+		if _, known := n[l.Glyph]; known {
+			inFonts = append(inFonts, l)
+		} else {
+			masks = append(masks, display.Letter{Glyph: padded(l.Glyph), At: l.At})
+		}
+	}
+	return inFonts, masks
+}
+
+// padded returns a glyph that is whole bytes wide, with a blank line below. Ghostscript thickens a mask of one line or column, and
+// GhostPCL loses a single column.
+func padded(g *display.Glyph) *display.Glyph {
+	box, stride := g.Box, (g.Box.Dx()+7)/8
+	box.Max = image.Pt(box.Min.X+8*stride, box.Max.Y+1)
+	return &display.Glyph{Box: box, Bits: slices.Concat(g.Bits, make([]byte, stride))}
 }
 
 // A word is a series of letters of one font that runs to the right or down.

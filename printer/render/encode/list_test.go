@@ -153,6 +153,26 @@ func TestListHasEveryDot(t *testing.T) {
 	})
 }
 
+// A printer keeps only so many glyphs. The others print the same dots as masks.
+func TestListWithMoreGlyphsThanFontsHold(t *testing.T) {
+	items := scatter(3, 60)
+	var filler display.Item // leaves room for only some of the other glyphs
+	for range 20 {
+		blank := &display.Glyph{Box: image.Rect(0, 0, 400, 498), Bits: make([]byte, 50*498)}
+		filler.Letters = append(filler.Letters, display.Letter{Glyph: blank})
+	}
+	items = append([]display.Item{filler}, items...)
+	forLanguages(t, func(t *testing.T, s encode.Setup) {
+		if err := unlike(painted(items, s.Color), listed(t, s, items), 1); err != nil {
+			t.Error(err)
+		}
+		glyph := map[string]string{document.PostScript: "\n[", document.PCLXL: "\xf8\xa3\x53"}[s.Format]
+		if n := bytes.Count(writeLists(t, s, items), []byte(glyph)); n <= 20 || n > 100 {
+			t.Errorf("the fonts have %d glyphs, want the first 20 and a few more", n)
+		}
+	})
+}
+
 // An image has a palette up to 256 colors.
 func TestPalette(t *testing.T) {
 	s := cardSetup(document.PCLXL, true)

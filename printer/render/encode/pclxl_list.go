@@ -91,7 +91,8 @@ func (l pclXL) paint(w io.Writer, items []display.Item, numbers glyphNumbers) {
 		}
 		x = ink.change(x, scratch.ink(l.shades(it.Color), it.Pen != nil))
 		x = transparent.change(x, scratch.flag(xlTxMode, len(it.Letters) > 0).do(xlSetSourceTxMode))
-		for t := range numbers.words(it.Letters) {
+		inFonts, masks := numbers.split(it.Letters)
+		for t := range numbers.words(inFonts) {
 			if t.font != font {
 				font, x = t.font, x.setFont(t.font)
 			}
@@ -109,9 +110,14 @@ func (l pclXL) paint(w io.Writer, items []display.Item, numbers glyphNumbers) {
 		}
 		_, _ = w.Write(x)
 		x = x[:0]
+		for _, letter := range masks { // as in Ghostscript's driver, the brush paints the black of a transparent image
+			l.image(w, maskOf(letter))
+		}
 		if it.Image != nil {
 			l.image(w, l.samplesOf(it.Image))
-			ink = "" // the image has set the color space
+		}
+		if it.Image != nil || len(masks) > 0 {
+			ink = "" // an image has set the color space
 		}
 	}
 }

@@ -52,8 +52,14 @@ func (l *postScript) list(w *bufio.Writer, items []display.Item, back bool) {
 			p.color = it.Color
 			p.setColor(l.shades(it.Color))
 		}
-		for t := range numbers.words(it.Letters) {
+		inFonts, masks := numbers.split(it.Letters)
+		for t := range numbers.words(inFonts) {
 			p.print(t)
+		}
+		for _, letter := range masks {
+			p.do("save") // restore frees the string
+			p.mask(letter)
+			p.do("imagemask restore")
 		}
 		if len(it.Path) > 0 {
 			p.paint(it, l.bounds())
@@ -87,11 +93,18 @@ func (p *psPage) defineFont(number int, glyphs []*display.Glyph) {
 	_, _ = fmt.Fprintf(p.w, "/F%d [\n", number)
 	for _, g := range glyphs {
 		r := g.Box
-		_, _ = fmt.Fprintf(p.w, "[%d %d true[1 0 0 1 %d %d]", r.Dx(), r.Dy(), -r.Min.X, -r.Min.Y)
-		p.text(g.Bits)
+		_ = p.w.WriteByte('[')
+		p.mask(display.Letter{Glyph: g})
 		p.do("]", 0, 0, r.Min.X, r.Min.Y, r.Max.X, r.Max.Y)
 	}
 	p.do("] F")
+}
+
+// mask writes the operands of imagemask.
+func (p *psPage) mask(l display.Letter) {
+	r := l.Box.Add(l.At)
+	_, _ = fmt.Fprintf(p.w, "%d %d true[1 0 0 1 %d %d]", r.Dx(), r.Dy(), -r.Min.X, -r.Min.Y)
+	p.text(l.Bits)
 }
 
 func (p *psPage) print(t word) {

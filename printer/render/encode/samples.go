@@ -10,7 +10,7 @@ import (
 
 // samples provides an image for PostScript or PCL XL.
 type samples struct {
-	display.Image                  // Depth may also be 4, for RGBA
+	display.Image                  // Depth may also be 4 for RGBA, or 0 if Data has one bit for a pixel
 	stride        int              // of Data
 	bits          int              // of a pixel that is sent: 24, 8, or 1 with white as 1
 	indexes       map[[3]byte]byte // into the palette, if there is one
@@ -24,6 +24,15 @@ func (s Setup) samplesOf(i *display.Image) *samples {
 		m.reduce(s.Color)
 	}
 	return m
+}
+
+// maskOf returns a letter as a black and white image.
+func maskOf(l display.Letter) *samples {
+	box, data := l.Box.Add(l.At), make([]byte, len(l.Bits))
+	for i, ink := range l.Bits {
+		data[i] = ^ink
+	}
+	return &samples{Image: display.Image{Box: box, Size: box.Size(), Data: data}, stride: len(data) / box.Dy(), bits: 1}
 }
 
 // samples returns the picture as one image. Unless it is plain, it lacks the blank margins, and has the fewest bits that keep its shades.
@@ -94,6 +103,8 @@ func (m *samples) stored(y int) []byte { return m.Data[y*m.stride:][:m.Size.X*m.
 func (m *samples) line(y int) []byte {
 	line, out := m.stored(y), m.buffer[:0]
 	switch {
+	case m.Depth == 0:
+		return m.Data[y*m.stride:][:m.stride]
 	case m.bits == 8*m.Depth:
 		return line
 	case m.Depth == 1:

@@ -18,8 +18,6 @@ const (
 	MaxSteps = 1400
 	// MaxDashes is the length of the longest dash pattern. Each of its numbers, and the width of a pen, is at least 1.
 	MaxDashes = 10
-	// MaxFontBytes is how many bytes the glyphs of a side may have together, as in Ghostscript's driver for PCL XL.
-	MaxFontBytes = 500_000
 	// MaxPixels is how many bytes the images of a side may have together.
 	MaxPixels = 64 << 20
 )

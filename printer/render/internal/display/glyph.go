@@ -22,8 +22,8 @@ func NewGlyph(cover *image.Alpha) *Glyph {
 	length := (g.Box.Dx() + 7) / 8
 	g.Bits = make([]byte, length*g.Box.Dy())
 	for y := range g.Box.Dy() {
-		for x := range g.Box.Dx() {
-			if inked(cover, g.Box.Min.X+x, g.Box.Min.Y+y) {
+		for x, c := range cover.Pix[cover.PixOffset(g.Box.Min.X, g.Box.Min.Y+y):][:g.Box.Dx()] {
+			if c == 0xff || c != 0 && inked(cover, g.Box.Min.X+x, g.Box.Min.Y+y) { // few dots are on an edge
 				g.Bits[y*length+x/8] |= 0x80 >> (x % 8)
 			}
 		}

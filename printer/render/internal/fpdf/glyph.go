@@ -11,8 +11,9 @@ import (
 const (
 	// maxGlyph is the width and height of the scratch page on which glyphs are rendered, in dots.
 	maxGlyph = display.MaxGlyph
-	// maxGlyphBytes limits the memory for the glyphs of a page. Each counts at least glyphBytes.
-	maxGlyphBytes, glyphBytes = 8 << 20, 512
+	// maxGlyphBytes limits the memory for the glyphs of a page. It holds a page of different Chinese characters at 600 dpi.
+	// Each glyph counts at least glyphBytes.
+	maxGlyphBytes, glyphBytes = 16 << 20, 512
 	// phases is how many places within a dot a glyph can have along its baseline.
 	phases = 4
 )

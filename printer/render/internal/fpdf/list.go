@@ -34,8 +34,6 @@ type lister struct {
 	stamps   []glyphStamp        // of the current text
 	room     int                 // for pixels, in bytes
 	work     int
-	used     map[*display.Glyph]bool
-	fontRoom int // for more glyphs, in bytes
 }
 
 // A clipping is what an object may paint on. If it is hard, only PDFium knows what shows there.
@@ -47,8 +45,7 @@ type clipping struct {
 // List describes the completed page, or reports that it has to be rendered whole. Either way, it must be loaded again before that.
 func (d *Document) List(o ListOptions) ([]display.Item, bool) {
 	d.turnGlyphs()
-	l := lister{Document: d, ListOptions: o, clips: map[handle]clipping{}, used: map[*display.Glyph]bool{}}
-	l.room, l.fontRoom = display.MaxPixels/o.PerSide, display.MaxFontBytes/o.PerSide
+	l := lister{Document: d, ListOptions: o, clips: map[handle]clipping{}, room: display.MaxPixels / o.PerSide}
 	toSide := d.toDots(o.Page.Size()).then(upsideDown(o.Page.Dy())).then(shift(float64(o.Page.Min.X), float64(o.Page.Min.Y)))
 	for i, n := handle(0), d.count("FPDFPage_CountObjects", d.page); i < n && l.spend(1); i++ {
 		l.add(object{handle: d.call("FPDFPage_GetObject", d.page, i), toPage: toSide}, clipping{Clip: display.Clip{Box: o.Clip}})
@@ -214,14 +211,6 @@ func (l *lister) text(o object, c display.Clip) bool {
 	l.stamps, ink, ok = l.appendStamps(l.stamps[:0], o.handle, o.toPage, color, true)
 	if !l.spend(len(l.stamps)) || !ok {
 		return false
-	}
-	for _, s := range l.stamps {
-		if !l.used[s.dots] && s.at.Overlaps(c.Box) {
-			if l.fontRoom -= len(s.dots.Bits); l.fontRoom < 0 {
-				return false
-			}
-			l.used[s.dots] = true
-		}
 	}
 	c = l.needed(c, ink)
 	for _, s := range l.stamps {
