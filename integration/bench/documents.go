@@ -35,6 +35,7 @@ var (
 	photoPDF  = document{"photo.pdf", 1, makePhoto}
 	labelsPDF = document{"labels.pdf", 200, makeLabels}
 	labelPDF  = document{"label.pdf", 1, makeLabels}
+	labelJPEG = document{"label.jpg", 1, makeJPEGLabel}
 	labelZPL  = document{"label.zpl", 1, makeZPL}
 )
 
@@ -151,6 +152,15 @@ func makePhoto(context.Context, int) ([]byte, error) {
 		}
 	}
 	return imagePDF("DeviceRGB", photo)
+}
+
+// makeJPEGLabel returns the label as a color JPEG of 300 dpi.
+func makeJPEGLabel(ctx context.Context, _ int) ([]byte, error) {
+	label, err := makeLabels(ctx, 1)
+	if err != nil {
+		return nil, err
+	}
+	return ghostscript(ctx, string(label), "-sDEVICE=jpeg", "-r300", "-dTextAlphaBits=4")
 }
 
 // imagePDF returns a PDF with a page of A4 for each image.

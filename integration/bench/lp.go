@@ -52,6 +52,7 @@ var lpRows = []lpRow{
 	{name: "roll-counted", title: "the same, with the detected options", document: labelsPDF, model: addedZebra},
 	{name: "zpl", title: "a ZPL label", document: labelZPL, model: zebra, repeats: 3, aim: 1},
 	{name: "pdf", title: "a PDF label", document: labelPDF, model: zebra, repeats: 3, aim: 5},
+	{name: "jpeg", title: "a JPEG label of 300 dpi", document: labelJPEG, model: zebra, repeats: 3, aim: 1},
 	{name: "batch", title: "50 PDF labels on 10 printers", document: labelPDF, model: zebra, jobs: 50, printers: 10, aim: 5},
 	{name: "quiet", title: "a PDF label after a quiet minute", document: labelPDF, model: zebra, quiet: true, aim: 3},
 }

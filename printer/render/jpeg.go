@@ -10,6 +10,7 @@ import (
 	"image/jpeg"
 	"io"
 	"strings"
+	"sync"
 
 	"github.com/klippa-app/go-pdfium"
 
@@ -22,6 +23,9 @@ type streamedPhoto struct {
 	*pdf
 	stated resolution
 	pixels image.Point // upright
+	// decoded returns the same picture for labels and receipts, where image/jpeg is faster and barcodes need all pixels. It
+	// returns nil if the picture is large, or if image/jpeg refuses it.
+	decoded func() *photo
 }
 
 func (p streamedPhoto) resolution() (resolution, bool) { return p.stated, true }
@@ -38,16 +42,9 @@ func (p streamedPhoto) draw(page int, l Look, put sink) error {
 	if _, err := p.load(page); err != nil {
 		return err
 	}
-	picture, barcodes, err := p.aligned(size, p.bandSize(size, 1), func() {}, l.label)
+	picture, _, err := p.aligned(size, p.bandSize(size, 1), func() {}, l.label)
 	if err != nil {
 		return err
-	}
-	similar := !doubles(p.pixels, size) && !doubles(size.Mul(2), p.pixels) // a large photo is not decoded again
-	if similar && fits(p.pixels, 1, maxBand) {
-		whole, err := p.gray(p.pixels, image.Rectangle{Max: p.pixels})
-		if err == nil && isBlackAndWhite(whole) { // without the memory for this step, the picture still prints
-			sharpenSquares(picture, image.Rectangle{Max: size}.Add(l.label.Origin), whole, barcodes)
-		}
 	}
 	return put(picture, 0, picture.Rect.Size())
 }
@@ -122,7 +119,14 @@ func openStreamed(p pdfium.Pdfium, s *source) (streamedPhoto, error) {
 	if err == nil && d.content.Load(1) == nil && d.content.LacksSamples() {
 		d.incomplete = 1
 	}
-	return streamedPhoto{d, stated, pixels}, err
+	decoded := sync.OnceValue(func() *photo {
+		if !fits(pixels, 3, maxBand) {
+			return nil
+		}
+		whole, _ := openPhoto(s) // nil after an error
+		return whole
+	})
+	return streamedPhoto{d, stated, pixels, decoded}, err
 }
 
 // wrap returns a PDF. Its object 1 is a stream with the data of s, and the others follow, from the catalog on.

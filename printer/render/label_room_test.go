@@ -6,6 +6,7 @@ import (
 	"image"
 	"image/jpeg"
 	"image/png"
+	"strings"
 	"testing"
 
 	"github.com/makiuchi-d/gozxing"
@@ -15,6 +16,8 @@ import (
 
 	"printq/printer/document"
 	"printq/printer/internal/testrenderer"
+	"printq/printer/render"
+	"printq/printer/render/encode"
 	"printq/printer/render/rendertest"
 )
 
@@ -80,6 +83,41 @@ func TestFineBarsGrowOnContinuousMedia(t *testing.T) {
 		if hasGrown := ink.Dx() == 2*bars.Rect.Dx(); hasGrown != grows || (d.Flaws().TooFine == 0) != grows {
 			t.Errorf("on a width of %d, the bars have %d dots; too fine: page %d", width, ink.Dx(), d.Flaws().TooFine)
 		}
+	}
+}
+
+// On a label, a JPEG prints like a PNG with the same pixels. Other paper still gets the compressed data afterwards.
+func TestJPEGLabelPrintsLikePNG(t *testing.T) {
+	t.Parallel()
+	r, modules := testrenderer.Borrow(t), modulesOf(t, oned.NewCode128Writer(), gozxing.BarcodeFormat_CODE_128)
+	picture := pictureWith(image.Pt(1203, 601), modules, 3)
+	for i := range 100 * picture.Stride {
+		picture.Pix[i] = byte(i % picture.Stride / 5)
+	}
+	var asJPEG, asPNG bytes.Buffer
+	if err := jpeg.Encode(&asJPEG, picture, nil); err != nil {
+		t.Fatal(err)
+	}
+	decoded, err := jpeg.Decode(bytes.NewReader(asJPEG.Bytes()))
+	if err != nil || png.Encode(&asPNG, decoded) != nil {
+		t.Fatal("the picture cannot be converted", err)
+	}
+	d := open(r, asJPEG.Bytes())
+	onLaser := func() string {
+		s := render.Sheet{Setup: encode.Setup{Format: document.PCLXL, DPI: 600, Width: 21000, Height: 29700, JPEG: true}, Pages: []int{1}, PerSide: 1}
+		var b strings.Builder
+		if err := d.Print(t.Context(), s, &b); err != nil {
+			t.Fatal(err)
+		}
+		return b.String()
+	}
+	before := onLaser()
+	if !bytes.Equal(labelDots(t, d).Pix, labelDots(t, open(r, asPNG.Bytes())).Pix) {
+		t.Error("the labels differ")
+	}
+	labelDots(t, d) // the renderer has this document open again
+	if onLaser() != before {
+		t.Error("the sheet differs after a label")
 	}
 }
 

@@ -13,7 +13,7 @@ import (
 	"printq/printer/render/failure"
 )
 
-// A photo is an open PNG, the first frame of a GIF, or a JPEG that is not a streamedPhoto. It has one page.
+// A photo is an open PNG, the first frame of a GIF, or a JPEG that PDFium does not draw. It has one page.
 type photo struct {
 	image.Image
 	held   position // of the camera

@@ -23,8 +23,8 @@ func (p *photo) drawLabel(paper Size, l Look, put sink) error {
 	var page *image.Gray
 	var err error
 	var barcodes []image.Rectangle
-	averaged := isBlackAndWhite(p.Image) && !doubles(p.gray.Rect.Max, size)
-	if averaged {
+	enlarged := doubles(p.gray.Rect.Max, size)
+	if !enlarged {
 		page, err = render(size, image.Rectangle{Max: size})
 	} else {
 		page = image.NewGray(image.Rectangle{Max: size})
@@ -35,7 +35,7 @@ func (p *photo) drawLabel(paper Size, l Look, put sink) error {
 	}
 	if err == nil && l.label != nil && !dotForDot(p.gray.Rect.Max, size) {
 		page, barcodes, err = align(page, l.label, render)
-		if averaged {
+		if !enlarged && isBlackAndWhite(p.Image) {
 			sharpenSquares(page, image.Rectangle{Max: size}.Add(l.label.Origin), p.gray, barcodes)
 		}
 	}
@@ -95,6 +95,9 @@ func dotForDot(pixels, dots image.Point) bool {
 // shades returns a picture in gray, upright and on white paper.
 func shades(picture image.Image, held position) *image.Gray {
 	bounds := picture.Bounds()
+	if m, is := picture.(*image.YCbCr); is {
+		picture = &image.Gray{Pix: m.Y, Stride: m.YStride, Rect: bounds}
+	}
 	gray, isGray := picture.(*image.Gray)
 	if !isGray {
 		gray = image.NewGray(bounds)

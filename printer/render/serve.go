@@ -88,8 +88,13 @@ func (e *engine) serve(p pipe, q request) error {
 	if isPDF {
 		d.sheet = q.Sheet
 	}
+	onRoll := q.Sheet != nil && q.Sheet.Roll()
+	if streamed, is := e.pages.(streamedPhoto); is && onRoll && streamed.decoded() != nil {
+		e.pages = streamed.decoded()
+		defer func() { e.pages = streamed }()
+	}
 	if picture, is := e.pages.(*photo); is {
-		picture.onRoll = q.Sheet != nil && q.Sheet.Roll()
+		picture.onRoll = onRoll
 	}
 	e.flaws = Flaws{}
 	var err error
