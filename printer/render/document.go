@@ -94,7 +94,7 @@ func (d *Document) Pages(ctx context.Context) (int, error) {
 }
 
 // Inspect checks a document before it prints. It returns the name of a barcode or MICR font that has to be replaced, if there is
-// one. [Document.Flaws] then covers the pages that it has searched.
+// one. [Document.Flaws] then covers the pages that it has searched, but Flaws.Incomplete only the first 20.
 //
 // The error is a failure.NoFont if there is no font for a letter of a text or a PDF. [Document.Draw] draws a box for that letter.
 // A long PDF is searched only for a tenth of the page timeout. [Document.Print] returns the same error for the pages after that.

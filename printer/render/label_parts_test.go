@@ -190,6 +190,24 @@ func TestFineCodeGrowsBelowBoldText(t *testing.T) {
 	}
 }
 
+// Only so many patches of ink are examined, the largest first. Known letters are not among them, even on a page with paper around it.
+func TestFineCodeGrowsBelowLargeText(t *testing.T) {
+	t.Parallel()
+	code, err := datamatrix.Encode("R17")
+	if err != nil {
+		t.Fatal(err)
+	}
+	page := placed("1 0 0 1 130 20", squaresOf(code, 0.19))
+	for line := range 3 {
+		page += lineOfText(14, 10, 120-18*line, "e a s e a s e a s e a s e a s e a s")
+	}
+	dots := labelDots(t, open(testrenderer.Borrow(t), officePDF("270 140", page)))
+	lower := dots.SubImage(image.Rect(0, dots.Rect.Dy()/2, dots.Rect.Dx(), dots.Rect.Dy())).(*image.Gray)
+	if got, want := rendertest.Ink(lower).Size(), code.Bounds().Size().Mul(2); got != want {
+		t.Errorf("the code has %v dots, want %v", got, want)
+	}
+}
+
 // A freight carrier prints a label for each pallet, on sheets with six labels of 4 by 3 1/3 inches.
 func TestSheetOfSmallLabels(t *testing.T) {
 	t.Parallel()

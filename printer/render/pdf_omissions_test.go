@@ -2,8 +2,10 @@ package render_test
 
 import (
 	"cmp"
+	"io"
 	"testing"
 
+	"printq/printer/internal/testrenderer"
 	"printq/printer/render"
 	"printq/printer/render/rendertest"
 )
@@ -54,6 +56,22 @@ func TestPDFOmissions(t *testing.T) {
 		if want != 0 && len(marks(grayPage(t, d, gray144))) > 0 {
 			t.Errorf("%s is rendered, so it needs no warning", content)
 		}
+	}
+}
+
+// What holds a job is found on every page before the first one prints. What only warns is found on a late page when that prints.
+func TestInspectionOfLongPDF(t *testing.T) {
+	t.Parallel()
+	contents := make([]string, 23)
+	contents[20] = "/Absent Do"
+	contents[22] = "BI /W 8 /H 8 /BPC 8 /F /AHx /CS /Absent ID 00> EI"
+	d, late := open(testrenderer.Borrow(t), stampsPDF("", contents...)), defaultLabel()
+	late.Pages = []int{21}
+	if _, err := d.Inspect(t.Context()); err != nil || d.Flaws() != (render.Flaws{Picture: 23}) {
+		t.Errorf("after the inspection: %+v, %v", d.Flaws(), err)
+	}
+	if err := d.Print(t.Context(), late, io.Discard); err != nil || d.Flaws().Incomplete != 21 {
+		t.Errorf("after page 21: %+v, %v", d.Flaws(), err)
 	}
 }
 

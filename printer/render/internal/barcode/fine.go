@@ -18,6 +18,8 @@ type Label struct {
 	// Hidden are areas inside Visible that do not print. Millimeter is the number of dots in one.
 	Hidden     []image.Rectangle
 	Millimeter int
+	// Letters are the bounds of glyphs that are known to be ordinary text, in the page before Extend. No code is searched there.
+	Letters []image.Rectangle
 	// Aligned is set by Align.
 	Aligned bool
 	// TooFine is set by Align if a barcode needs wider bars, but has no room to grow.

@@ -21,16 +21,13 @@ const (
 
 // readMatrix returns the code that fills an area of a picture, if there is one.
 func readMatrix(picture *image.Gray, area image.Rectangle) (m matrix, ok bool) {
-	dark := func(x, y int) bool { return picture.Pix[(area.Min.Y+y)*picture.Stride+area.Min.X+x] < 0x80 }
-	across, down := make([]float64, area.Dx()), make([]float64, area.Dy()) // the edges before each column and row
+	pixels := func(y int) []byte { return picture.Pix[(area.Min.Y+y)*picture.Stride+area.Min.X:][:area.Dx()] }
+	across, down := make([]int, area.Dx()), make([]int, area.Dy()) // the edges before each column and row
 	for y := range area.Dy() {
-		for x := range area.Dx() {
-			if x > 0 && dark(x, y) != dark(x-1, y) {
-				across[x]++
-			}
-			if y > 0 && dark(x, y) != dark(x, y-1) {
-				down[y]++
-			}
+		line, above := pixels(y), pixels(max(0, y-1))
+		for x, shade := range line { // a pixel is dark if its highest bit is 0
+			across[x] += int(shade^line[max(0, x-1)]) >> 7
+			down[y] += int(shade^above[x]) >> 7
 		}
 	}
 	columns, rows := countModules(across), countModules(down)
@@ -39,11 +36,9 @@ func readMatrix(picture *image.Gray, area image.Rectangle) (m matrix, ok bool) {
 	}
 	m.width, m.height = float64(area.Dx())/float64(columns), float64(area.Dy())/float64(rows)
 	for y := range rows {
-		line := []byte(strings.Repeat("0", columns))
+		line, middle := make([]byte, columns), pixels(int((float64(y)+0.5)*m.height))
 		for x := range line {
-			if dark(int((float64(x)+0.5)*m.width), int((float64(y)+0.5)*m.height)) {
-				line[x] = '1'
-			}
+			line[x] = '1' - middle[int((float64(x)+0.5)*m.width)]>>7
 		}
 		m.rows = append(m.rows, string(line))
 	}
@@ -51,18 +46,22 @@ func readMatrix(picture *image.Gray, area image.Rectangle) (m matrix, ok bool) {
 }
 
 // countModules returns the least number of modules on whose borders nearly all edges lie, or 0.
-func countModules(edges []float64) int {
+func countModules(edges []int) int {
 	const tolerance = 0.25 // of a module
 	const nearlyAll = 0.85 // the round corners in an image are off the grid; a wrong number of modules explains up to three quarters
-	for n := 3; n <= min(maxModules, len(edges)); n++ {
-		var near, all float64
-		for at, count := range edges {
-			place := float64(at*n) / float64(len(edges))
-			if all += count; math.Abs(place-math.Round(place)) <= tolerance {
-				near += count
+	all := 0
+	for _, count := range edges {
+		all += count
+	}
+	needed, reach := int(math.Ceil(nearlyAll*float64(all))), int(tolerance*float64(len(edges)))
+	for n := 3; n <= min(maxModules, len(edges)) && all > 0; n++ {
+		near := all
+		for at := 0; at < len(edges) && near >= needed; at++ {
+			if place := at * n % len(edges); min(place, len(edges)-place) > reach { // a module has len(edges) places
+				near -= edges[at]
 			}
 		}
-		if all > 0 && near >= nearlyAll*all {
+		if near >= needed {
 			return n
 		}
 	}
@@ -73,9 +72,9 @@ func countModules(edges []float64) int {
 func (m matrix) turned() matrix {
 	t := matrix{width: m.height, height: m.width}
 	for x := range len(m.rows[0]) {
-		var line []byte
-		for _, row := range slices.Backward(m.rows) {
-			line = append(line, row[x])
+		line := make([]byte, len(m.rows))
+		for y, row := range m.rows {
+			line[len(line)-1-y] = row[x]
 		}
 		t.rows = append(t.rows, string(line))
 	}

@@ -1,9 +1,11 @@
 package barcode
 
 import (
+	"encoding/binary"
 	"image"
 	"image/draw"
 	"math"
+	"math/bits"
 	"slices"
 
 	"printq/printer/render/internal/display"
@@ -25,7 +27,7 @@ func AlignMatrices(page *image.Gray, probe Probe, label *Label) (found []image.R
 	probes, patches := 0, v.patches()
 	slices.SortStableFunc(patches, func(a, b image.Rectangle) int { return min(b.Dx(), b.Dy()) - min(a.Dx(), a.Dy()) }) // codes before letters
 	for _, patch := range slices.Concat(patches, rowsOf(patches), transposeAll(rowsOf(transposeAll(patches)))) {
-		if slices.ContainsFunc(found, patch.Overlaps) || !v.mayBeMatrix(patch) {
+		if slices.ContainsFunc(found, patch.Overlaps) || label.isWriting(patch) || !v.mayBeMatrix(patch) {
 			continue
 		}
 		if probes++; probes > maxMatrixProbes {
@@ -44,31 +46,55 @@ func AlignMatrices(page *image.Gray, probe Probe, label *Label) (found []image.R
 	return found
 }
 
+// isWriting reports whether an area of the extended page is filled by letters.
+func (l *Label) isWriting(area image.Rectangle) bool {
+	var filled image.Rectangle
+	area = area.Sub(l.Origin)
+	for _, letter := range l.Letters {
+		if letter.In(area) {
+			filled = filled.Union(letter)
+		}
+	}
+	return filled == area
+}
+
+// A cell has a bit for each of its columns and rows that has ink.
+type cell struct{ columns, rows uint8 }
+
+func (c cell) ink() image.Rectangle {
+	return image.Rect(bits.TrailingZeros8(c.columns), bits.TrailingZeros8(c.rows), bits.Len8(c.columns), bits.Len8(c.rows))
+}
+
 // patches returns the bounds of the areas of ink that the visible part of the page has.
 func (v view) patches() (patches []image.Rectangle) {
 	columns := v.width/patchCell + 3 // with a blank cell all around
-	cells := make([]image.Rectangle, columns*(v.height/patchCell+3))
+	cells := make([]cell, columns*(v.height/patchCell+3))
 	for y := v.visible.Min.Y; y < v.visible.Max.Y; y++ {
-		for i, shade := range v.pix[y*v.dy:][v.visible.Min.X:v.visible.Max.X] {
-			if x := v.visible.Min.X + i; shade < 0xc0 {
-				cell := &cells[(y/patchCell+1)*columns+x/patchCell+1]
-				*cell = cell.Union(image.Rect(x, y, x+1, y+1))
+		for x, line := v.visible.Min.X, v.pix[y*v.dy:][:v.visible.Max.X]; x < len(line); x++ {
+			if x+8 <= len(line) && binary.LittleEndian.Uint64(line[x:]) == math.MaxUint64 { // most of a label is white
+				x += 7
+			} else if line[x] < 0xc0 {
+				c := &cells[(y/patchCell+1)*columns+x/patchCell+1]
+				c.columns |= 1 << (x % patchCell)
+				c.rows |= 1 << (y % patchCell)
 			}
 		}
 	}
 	var todo []int
-	for first := range cells {
+	for first, c := range cells {
+		if c.rows == 0 {
+			continue
+		}
 		var patch image.Rectangle
 		for todo = append(todo, first); len(todo) > 0; {
 			i := todo[len(todo)-1]
-			if todo = todo[:len(todo)-1]; !cells[i].Empty() {
-				patch, cells[i] = patch.Union(cells[i]), image.Rectangle{}
+			if todo = todo[:len(todo)-1]; cells[i].rows != 0 {
+				corner := image.Pt(i%columns-1, i/columns-1).Mul(patchCell)
+				patch, cells[i] = patch.Union(cells[i].ink().Add(corner)), cell{}
 				todo = append(todo, i-columns-1, i-columns, i-columns+1, i-1, i+1, i+columns-1, i+columns, i+columns+1)
 			}
 		}
-		if !patch.Empty() {
-			patches = append(patches, patch)
-		}
+		patches = append(patches, patch)
 	}
 	return patches
 }
@@ -107,11 +133,12 @@ func (v view) mayBeMatrix(patch image.Rectangle) bool {
 	}
 	var ink, across, down int
 	for y := patch.Min.Y + 1; y < patch.Max.Y; y++ {
-		for x := patch.Min.X + 1; x < patch.Max.X; x++ {
-			shade, left, above := *v.at(x, y), *v.at(x-1, y), *v.at(x, y-1)
-			ink += int(^shade)
-			across += int(max(shade, left) - min(shade, left))
-			down += int(max(shade, above) - min(shade, above))
+		line, previous := v.pix[y*v.dy:][patch.Min.X:patch.Max.X], v.pix[(y-1)*v.dy:][patch.Min.X:patch.Max.X]
+		for x := 1; x < len(line); x++ {
+			shade, left, above := int(line[x]), int(line[x-1]), int(previous[x])
+			ink += 0xff - shade
+			across += max(shade-left, left-shade)
+			down += max(shade-above, above-shade)
 		}
 	}
 	percent := func(sum int) int { return 100 * sum / 0xff / ((patch.Dx() - 1) * (patch.Dy() - 1)) }

@@ -45,6 +45,14 @@ func (d *Document) StampWriting(size image.Point) (light bool) {
 	})
 }
 
+// Writing returns the bounds of the glyphs that StampWriting has stamped.
+func (d *Document) Writing() (letters []image.Rectangle) {
+	for _, s := range d.stamps {
+		letters = append(letters, s.dots.Box.Add(s.at.Min.Sub(s.ink.Min)))
+	}
+	return letters
+}
+
 // isWriting reports whether these characters of a font are for people to read. The name of an embedded font often does not show that
 // it is a barcode. But a barcode font has mostly straight glyphs, or groups of bars.
 func (d *Document) isWriting(font handle, codes []uint32) bool {
