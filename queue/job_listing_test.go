@@ -41,7 +41,7 @@ func TestEndedIndex(t *testing.T) {
 			}
 			hasPrinter := printer == "" || Matches(printer, j.Printer) || Matches(printer, j.PrintsAt)
 			hasUser := user == "" || slices.Contains([]string{j.User, j.Owner, j.OwnerName}, user)
-			if hasPrinter && hasUser && (isUnder(j.Key) || isUnder(j.OfKey)) && (states == nil || slices.Contains(states, JobState(j.State))) {
+			if hasPrinter && hasUser && (isUnder(j.Key) || j.OfKey != "" && isUnder(j.OfKey)) && (states == nil || slices.Contains(states, JobState(j.State))) {
 				want = append(want, j.Id)
 			}
 		}

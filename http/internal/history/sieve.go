@@ -122,7 +122,7 @@ func (s *Sieve) add(n uint64) []uint32 {
 	for _, l := range lines {
 		all = s.appendTerms(all, l)
 	}
-	if s.log.Err() != nil { // a lookup has failed, so terms may be missing
+	if !s.log.AwaitTurn() { // the client has left, or a lookup has failed and terms may be missing
 		return nil
 	}
 	slices.Sort(all)
