@@ -93,6 +93,6 @@ var aheadBugs = []sourceBug{
 	aheadBug("jobs-beyond-the-window", "d.Room = room", "room++", "more than its window"),
 	aheadBug("short-count-confirms-jobs", "return c.Now.Count < c.Total", "return false", "neither came out"),
 	aheadBug("doubts-out-of-order", "d.Together = ids", "slices.Reverse(ids)", "order of the paper"),
-	aheadBug("stacked-beside-an-empty-device", "if j != nil && j.mayFollow(d.job)", "empty = func(*device) bool { return false }", "beside an empty one"),
+	aheadBug("stacked-beside-an-empty-device", "if j != nil && j.mayFollow(d)", "empty = func(*device) bool { return false }", "beside an empty one"),
 	aheadBug("due-count-not-asked-for", "list[i] = w\n", "if w.Batch != nil { w.Batch.Due = 0 }", "is completed"),
 }

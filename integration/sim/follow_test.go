@@ -65,6 +65,6 @@ func followBug(name, before, statement, text string) sourceBug {
 
 // followBugs break rule R36 at a head.
 var followBugs = []sourceBug{
-	followBug("begun-job-counts-as-out", "switch m := find(attempt); {", "if m := find(attempt); m != nil { m.Out = true }", "is completed"),
+	followBug("begun-job-counts-as-out", "if m != nil && j.total() > 1 {", "if m != nil { m.Out = true }", "is completed"),
 	followBug("later-job-confirms-the-earlier", "return recent[i]", "return device.JobMark{Attempt: w.Attempt, Out: recent[i].Out || recent[len(recent)-1].Out}", "is completed"),
 }

@@ -75,8 +75,8 @@ var clusterBugs = []sourceBug{
 	},
 	{
 		name:  "device-not-reserved",
-		old:   `&& j.Printed < j.total() && j.severalSheets() && d.reserved != j {`,
-		new:   `&& j.Printed < j.total() && j.severalSheets() && d.reserved != j && !PLANTED {`,
+		old:   `|| behindOne) && j.Reserved == 0 {`,
+		new:   `|| behindOne) && j.Reserved == 0 && !PLANTED {`,
 		focus: []Kind{CutMidUnit, Submit, Submit},
 	},
 	{
