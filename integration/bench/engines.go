@@ -53,7 +53,7 @@ var engineRows = []engineRow{
 	{"labels-pdf-counted", "a PDF of 100 labels, counted", zebraEngine, []string{"media", "4x6in"}, numberedPDF, 1, 100, 1},
 	{"mixed-accounts-pjl", "30 jobs of one page for three accounts, PJL", pjlEngine, threeAccounts, numberedText, 30, 1, 1},
 	{"mixed-two-pjl", "30 jobs of two pages, PJL", pjlEngine, nil, numberedText, 30, 2, 1},
-	{"mixed-two-ipp", "30 jobs of two pages, IPP", ippEngine, nil, numberedText, 30, 2, 1},
+	{"mixed-two-ipp", "30 jobs of two pages, IPP", ippEngine, nil, numberedSheets, 30, 2, 1},
 	{"mixed-five-pjl", "12 jobs of five pages, PJL", pjlEngine, nil, numberedText, 12, 5, 1},
 	{"mixed-recalls", "100 labels from a stored format, counted", zebraEngine, nil, numberedRecalls, 1, 100, 1},
 	{"mixed-accounts", "100 label jobs for three accounts, counted", zebraEngine, threeAccounts, numberedZPL, 100, 1, 1},
@@ -136,7 +136,7 @@ func compareEngines(ctx context.Context, o options, list bool, out, progress io.
 		for run := range o.runs {
 			var trials []*trial
 			for i := range lines {
-				if r, w := chosen[i/len(wards)], wards[i%len(wards)]; w.cluster != nil || !r.atSite() && !r.document.printqOnly { // CUPS has no sites
+				if r, w := chosen[i/len(wards)], wards[i%len(wards)]; w.cluster != nil || !r.atSite() { // CUPS has no sites
 					next := &trial{engineRow: r, ward: w, queue: fmt.Sprintf("%s-%d-%d", r.name, run, i)}
 					trials, lines[i] = append(trials, next), append(lines[i], next)
 				}

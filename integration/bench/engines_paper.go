@@ -22,8 +22,8 @@ type numbered struct {
 	driver  []string     // arguments of lpadmin, if the document has to be rendered
 	prepare func() error // is called before make; may be nil
 
-	printqOnly bool
-	quantity   int // how often the printer repeats each page; 0: it prints once
+	forPrintq func(first, pages int) []byte // replaces make, for documents that a raw CUPS queue cannot print; may be nil
+	quantity  int                           // how often the printer repeats each page; 0: it prints once
 }
 
 var (
@@ -36,8 +36,8 @@ var (
 	numberedRecalls  = numbered{make: func(first, pages int) []byte {
 		return append([]byte("^XA^DFR:TAG.ZPL^FS^FO50,60^A0N,50,50^FN1^FS^XZ\n"), numberedBy("^XA^XFR:TAG.ZPL^FS^FN1^FDSheet %d.^FS^XZ\n").make(first, pages)...)
 	}}
-	// mixedLabels alternates between ZPL and PDF. A CUPS queue is made for only one of them.
-	mixedLabels = numbered{printqOnly: true, make: func(first, pages int) []byte {
+	numberedSheets = numbered{make: numberedText.make, forPrintq: codedPDF}
+	mixedLabels    = numbered{make: numberedZPL.make, forPrintq: func(first, pages int) []byte {
 		if first%2 == 0 {
 			return codedPDF(first, pages)
 		}

@@ -47,9 +47,13 @@ func (t *trial) run(ctx context.Context, dir string) error {
 		return err
 	}
 	var files []string
+	document := t.document.make
+	if t.ward.cluster != nil && t.document.forPrintq != nil {
+		document = t.document.forPrintq
+	}
 	for job := range t.jobs {
 		files = append(files, filepath.Join(dir, fmt.Sprint(t.queue, "-", job)))
-		if err := os.WriteFile(files[job], t.document.make(job*t.pages+1, t.pages), 0o600); err != nil {
+		if err := os.WriteFile(files[job], document(job*t.pages+1, t.pages), 0o600); err != nil {
 			return err
 		}
 	}
