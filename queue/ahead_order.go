@@ -70,7 +70,7 @@ func (t *transition) keepOrder() {
 }
 
 func (t *transition) forgetSettledNeighbors(d *device) {
-	if j := d.reserved(); j != nil && slices.Contains(d.Neighbors, j.Id) && !d.keepsPlaceOf(j) && !j.severalSheets() {
+	if j := d.reserved(); j != nil && slices.Contains(d.Neighbors, j.Id) && !d.keepsPlaceOf(j) && !slices.ContainsFunc(d.kept, (*job).severalSheets) {
 		t.unreserve(j)
 	}
 	if settled := func(id uint64) bool { return !d.keepsPlaceOf(t.jobs[id]) }; slices.ContainsFunc(d.Neighbors, settled) {

@@ -86,6 +86,19 @@ func TestJobsInterruptedTogetherContinueInOnePiece(t *testing.T) {
 	}
 }
 
+func TestSingleSheetKeepsItsPlaceBeforeALongerJob(t *testing.T) {
+	p := newPipeline(t, Counted, &queuepb.PrinterSettings{}, 1)
+	p.send(sheetsOfToday(1))
+	p.send(sheetsOfToday(2))
+	p.takesAll(100)
+	p.takesAll(101)
+	p.answers(1, &queuepb.Resume{Class: uint32(Counted), Counts: true, Counter: 100})
+	for job := range uint64(2) {
+		p.send(&queuepb.Command{Body: &queuepb.Command_Resolve{Resolve: &queuepb.Resolve{Job: job + 1, Answer: &queuepb.Resolve_CameOut{}}}})
+	}
+	p.has(1, "[] 1")
+}
+
 func TestBackgroundIsClearedBehindAnotherFormat(t *testing.T) {
 	template := &job{Job: Job{Id: 1, Format: formatZPL, Edition: TextEdition, BackgroundUse: &queuepb.BackgroundUse{Keeps: true}}}
 	picture := &job{Job: Job{Id: 2, Format: "image/png", Edition: TextEdition}}

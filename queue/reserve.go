@@ -21,10 +21,17 @@ const Reserved = "reserved-for-job"
 
 // reserve reserves the device for j, if R11 applies to j. The caller has just ended an attempt that may have printed on the device.
 func (d *device) reserve(j *job) {
-	behindOne := j.Edition >= TextEdition && slices.ContainsFunc(d.kept, (*job).severalSheets) // its sheet may lie inside that job
-	if j.printer.Settings.GetInDoubt() == policyWait && j.Printed < j.total() && (j.severalSheets() || behindOne) && j.Reserved == 0 {
+	keepsPlace := j.severalSheets() || j.Edition >= TextEdition && d.hasLongerJob()
+	if j.printer.Settings.GetInDoubt() == policyWait && j.Printed < j.total() && keepsPlace && j.Reserved == 0 {
 		d.keepFor(j)
 	}
+}
+
+// hasLongerJob reports whether a job of several sheets has reserved the device, or may be in its printer. A single sheet that is
+// interrupted with that job must neither lie inside it, nor be overtaken by it.
+func (d *device) hasLongerJob() bool {
+	f := d.suspended
+	return slices.ContainsFunc(slices.Concat(d.kept, d.ahead), (*job).severalSheets) || f != nil && d.mayHave(f) && f.job.severalSheets()
 }
 
 // reserved returns the job that the device has to print next, or nil. If several jobs were interrupted together, the device waits

@@ -203,7 +203,7 @@ func (p *paper) checkPlainPage(x *plainPrinter, i printedUnit) {
 		w.violated(5, "device %d: pages of job %d (attempt %d) and job %d (attempt %d) are mixed", t.number, i.job, i.attempt, p.open[t.number].job, p.open[t.number].attempt)
 	}
 	p.started[key], p.open[t.number] = true, key
-	p.add(sheet{t.number, i.job, i.attempt, i.unit})
+	p.add(sheet{t.number, i.job, i.attempt, i.unit, i.torn})
 	c := p.round(i.job, i.attempt)
 	if i.torn {
 		c.torn[i.unit] = true

@@ -31,6 +31,7 @@ type sheet struct {
 	job     uint64
 	attempt uint64
 	unit    int
+	torn    bool
 }
 
 func (p *paper) init(w *World) {
@@ -79,7 +80,7 @@ func (p *paper) checkPage(t *tray, r request) {
 		p.fenced[key][unit] = true
 	}
 	p.open[t.number] = attemptKey{u.Job, u.Attempt}
-	p.add(sheet{t.number, u.Job, u.Attempt, unit})
+	p.add(sheet{t.number, u.Job, u.Attempt, unit, false})
 }
 
 // checkAttempt checks that a page belongs to the attempt that the log has the device at.

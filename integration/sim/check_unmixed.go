@@ -23,7 +23,9 @@ func (p *paper) add(s sheet) {
 			p.checkUnmixed(before, s, others)
 			break
 		}
-		others = append(others, before.job)
+		if !before.torn || !p.w.committed.followed(before, s.job) { // a person throws a follower's torn sheet away, and answers 0
+			others = append(others, before.job)
+		}
 	}
 	p.sheets = append(p.sheets, s)
 }
@@ -52,6 +54,14 @@ func (p *paper) checkUnmixed(before, s sheet, others []uint64) {
 	if h.state.Settings(j.Printer).InDoubt == "wait" && h.jobs[s.job].gaveUp < before.attempt && !h.allowedSplit(j, before.attempt, others) {
 		p.w.violated(16, "device %d: job %d goes on behind jobs %v, and nobody let them go first", s.tray, s.job, others)
 	}
+}
+
+// followed reports whether a sheet's attempt began while the device had an attempt of another job.
+func (h *committedLog) followed(s sheet, job uint64) bool {
+	return slices.ContainsFunc(h.job(job).GetAttempts(), func(a *queuepb.Attempt) bool {
+		facts := h.attempts[attemptKey{job, a.Number}]
+		return facts != nil && facts.tray.number == s.tray && a.Number < s.attempt && s.attempt < facts.ended
+	})
 }
 
 // allowedSplit reports whether all the other jobs had followed an attempt that ended in doubt. The person who has resolved that doubt

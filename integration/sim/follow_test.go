@@ -13,7 +13,9 @@ const followSeeds = 12
 
 // followPlan adds bursts to runsPlan. Seven in eight plans are short, and have only heads and the newest cluster version.
 // They keep a third of their steps, so that the bursts print before the faults end.
-func followPlan(seed uint64) Plan {
+func followPlan(seed uint64) Plan { return headsPlan(seed).withFollowers() }
+
+func headsPlan(seed uint64) Plan {
 	p := runsPlan(seed)
 	if seed%8 == seed/8%8 {
 		return p.withFollowers().WithDefect().WithFlood()
@@ -21,7 +23,7 @@ func followPlan(seed uint64) Plan {
 	p.Length, p.Version, p.Devices = 20*time.Second, queue.Version, slices.Repeat([]DeviceKind{Head}, p.Printers+1)
 	p.Steps = slices.DeleteFunc(p.Steps, func(s Step) bool { return s.At > p.Length || s.At%3 > 0 })
 	p.Steps = append(p.Steps, Step{At: p.Length - time.Second, Kind: Transfer})
-	return p.withFollowers()
+	return p
 }
 
 // TestFollowers runs jobs that follow each other at heads and agents, beside the other faults and features.
@@ -45,7 +47,7 @@ func TestSheetsAtHeads(t *testing.T) {
 		return
 	}
 	plan := func(seed uint64) Plan {
-		p := followPlan(seed)
+		p := headsPlan(seed)
 		p.Sheets = true
 		return p.withFollowers()
 	}

@@ -75,8 +75,8 @@ var clusterBugs = []sourceBug{
 	},
 	{
 		name:  "device-not-reserved",
-		old:   `|| behindOne) && j.Reserved == 0 {`,
-		new:   `|| behindOne) && j.Reserved == 0 && !PLANTED {`,
+		old:   `&& keepsPlace && j.Reserved == 0 {`,
+		new:   `&& keepsPlace && j.Reserved == 0 && !PLANTED {`,
 		focus: []Kind{CutMidUnit, Submit, Submit},
 	},
 	{
