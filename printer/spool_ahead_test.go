@@ -19,6 +19,7 @@ import (
 	"printq/printer/internal/testrenderer"
 	"printq/printer/reach"
 	"printq/printer/render/rendertest"
+	"printq/queue"
 	"printq/queue/queuepb"
 )
 
@@ -167,6 +168,34 @@ func TestSpoolerKeepsRunning(t *testing.T) {
 		x.expectMost(6)
 		x.expectNoTrouble()
 	})
+}
+
+// addSheets submits jobs of several pages. The pages count up from 1.
+func (x *spoolerRig) addSheets(jobs, pages int) {
+	for job := range jobs {
+		data := ""
+		for page := range pages {
+			data += fmt.Sprintf("sheet%d\n\f", job*pages+page+1)
+		}
+		x.submitDocument(&queuepb.Submit{
+			Printer: "p", Format: document.Text, Units: uint32(pages), Pages: uint32(pages), Copies: 1,
+			Intake: &queuepb.Intake{Edition: queue.Edition(queue.Version)},
+		}, data)
+	}
+}
+
+func TestSpoolerKeepsRunningBetweenLongerJobs(t *testing.T) {
+	t.Parallel()
+	for _, pages := range []int{2, 5} {
+		withSpooler(t, "", emulator.IPPOptions{Formats: []string{"text/plain"}}, func(x *spoolerRig) {
+			x.addSheets(30/pages, pages)
+			x.pass(42) // the printer needs 40
+			if n := len(x.laser.Pages()); n != 30 || x.laser.Starts() != 1 {
+				x.t.Errorf("jobs of %d pages: %d pages are out, and the engine has started %d times", pages, n, x.laser.Starts())
+			}
+			x.expectNoTrouble()
+		})
+	}
 }
 
 func TestSpoolerWindow(t *testing.T) {

@@ -78,7 +78,8 @@ func (e engine) start() (*enginePrinter, error) {
 }
 
 func (e engine) startIPP() (*enginePrinter, error) {
-	ipp := emulator.NewIPP(emulator.IPPOptions{PageTime: e.pageTime, Mechanics: e.Mechanics})
+	formats := []string{"application/octet-stream", "text/plain", "image/pwg-raster"} // the emulator cannot find the pages of a PDF
+	ipp := emulator.NewIPP(emulator.IPPOptions{PageTime: e.pageTime, Mechanics: e.Mechanics, Formats: formats})
 	p := &enginePrinter{Engine: &ipp.Engine, Closer: ipp}
 	device, err := ipp.Start()
 	if err != nil {
