@@ -58,7 +58,7 @@ func TestJobsWithOtherOptionsFollow(t *testing.T) {
 }
 
 func TestCounterConfirmsSheetsAheadOnlyIfNoneIsMissing(t *testing.T) {
-	for counter, want := range map[uint64]string{106: "completed completed completed", 105: "jobs-together jobs-together counter-unknown"} {
+	for counter, want := range map[uint64]string{106: "completed completed completed", 105: "jobs-together jobs-together jobs-together"} {
 		p := sheetsInside(t)
 		p.failsOver()
 		p.answers(1, &queuepb.Resume{Class: uint32(Counted), Counts: true, Counter: counter})

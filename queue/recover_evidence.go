@@ -36,6 +36,9 @@ func (t *transition) recoverUnfenced(d *device, m *queuepb.Resume, replaced bool
 		if replaced {
 			seen = nil
 		}
+		if e.Why == "counter-unknown" && j.Edition >= TextEdition && j.Reserved == 0 && len(d.kept) > 0 { // the doubt of a job ahead has voided it
+			e.Why = "jobs-together"
+		}
 		if e.Why == "device-cannot-tell" { // the driver withholds the count after a possible cancel
 			e.Why = causeOfDoubt(m, e.Why)
 		}

@@ -158,10 +158,14 @@ func outputFact(j *api.Job) string {
 
 // inside names the jobs that have printed in the middle of a job.
 func inside(j *api.Job) string {
+	text := "pages of " + jobNames(j.Inside)
 	if j.MoreInside {
-		return "pages of " + jobNames(j.Inside) + ", and more"
+		text += ", and more"
 	}
-	return "pages of " + jobNames(j.Inside)
+	if openDoubt(j) != 0 && j.Reserved != 0 { // those jobs were in the printer with it, and may be in doubt, too
+		return "perhaps " + text
+	}
+	return text
 }
 
 // printed says how much of a job is out, over all copies.
