@@ -99,6 +99,17 @@ func TestSingleSheetKeepsItsPlaceBeforeALongerJob(t *testing.T) {
 	p.has(1, "[] 1")
 }
 
+func TestFollowerThatEndsByForceLiesInsideTheJobAhead(t *testing.T) {
+	p := sheetsInside(t)
+	forced := cancelJob(3)
+	forced.GetCancel().Force = true
+	p.send(forced)
+	p.answers(1, &queuepb.Resume{Class: uint32(Counted)})
+	if inside := p.job(1).Inside; !slices.Equal(inside, []uint64{2, 3}) {
+		t.Errorf("job 1 names %v as inside", inside)
+	}
+}
+
 func TestBackgroundIsClearedBehindAnotherFormat(t *testing.T) {
 	template := &job{Job: Job{Id: 1, Format: formatZPL, Edition: TextEdition, BackgroundUse: &queuepb.BackgroundUse{Keeps: true}}}
 	picture := &job{Job: Job{Id: 2, Format: "image/png", Edition: TextEdition}}

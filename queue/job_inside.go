@@ -22,6 +22,21 @@ func (d *device) noteOutput(j *job) {
 	}
 }
 
+// noteOutputInOrder is noteOutput for the attempt that is ending. It keeps the order of the paper if that attempt ends before a longer job
+// ahead of it, as after a forced stop.
+func (d *device) noteOutputInOrder(j *job) {
+	for _, x := range d.ahead {
+		listed := x.severalSheets() && slices.Contains(d.Output, x.Id)
+		switch {
+		case x == j && listed:
+			return
+		case x.severalSheets() && !listed && x.attempt().Number < j.attempt().Number:
+			d.noteOutput(x)
+		}
+	}
+	d.noteOutput(j)
+}
+
 // outputAfter returns the jobs that the device has printed since the last page of j. If j has already dropped out of Device.Output,
 // the result is all of that list, which is longer than MaxInside.
 func (d *device) outputAfter(j *Job) []uint64 {

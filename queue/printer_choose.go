@@ -155,7 +155,7 @@ func (t *transition) unbind(d *device, outcome string) {
 	stalled := d.Stalled
 	d.Stalled = stalled && d.OutOfOrder // stay stalled while out of order, because the same job may be bound again and again
 	if t.version >= waitVersion && leftPaper(a) {
-		d.noteOutput(j)
+		d.noteOutputInOrder(j)
 		d.reserve(j)
 	}
 	j.device, j.Device = nil, 0
