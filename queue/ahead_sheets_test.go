@@ -110,6 +110,21 @@ func TestFollowerThatEndsByForceLiesInsideTheJobAhead(t *testing.T) {
 	}
 }
 
+func TestJobThatGoesOnAheadOfAnotherIsTheLatestOutput(t *testing.T) {
+	leader, follower := &job{Job: Job{Id: 1, Units: 4, Copies: 1, Edition: TextEdition}}, &job{Job: Job{Id: 3, Units: 1, Copies: 1}}
+	leader.Attempts, follower.Attempts = []*queuepb.Attempt{{Number: 10}}, []*queuepb.Attempt{{Number: 11}}
+	for _, order := range [][]*job{{leader, follower}, {follower, leader}} {
+		d := &device{ahead: []*job{leader}}
+		d.Output, d.Ahead = []uint64{1, 2}, []*queuepb.JobAhead{{Job: 1, Attempt: 10}}
+		for _, j := range order {
+			d.noteOutputInOrder(j)
+		}
+		if !slices.Equal(d.Output, []uint64{2, 1, 3}) {
+			t.Errorf("job %d ends first: the output is %v", order[0].Id, d.Output)
+		}
+	}
+}
+
 func TestBackgroundIsClearedBehindAnotherFormat(t *testing.T) {
 	template := &job{Job: Job{Id: 1, Format: formatZPL, Edition: TextEdition, BackgroundUse: &queuepb.BackgroundUse{Keeps: true}}}
 	picture := &job{Job: Job{Id: 2, Format: "image/png", Edition: TextEdition}}

@@ -25,13 +25,13 @@ func (d *device) noteOutput(j *job) {
 // noteOutputInOrder is noteOutput for the attempt that is ending. It keeps the order of the paper if that attempt ends before a longer job
 // ahead of it, as after a forced stop.
 func (d *device) noteOutputInOrder(j *job) {
-	for _, x := range d.ahead {
-		listed := x.severalSheets() && slices.Contains(d.Output, x.Id)
-		switch {
-		case x == j && listed:
+	for i, x := range d.ahead {
+		switch a := d.Ahead[i]; {
+		case x == j && a.InOutput:
 			return
-		case x.severalSheets() && !listed && x.attempt().Number < j.attempt().Number:
+		case x.severalSheets() && !a.InOutput && a.Attempt < j.attempt().Number:
 			d.noteOutput(x)
+			a.InOutput = true
 		}
 	}
 	d.noteOutput(j)

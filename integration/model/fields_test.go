@@ -25,7 +25,7 @@ var fields = []struct {
 			"ahead room due batch reached",
 		"uri printer identity progress detail skips about formats capabilities reason_values learned waits_for condition last_check late_resets interrupted next_part awaits_part awaits_since feedback traits stalled torn torn_bytes torn_format awaits_restart called_off together neighbors cleared spoiled handed_over spoiled_unit stalled_unit address rested reported background background_of unprinted blocked detection",
 	},
-	{&queuepb.JobAhead{}, "job attempt announced counter remote may_be_torn batch overdue base", ""},
+	{&queuepb.JobAhead{}, "job attempt announced counter remote may_be_torn batch overdue base in_output", ""},
 	{
 		&queue.Job{},
 		"id printer move_to state reason units copies printed start stopping in_doubt device attempts planned reserved inside receipts restored ttl_runs reach",

@@ -261,6 +261,7 @@ func (n *node) flight(r *queue.Device) {
 		d.text(a.Batch.GetBootId())
 		d.text(a.Remote)
 		d.flag(a.MayBeTorn)
+		d.flag(a.InOutput)
 		d.flag(a.Overdue)
 	}
 }

@@ -3390,7 +3390,9 @@ type JobAhead struct {
 	// Its time to live, or that of the job behind it, is over. A stopped printer is told to drop its labels.
 	Overdue bool `protobuf:"varint,8,opt,name=overdue,proto3" json:"overdue,omitempty"`
 	// The units that were out when the printer's counter had the value in counter.
-	Base          uint32 `protobuf:"varint,9,opt,name=base,proto3" json:"base,omitempty"`
+	Base uint32 `protobuf:"varint,9,opt,name=base,proto3" json:"base,omitempty"`
+	// This attempt has its place in Device.output.
+	InOutput      bool `protobuf:"varint,10,opt,name=in_output,json=inOutput,proto3" json:"in_output,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -3486,6 +3488,13 @@ func (x *JobAhead) GetBase() uint32 {
 		return x.Base
 	}
 	return 0
+}
+
+func (x *JobAhead) GetInOutput() bool {
+	if x != nil {
+		return x.InOutput
+	}
+	return false
 }
 
 // AbandonedJob is an attempt that was ended by force, and that a whole-job device may still have.
@@ -4932,7 +4941,7 @@ const file_records_proto_rawDesc = "" +
 	"lateResets\x12\x19\n" +
 	"\aspoiled\x18\xeb\x01 \x01(\bR\aspoiled\x12 \n" +
 	"\vhanded_over\x18\xec\x01 \x01(\bR\n" +
-	"handedOver\"\x9f\x02\n" +
+	"handedOver\"\xbc\x02\n" +
 	"\bJobAhead\x12\x10\n" +
 	"\x03job\x18\x01 \x01(\x04R\x03job\x12\x18\n" +
 	"\aattempt\x18\x02 \x01(\x04R\aattempt\x124\n" +
@@ -4942,7 +4951,9 @@ const file_records_proto_rawDesc = "" +
 	"\x06remote\x18\x06 \x01(\tR\x06remote\x12\x1e\n" +
 	"\vmay_be_torn\x18\a \x01(\bR\tmayBeTorn\x12\x18\n" +
 	"\aoverdue\x18\b \x01(\bR\aoverdue\x12\x12\n" +
-	"\x04base\x18\t \x01(\rR\x04base\"R\n" +
+	"\x04base\x18\t \x01(\rR\x04base\x12\x1b\n" +
+	"\tin_output\x18\n" +
+	" \x01(\bR\binOutput\"R\n" +
 	"\fAbandonedJob\x12\x10\n" +
 	"\x03job\x18\x01 \x01(\x04R\x03job\x12\x18\n" +
 	"\aattempt\x18\x02 \x01(\x04R\aattempt\x12\x16\n" +
