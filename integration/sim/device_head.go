@@ -87,6 +87,7 @@ func (t *tray) beginUnit(r request) {
 			t.stopWindow()
 		case t.skipsJob():
 			t.fence.Mark = before
+			t.fence.Mark.Closed = true // the next job has begun
 			t.continueRun()
 		default:
 			if t.fence.Epoch == epoch {
