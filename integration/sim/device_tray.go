@@ -116,8 +116,7 @@ func refusal(r request, why string) printer.Result {
 // arrive is called for each copy of a request that reaches the device.
 func (t *tray) arrive(r request) {
 	switch {
-	case t.down && t.answersForPrinter(r):
-	case t.down:
+	case t.down && !t.answersForPrinter(r):
 		r.execution.inFlight--
 		r.reply(printer.Result{ID: r.op.ID, Err: fmt.Errorf("%w: connection refused", device.ErrUnreachable)})
 		return
