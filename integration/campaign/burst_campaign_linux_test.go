@@ -97,13 +97,13 @@ type burstLine struct {
 func (g *burstCampaign) addLasers(ctx context.Context) {
 	c, pageTime := g.Cluster, g.pageTime
 	path := emulator.Mechanics{PathTime: 3 * pageTime, StartTime: pageTime / 2, StatusLag: pageTime / 10}
-	for _, p := range []*press.Press{
-		press.Socket(c.T, "pjl-jobs", "", emulator.Options{PageTime: pageTime, Mechanics: path}, true),
-		press.IPP(c.T, "ipp-jobs", emulator.IPPOptions{Formats: []string{"text/plain"}, PageTime: pageTime, Mechanics: path}, true),
-	} {
+	laser := func(p *press.Press, pages int) {
 		p.Make(ctx, c)
-		g.lasers = append(g.lasers, &burstLine{&roll{Press: p, c: c}, asText, pagesPerBurst, 1, true})
+		g.lasers = append(g.lasers, &burstLine{&roll{Press: p, c: c}, asText, pagesPerBurst / pages, pages, true})
 	}
+	laser(press.Socket(c.T, "pjl-jobs", "", emulator.Options{PageTime: pageTime, Mechanics: path}, true), 1)
+	laser(press.Socket(c.T, "pjl-threes", "", emulator.Options{PageTime: pageTime, Mechanics: path}, true), 3)
+	laser(press.IPP(c.T, "ipp-jobs", emulator.IPPOptions{Formats: []string{"text/plain"}, PageTime: pageTime, Mechanics: path}, true), 1)
 }
 
 func (g *burstCampaign) addZebras(ctx context.Context) {
@@ -117,6 +117,7 @@ func (g *burstCampaign) addZebras(ctx context.Context) {
 	}
 	zebra("counted-labels", countedZebra, 1)
 	zebra("counted-jobs", countedZebra, labelsPerBurst)
+	zebra("counted-threes", countedZebra, labelsPerBurst/3)
 	zebra("auto-labels", plainZebra+"&window=auto", 1)
 	zebra("auto-jobs", plainZebra+"&window=auto", labelsPerBurst)
 }

@@ -81,7 +81,12 @@ func asZPL(numbers, quantities []int) (b []byte) {
 	return b
 }
 
-func asText(numbers, _ []int) []byte { return fmt.Appendf(nil, "<%d>\f", numbers[0]) }
+func asText(numbers, _ []int) (b []byte) {
+	for _, n := range numbers {
+		b = fmt.Appendf(b, "<%d>\f", n)
+	}
+	return b
+}
 
 func asPDF(numbers, _ []int) []byte { return rendertest.Coded(numbers...) }
 
@@ -126,9 +131,7 @@ func (r *roll) finish(ctx context.Context) {
 		}
 		if j.InDoubt != nil && j.State == "held" {
 			r.resolve(ctx, job, j)
-			if j.InDoubt.Together != nil {
-				r.resolveTogether(ctx, *j.InDoubt.Together)
-			}
+			r.resolveOthers(ctx)
 			continue
 		}
 		out, want := r.look(job), slices.Concat(job.units...)
@@ -165,12 +168,9 @@ func (r *roll) resolve(ctx context.Context, job *rollJob, j *api.Job) {
 	}
 }
 
-// resolveTogether resolves the other jobs of a doubt. After a possible cancel at the panel, no job prints until all are resolved.
-func (r *roll) resolveTogether(ctx context.Context, ids []uint64) {
+// resolveOthers resolves the later jobs that are in doubt. A printer may wait until all jobs that it had are resolved.
+func (r *roll) resolveOthers(ctx context.Context) {
 	for _, job := range r.pending[1:] {
-		if !slices.Contains(ids, job.id) {
-			continue
-		}
 		j, err := r.c.WaitJob(ctx, job.id, func(*api.Job) bool { return true })
 		if err != nil {
 			r.c.T.Fatal(err)

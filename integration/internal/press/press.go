@@ -94,19 +94,26 @@ func (p *Press) Forget() {
 // are held.
 func (p *Press) Settle(ctx context.Context, c *harness.Cluster) (held []*api.Job) {
 	c.T.Helper()
+	var blocked bool // a job may wait for a later one that was in the printer with it
 	for _, id := range p.Jobs {
-		j, err := c.WaitJob(ctx, id, func(j *api.Job) bool { return api.Ended(j.State) || j.State == "held" })
+		j, err := c.WaitJob(ctx, id, func(j *api.Job) bool { return api.Ended(j.State) || j.State == "held" || j.WaitCause == "blocked" })
 		switch {
 		case err != nil:
 			c.T.Fatalf("%s: job %d: %v\n%s", p.Name, id, err, c.Describe([]uint64{id}))
 		case j.State == "held":
 			held = append(held, j)
+		case !api.Ended(j.State):
+			blocked = true
+			continue
 		case j.State != "completed":
 			c.T.Errorf("%s: job %d is %s (%s)", p.Name, id, j.State, j.Reason)
 		}
 		if j.Reserved != 0 {
 			break
 		}
+	}
+	if blocked && len(held) == 0 {
+		return p.Settle(ctx, c)
 	}
 	harness.Until(ctx, c.T, p.Name+" is at rest", p.Rests)
 	return held
