@@ -60,7 +60,7 @@ func (p *Plan) addBurst(r *rand.Rand, at time.Duration, printer int) {
 		at += time.Duration(r.Int64N(int64(60 * time.Millisecond)))
 		if s := p.addStep(r, Submit, at, printer); r.IntN(8) > 0 {
 			s.B, s.C = oneSheet, 11*s.C // without a time to live
-			if p.Sheets && p.Runs { // heads are slow
+			if p.Sheets && p.Runs {     // heads are slow
 				s.B += r.IntN(3)
 			} else if p.Sheets {
 				s.B += r.IntN(8)
