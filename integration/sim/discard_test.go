@@ -53,7 +53,7 @@ func TestDiscards(t *testing.T) {
 	if testsize.NeedFull(t, "the cases are rare"); ranApart(t) {
 		return
 	}
-	const seeds = 24
+	const seeds = 48
 	runPlans(t, plansBy(t, seeds, discardPlan), seeds, []string{
 		"discard: job returns, counted labels", "discard: job returns, blind labels", "discard: job returns, head", "discard: the count is full",
 		"discard: neighbor in doubt, counted labels", "discard: neighbor in doubt, blind labels", "discard: neighbor in doubt, head",

@@ -199,6 +199,11 @@ func (b *branch) completed(ctx context.Context, p *press.Press, id uint64) bool 
 			if b.excused[p] && j.InDoubt != nil && j.InDoubt.Together != nil {
 				b.together[p] = *j.InDoubt.Together
 			}
+			for _, other := range b.waiting[p] { // jobs of several sheets were in the printer too, but have doubts of their own
+				if b.excused[p] && jobOf(ctx, b.c, other).State == "held" {
+					b.together[p] = append(b.together[p], other)
+				}
+			}
 			b.excused[p] = false
 			if !p.Resolve(ctx, b.c, []*api.Job{j}) {
 				b.c.T.FailNow()
