@@ -123,7 +123,7 @@ func TestLabelsFromTheirOwnStoredFormatKeepThePrinterRunning(t *testing.T) {
 	})
 }
 
-// Each mishap strikes at a random moment. Whatever a person is asked, true answers give whole jobs.
+// Each mishap strikes at a random moment. If a person answers every doubt correctly, each job prints completely.
 func TestSharedWindowInMishaps(t *testing.T) {
 	t.Parallel()
 	moments := 1

@@ -135,7 +135,7 @@ func (j *job) factsAhead(f evidence.Facts, a *queuepb.JobAhead, due uint64) evid
 }
 
 // together returns Doubt.Together for j: the jobs of one sheet that were in the printer at the same time as j, including j. One answer
-// can settle them all. It returns nil if there is no other such job. The device stores the list, so that all their doubts have the same.
+// can settle them all. It returns nil if there is no other such job. The device stores the list, so that their doubts agree.
 func (d *device) together(j *job) []uint64 {
 	switch {
 	case d == nil, j.isCountedAlone():

@@ -29,7 +29,7 @@ func nameHash(name string) uint16 { return uint16(crc32.ChecksumIEEE([]byte(name
 // keyDepth is how many parts of an idempotency key are indexed. Slashes separate the parts.
 const keyDepth = 3
 
-// keyHashes returns the index keys for the beginnings of an idempotency key: a, a/b and a/b/c for a/b/c/d. A shorter key repeats its last.
+// keyHashes returns the index keys for the beginnings of an idempotency key: a, a/b and a/b/c for a/b/c/d. A key with fewer parts repeats its last hash.
 func keyHashes(key string) (hashes [keyDepth]uint16) {
 	end := 0
 	for i := range hashes {
