@@ -161,6 +161,11 @@ func (s *station) attendUntil(interval time.Duration, done func() bool) {
 		for s.ended < len(s.sizes) && s.attendTo(uint64(s.ended+1)) {
 			s.ended++
 		}
+		for id := s.ended + 2; id <= len(s.sizes); id++ { // jobs that were interrupted together wait for all answers
+			if queue.JobState(s.jobRecord(uint64(id)).State) == queue.Held {
+				s.attendTo(uint64(id))
+			}
+		}
 	}
 }
 

@@ -19,11 +19,14 @@ const (
 	unseenMemory   = 384
 	elementMemory  = 112 // one element of a list in a job, such as an option
 	attemptMemory  = 384
+	idListMemory   = 96 // one list of an endedIndex, without its ids
 )
 
 // Memory estimates the bytes of memory that all jobs and idempotency keys take.
 func (s *State) Memory() int64 {
-	return s.memory + int64(len(s.ended.byID))*endedJobMemory + int64(len(s.unseen.byJob))*unseenMemory
+	lists := len(s.ended.ids.byKey) + len(s.ended.ids.byName)
+	ended := len(s.ended.byID)*endedJobMemory + lists*idListMemory
+	return s.memory + int64(ended) + int64(len(s.unseen.byJob))*unseenMemory
 }
 
 // MemoryFootprint is like Footprint, but measures memory. KeptJobs counts all ended jobs that still have a record, and KeptBytes
