@@ -3,7 +3,6 @@ package display
 import (
 	"encoding/binary"
 	"image"
-	"slices"
 )
 
 // Luma returns the gray of an RGB color, with PDFium's weights.
@@ -12,18 +11,8 @@ func Luma(c []byte) byte { return byte((30*uint(c[0]) + 59*uint(c[1]) + 11*uint(
 // Ink returns the bounds of all that is not white in a picture with depth bytes for each pixel.
 func Ink(pix []byte, size image.Point, stride, depth int) (ink image.Rectangle) {
 	for y := range size.Y {
-		row, left := pix[y*stride:][:size.X*depth], 0
-		for left+8 <= len(row) && ^binary.LittleEndian.Uint64(row[left:]) == 0 {
-			left += 8
-		}
-		for left < len(row) && row[left] == 0xff {
-			left++
-		}
-		if left < len(row) {
-			for row[len(row)-1] == 0xff {
-				row = row[:len(row)-1]
-			}
-			ink = ink.Union(image.Rect(left/depth, y, (len(row)+depth-1)/depth, y+1))
+		if left, right := inkSpan(pix[y*stride:][:size.X*depth], 0xff); left < right {
+			ink = ink.Union(image.Rect(left/depth, y, (right+depth-1)/depth, y+1))
 		}
 	}
 	return ink
@@ -33,13 +22,36 @@ func Ink(pix []byte, size image.Point, stride, depth int) (ink image.Rectangle) 
 func Darker(picture *image.Gray, area image.Rectangle, shade byte) (ink image.Rectangle) {
 	area = area.Intersect(picture.Rect)
 	for y := area.Min.Y; y < area.Max.Y; y++ {
-		line := picture.Pix[picture.PixOffset(area.Min.X, y):][:area.Dx()]
-		if left := slices.IndexFunc(line, func(v byte) bool { return v < shade }); left >= 0 {
-			for line[len(line)-1] >= shade {
-				line = line[:len(line)-1]
-			}
-			ink = ink.Union(image.Rect(area.Min.X+left, y, area.Min.X+len(line), y+1))
+		if left, right := inkSpan(picture.Pix[picture.PixOffset(area.Min.X, y):][:area.Dx()], shade); left < right {
+			ink = ink.Union(image.Rect(area.Min.X+left, y, area.Min.X+right, y+1))
 		}
 	}
 	return ink
 }
+
+// inkSpan returns the shortest part of a line that has all its pixels that are darker than a shade.
+func inkSpan(line []byte, shade byte) (left, right int) {
+	left, right = NextDarker(line, 0, shade), len(line)
+	for right > left && line[right-1] >= shade {
+		if right >= left+8 && isWhite(line[right-8:]) {
+			right -= 7
+		}
+		right--
+	}
+	return left, right
+}
+
+// NextDarker returns the index of the first pixel from i on that is darker than a shade, or len(pix). Most of a page is white, so it
+// skips eight white pixels at a time.
+func NextDarker(pix []byte, i int, shade byte) int {
+	for i < len(pix) && pix[i] >= shade {
+		if i+8 <= len(pix) && isWhite(pix[i:]) {
+			i += 7
+		}
+		i++
+	}
+	return i
+}
+
+// isWhite reports whether the first eight pixels are white.
+func isWhite(pix []byte) bool { return ^binary.LittleEndian.Uint64(pix) == 0 }

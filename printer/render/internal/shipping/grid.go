@@ -4,6 +4,8 @@ import (
 	"image"
 	"iter"
 	"slices"
+
+	"printq/printer/render/internal/display"
 )
 
 const (
@@ -51,13 +53,10 @@ func newGrid(page *image.Gray, side int) grid {
 	g := grid{image.Rectangle{Max: size}, make([]cell, size.X*size.Y), side}
 	for y := range page.Rect.Dy() {
 		line, above := page.Pix[y*page.Stride:][:page.Rect.Dx()], page.Pix[max(0, y-1)*page.Stride:]
-		for x, shade := range line {
-			if shade >= inkShade {
-				continue
-			}
+		for x := display.NextDarker(line, 0, inkShade); x < len(line); x = display.NextDarker(line, x+1, inkShade) {
 			c := g.at(image.Pt(x/side, y/side))
 			c.ink++
-			if shade >= barShade {
+			if line[x] >= barShade {
 				continue
 			}
 			c.dark++
