@@ -75,7 +75,7 @@ const (
 
 func TestAddAsksThePerson(t *testing.T) {
 	for typed, want := range map[string]string{
-		"1\n":                  "socket://192.0.2.7?speaks=pcl&pjl=off,",
+		"1\n":                  "socket://192.0.2.7?speaks=pcl,",
 		"4\n\n":                "socket://192.0.2.7?speaks=zpl&poll=off,",
 		"2\n100 × 50 mm\n":     "socket://192.0.2.7?status=zpl&media=100x50mm,",
 		"10\n":                 "socket://192.0.2.7?status=escpos&dpi=180,",

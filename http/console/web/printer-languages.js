@@ -34,7 +34,7 @@ export const synonyms = {
 
 /** What a person can say about a printer, and the query of its socket: URI. */
 export const socketKinds = [
-  { title: "Office printer (PCL)", query: "speaks=pcl&pjl=off" },
+  { title: "Office printer (PCL)", query: "speaks=pcl" },
   { title: "Zebra label printer (ZPL)", query: "status=zpl" },
   { title: "Other label printer, with TSPL", query: "speaks=tspl" },
   { title: "Other label printer, with ZPL", query: "speaks=zpl&poll=off" },

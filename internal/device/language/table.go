@@ -82,7 +82,7 @@ var Table = []Language{
 
 // Kinds are offered to people in this order. A new kind goes last, so that the numbers in the menu stay the same.
 var Kinds = []Kind{
-	{Name: "office", Language: "pcl", Quiet: "pjl", Title: "Office printer (PCL)", Words: "an office printer (PCL)"},
+	{Name: "office", Language: "pcl", Title: "Office printer (PCL)", Words: "an office printer (PCL)"},
 	{Name: "zebra", Language: "zpl", Asked: true, Extra: []string{"count=on", "rewrite=on"}, Title: "Zebra label printer (ZPL)", Words: "a Zebra label printer (ZPL)"},
 	{Name: "tspl", Language: "tspl", Title: "Other label printer, with TSPL", Words: "another label printer, with TSPL, such as a TSC"},
 	{Name: "zpl", Language: "zpl", Quiet: "poll", Title: "Other label printer, with ZPL", Words: "another label printer, with ZPL"},
