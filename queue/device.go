@@ -112,6 +112,11 @@ func Blocking(reason string) bool {
 	return reason != "" && reason != "none" && !strings.HasSuffix(reason, "-warning") && !strings.HasSuffix(reason, "-report")
 }
 
+// IsSilence reports whether a blocking reason says only that the printer does not answer, as when it is switched off.
+func IsSilence(reason string) bool {
+	return unreached(reason) || strings.HasPrefix(reason, "timed-out") || strings.HasPrefix(reason, "shutdown")
+}
+
 // checkDevicesFree checks that the device URIs are valid, distinct, and not used by another printer. It returns the URIs by address.
 func (t *transition) checkDevicesFree(printer string, devices []string) (map[address]string, error) {
 	uris := make(map[address]string, len(devices))

@@ -51,6 +51,9 @@ type Printer struct {
 	LastJob *LastJob `json:"last_job,omitempty"`
 	// NeedsPerson are the alarms about those of the jobs that only a person can make move.
 	NeedsPerson []Need `json:"needs_person,omitempty"`
+	// NeedsAttention is set if any of its jobs cannot print, even because of a pause, and if a device has reported a fault. It is not
+	// set for an idle printer that is paused or switched off.
+	NeedsAttention bool `json:"needs_attention,omitempty"`
 	// LowSupplies are those of its own devices, so an alias has none.
 	LowSupplies []LowSupply `json:"low_supplies,omitempty"`
 	// Warnings name settings that may not do what was meant. Lists of printers leave them out.

@@ -15,6 +15,8 @@ type Watch struct {
 	Cluster *WatchedCluster `json:"cluster,omitempty"`
 	// InDoubt is the number of jobs that wait for somebody to look at the paper.
 	InDoubt *uint64 `json:"in_doubt,omitempty"`
+	// Roles are the caller's, as in Caller.
+	Roles *[]string `json:"roles,omitempty"`
 }
 
 // A WatchedPrinter is what a board of printers shows of a Printer.
@@ -54,9 +56,12 @@ type WatchedPrinter struct {
 	WaitsFor uint64 `json:"waits_for,omitempty"`
 	// WaitsForSite is set if all its devices are at sites that are out, even if it has no job. It is the first of those sites.
 	WaitsForSite *WatchedSite `json:"waits_for_site,omitempty"`
-	// NeedsPerson and LowSupplies are as in Printer.
-	NeedsPerson []Need      `json:"needs_person,omitempty"`
-	LowSupplies []LowSupply `json:"low_supplies,omitempty"`
+	// These fields are as in Printer.
+	NeedsPerson    []Need      `json:"needs_person,omitempty"`
+	NeedsAttention bool        `json:"needs_attention,omitempty"`
+	LowSupplies    []LowSupply `json:"low_supplies,omitempty"`
+	ReprintBy      string      `json:"reprint_by,omitempty"`
+	ETag           string      `json:"etag,omitempty"`
 }
 
 // A WatchedSite is a site that printers wait for.
@@ -135,6 +140,8 @@ type Session struct {
 	IdleSeconds int       `json:"idle_seconds,omitempty"`
 	// Ends is when the browser has to sign in again.
 	Ends time.Time `json:"ends"`
+	// FromCode says that an administrator's sign-in code has begun the session, so its user may be unable to sign in again.
+	FromCode bool `json:"from_code,omitempty"`
 	// Pass says to the other servers who uses the page, as Authorization: Bearer PASS, until PassExpires.
 	Pass        string    `json:"pass"`
 	PassExpires time.Time `json:"pass_expires"`

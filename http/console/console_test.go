@@ -69,6 +69,7 @@ func TestActions(t *testing.T) {
 		if !posted && !put && !deleted || path == "/v1/members/join" || strings.Contains(path, ":") ||
 			strings.HasPrefix(path, "/v1/backup") || path == "/v1/printers/{printer}/promote" ||
 			path == "/v1/access/confirm" || // no browser can administer until then
+			path == "/v1/printers/{printer}/describe" || // the pages use PATCH, which saves a description together with the devices
 			path == "/v1/clock/confirm" || // follows a look at the clock of each host
 			strings.HasPrefix(path, "/v1/printers/{printer}/checks") { // for members and programs
 			continue

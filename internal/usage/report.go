@@ -112,7 +112,7 @@ func (p *Report) Add(r *Record) {
 }
 
 func (q *Query) matches(r *Record) bool {
-	return (q.Printer == "" || queue.Matches(q.Printer, r.Printer) || queue.Matches(q.Printer, r.Place())) &&
+	return (q.Printer == "" || queue.Matches(q.Printer, r.Place())) &&
 		(q.Account == "" || strings.EqualFold(q.Account, r.Account)) &&
 		(q.Location == "" || strings.EqualFold(q.Location, r.Location)) &&
 		(q.Site == "" || strings.EqualFold(q.Site, r.Site)) &&

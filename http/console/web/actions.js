@@ -1,14 +1,15 @@
 // What people can do with jobs and printers. Each says before what will be lost, and after how to undo it.
 
 import { attempt, confirmed, say } from "./dialog.js";
+import { Extent, restOf } from "./extent.js";
 import { html } from "./html.js";
-import { askAndReprint, mayReprintAnywhere, obstacleToReprint, sendReprint } from "./job-reprint.js";
+import { obstacleToReprint, reprint, reprintElsewhere } from "./job-reprint.js";
 import { aboutUnits, findingOf, holdUp, needsCount, outputSoFar, resumption, stoppedAs, waitsForOwner } from "./job-words.js";
-import { inRow, t } from "./messages.js";
+import { inRow, t, untranslated } from "./messages.js";
 import { paperOf } from "./paper.js";
-import { askPrinter } from "./printer-picker.js";
-import { translated } from "./reader-language.js";
-import { destinationOf, isRedirected } from "./redirect.js";
+import { askPrinter, usable } from "./printer-picker.js";
+import { destinationOf } from "./redirect.js";
+import { isRedirected } from "./triage.js";
 import { get, may, owns, post } from "./server.js";
 import { sayUntilStopped } from "./stopping.js";
 import { isUnconfirmed, moveAndAsk, releaseFromCount } from "./unconfirmed.js";
@@ -25,19 +26,18 @@ const done = (kind, job, values) => t("done", { kind, job: jobName(job), ...valu
 /** What a button says. */
 export const labelOf = (kind) => t("action", { kind });
 
-/** Why the user cannot do something with a job now; "": nothing speaks against it. reprintBy is the setting of its printer. */
-export const obstacle = (job, verb, reprintBy = "owners") => kindOfObstacle(job, verb, reprintBy) && t("obstacle", { kind: kindOfObstacle(job, verb, reprintBy) });
+/** Why the user cannot do something with a job now; "": nothing speaks against it. */
+export const obstacle = (job, verb) => kindOfObstacle(job, verb) && t("obstacle", { kind: kindOfObstacle(job, verb) });
 
-function kindOfObstacle(job, verb, reprintBy) {
+function kindOfObstacle(job, verb) {
   const operates = may("operate", job.printer), doubt = job.reason === "in-doubt";
   if (job.checks_device && verb !== "cancel") return "check";
-  if (verb === "reprint" || verb === "elsewhere") return ended(job) ? obstacleToReprint(job, verb, reprintBy) : "unfinished";
+  if (verb === "reprint" || verb === "elsewhere") return ended(job) ? obstacleToReprint(job, verb) : "unfinished";
   if (ended(job)) return "ended";
   if (verb === "move" ? !operates : !operates && !owns(job)) return "foreign";
   if (verb === "move" && job.as_operator) return "samePrinter";
   if (job.stopping === "cancel" || job.stopping && verb === "hold") return job.stopping;
   if ((verb === "release" || verb === "start-over") && waitsForOwner(job)) return "owner";
-  if (verb === "release" && needsCount(job)) return "uncounted";
   if (verb === "release" || verb === "start-over") return doubt ? "doubt" : job.state === "held" ? "" : "free";
   if (verb === "hold") return job.state === "held" && !job.hold_until ? "held" : "";
   if (verb === "priority") return begun(job) || doubt ? "begun" : job.priority === urgent ? "urgent" : "";
@@ -68,13 +68,16 @@ export async function hold(job) {
   await stop(job, "hold", [labelOf("undoHold"), async () => release(await get(`/v1/jobs/${job.id}`).catch(() => job))]);
 }
 
+export const extentOf = (jobs, kind, lengthOf) => html`<${Extent} jobs=${jobs} kind=${kind} lengthOf=${lengthOf}/>`;
+
 export const mayPrintTwice = (job) => job.restored && !["not-printed", "printed"].includes(job.restored.finding);
 
 export async function release(job) {
   if (isUnconfirmed(job)) return releaseFromCount(job);
   const out = job.restored?.finding === "printed";
-  if (mayPrintTwice(job) && !await confirmed({
-    title: ask("twice", job), text: findingOf(job)[1], yes: t("ask.yes", { kind: "print" }), no: t("ask.no", { kind: "held" }),
+  const twice = mayPrintTwice(job), isLong = !out && !job.release_by && restOf(job) !== 1;
+  if ((twice || isLong) && !await confirmed({
+    title: ask(twice ? "twice" : "release", job), text: twice ? findingOf(job)[1] : "", content: extentOf([job], "print"), yes: t("ask.yes", { kind: "print" }), no: t("ask.no", { kind: "held" }),
   })) return;
   await attempt("released", () => act(job, "release"), { again: labelOf("release"), text: out ? done("reached", job) : job.release_by ? forOwner(job) : outlook(job) });
 }
@@ -90,7 +93,8 @@ export const mayStartOver = (job) => (outOf(job) > 0 || needsCount(job)) && !obs
 
 export async function startOver(job) {
   if (await confirmed({
-    title: ask("startOver", job), text: inRow(needsCount(job) ? ask("someSent", job) : outputSoFar(job, outOf(job)), ask("partTwice", job)), yes: t("ask.yes", { kind: "all" }), no: t("ask.no", { kind: "held" }),
+    title: ask("startOver", job), text: inRow(needsCount(job) ? ask("someSent", job) : outputSoFar(job, outOf(job)), ask("partTwice", job)),
+    content: extentOf([job], "print", () => restOf(job, 0)), yes: t("ask.yes", { kind: "all" }), no: t("ask.no", { kind: "held" }),
   })) await attempt("released", () => act(job, "release", { start_over: true }), { again: labelOf("start-over"), text: done("startsOver", job) });
 }
 
@@ -112,7 +116,8 @@ export async function cancel(job) {
   const rest = n < all ? t("units.dropped", aboutUnits(job, n + 1, all)) : "";
   const out = n ? `${outputSoFar(job, n)} ` : "";
   const text = unitOf(job) !== "document" ? out + rest : t(begun(job) ? "job.mayComeOut" : "job.willNotPrint");
-  if (!await confirmed({ title: t("job.cancelTitle", { job: jobName(job) }), text, yes: t("job.cancel"), no: t("job.keep") })) return;
+  const content = unitOf(job) === "document" && !begun(job) && restOf(job) > 1 && extentOf([job], "drop");
+  if (!await confirmed({ title: t("job.cancelTitle", { job: jobName(job) }), text, content, yes: t("job.cancel"), no: t("job.keep") })) return;
   await stop(job, "cancel");
 }
 
@@ -124,9 +129,6 @@ export async function cancelNow(job) {
   })) await attempt("canceled", () => act(job, "cancel", { force: true }), { text: done("forced", job) });
 }
 
-/** The printers that take new jobs, and for which the user has a role. */
-const usable = (role) => [...printers.value.values()].filter((p) => p.accepting && may(role, p.name));
-
 const hasPaper = (job) => begun(job) || outOf(job) > 0 || job.reason === "in-doubt";
 const startOverField = (checked) => html`<label class="check"><input name="start_over" type="checkbox" defaultChecked=${checked}/>${t("ask", { kind: "startOverField" })}</label>`;
 const moveOf = (printer, form) => ({ printer, start_over: form.has("start_over") || undefined });
@@ -134,7 +136,7 @@ const moveOf = (printer, form) => ({ printer, start_over: form.has("start_over")
 /** Asks where jobs are to move, and returns the body of the request, or null. asked is as for confirmed. */
 export async function askMove(jobs, asked) {
   const others = usable("operate").filter((p) => jobs.some((job) => job.printer !== p.name));
-  const form = await askPrinter({ ...asked, printers: others, near: jobs[0].printer, papers: jobs.map(paperOf), fields: jobs.some(hasPaper) && startOverField() });
+  const form = await askPrinter({ ...asked, content: extentOf(jobs, "print"), printers: others, near: jobs[0].printer, papers: jobs.map(paperOf), fields: jobs.some(hasPaper) && startOverField() });
   return form && moveOf(form.get("printer"), form);
 }
 
@@ -181,38 +183,18 @@ async function moveNow(job, { printer, start_over }) {
   if (form) await attempt("moved", async () => say(moved(await moveAndAsk(job, { ...moveOf(printer, form), force: true, rest: !form.has("start_over") || undefined }))));
 }
 
-const askReason = () => ({
-  text: t("ask", { kind: "foreign" }),
-  fields: html`<label class="field"><span>${t("ask", { kind: "reason" })}</span><input name="why" required/></label>`,
-});
-
-/** Reprints the whole job that is selected in a list. A job's own page uses askAndReprint. */
-export async function reprint(job) {
-  if (owns(job) || !mayReprintAnywhere(job)) return sendReprint(job, {}, labelOf("reprint")); // an operator needs no reason
-  const form = await confirmed({ title: ask("reprint", job), yes: t("ask.yes", { kind: "reprint" }), ...askReason() });
-  if (form) await sendReprint(job, Object.fromEntries(form), labelOf("reprint"));
-}
-
-async function reprintElsewhere(job) {
-  const form = await askPrinter({
-    title: ask("elsewhere", job), yes: t("ask.yes", { kind: "reprint" }), ...(!owns(job) && askReason()),
-    printers: usable("submit").filter((p) => p.name !== job.printer), near: job.printer, papers: [paperOf(job)],
-  });
-  if (form) await sendReprint(job, Object.fromEntries(form), labelOf("elsewhere"));
-}
-
 /** Each is [its name for labelOf, its verb, what it does]. */
 export const jobActions = [
   ["hold", "hold", hold], ["release", "release", release], ["urgent", "priority", hurry], ["move", "move", move],
-  ["reprint", "reprint", askAndReprint], ["elsewhere", "elsewhere", reprintElsewhere], ["cancel", "cancel", cancel],
+  ["reprint", "reprint", reprint], ["elsewhere", "elsewhere", reprintElsewhere], ["cancel", "cancel", cancel],
 ];
 
 export const change = (p, verb, body) => post(`/v1/printers/${p.name}/${verb}`, body);
 
-export const pause = translated((p) => attempt("paused", () => change(p, "pause"), {
+export const pause = (p) => attempt("paused", () => change(p, "pause"), {
   text: t("printer.done", { kind: p.processing ? "pausing" : "paused", printer: printerName(p) }), back: [t("pause.resume"), () => resume(p)],
-}));
-export const resume = translated((p) => attempt("changed", () => change(p, "resume"), { text: t("pause.over", { kind: isAway(p) ? "away" : "other", printer: printerName(p) }) }));
+});
+export const resume = (p) => attempt("changed", () => change(p, "resume"), { text: t("pause.over", { kind: isAway(p) ? "away" : "other", printer: printerName(p) }) });
 
 /** What an administrator has to know before a printer goes on that is not the one that the servers remember; undefined: it is. */
 export const strangeness = (p) => ({
@@ -225,10 +207,10 @@ export const strangeness = (p) => ({
 /** Adopts the printer that p waits for: itself, or one on the way to its devices. */
 export async function adopt(p) {
   const waiting = printers.value.get(p.to_adopt) ?? p;
-  if (!await confirmed({ title: `Adopt ${printerName(waiting)}?`, text: strangeness(p), yes: "Adopt the printer" })) return;
+  if (!await confirmed({ language: "en", title: `Adopt ${printerName(waiting)}?`, text: strangeness(p), yes: "Adopt the printer" })) return;
   let next;
   if (!await attempt("changed", async () => { next = (await change(waiting, "adopt")).to_adopt; })) return;
-  say(next ? `${printerName(waiting)} still waits for ${printerName(printers.value.get(next) ?? { name: next })}.` : `${printerName(waiting)} prints again.`);
+  say(next ? `${printerName(waiting)} still waits for ${printerName(printers.value.get(next) ?? { name: next })}.` : `${printerName(waiting)} prints again.`, undefined, "en");
 }
 
-export const makeDefault = (p) => attempt("changed", () => change(p, "default"), { text: `${printerName(p)} is now the default printer.` });
+export const makeDefault = (p) => attempt("changed", () => change(p, "default"), { text: untranslated(`${printerName(p)} is now the default printer.`) });

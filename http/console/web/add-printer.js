@@ -2,15 +2,15 @@
 
 import { signal } from "@preact/signals";
 import { useState } from "preact/hooks";
-import { protocols } from "./device-kinds.js";
-import { atSite, isURI } from "./devices.js";
+import { protocolOf } from "./device-kinds.js";
+import { atSite, isURI, sizeOf } from "./devices.js";
 import { confirmed } from "./dialog.js";
 import { html } from "./html.js";
 import { paperName } from "./job-words.js";
 import { languages, socketKinds } from "./printer-languages.js";
 import { promiseOf } from "./promises.js";
 import { fold } from "./search.js";
-import { call, Problem, post, put } from "./server.js";
+import { call, Problem, post } from "./server.js";
 import { SiteField } from "./site-field.js";
 import { isolate, plain } from "./text.js";
 import { printers, titleOf } from "./watch.js";
@@ -73,16 +73,17 @@ const typing = (take) => (/** @type {{target: HTMLInputElement}} */ event) => ta
 
 /** @param {{draft: Draft, onAddress: (text: string) => void}} props */
 function Where({ draft, onAddress }) {
-  const [name, setName] = useState(draft.name);
+  const [[derived, typed], setNames] = useState([draft.name, draft.name === shortName(draft.info) ? undefined : draft.name]);
+  const name = typed ?? derived;
   const whoMayPrint = useWhoMayPrint(name);
   return html`<label class="field"><span>Name</span>
-      <input name="info" defaultValue=${draft.info} required placeholder="Wristbands, Ward 4" onInput=${typing((text) => setName(shortName(text)))}/></label>
+      <input name="info" defaultValue=${draft.info} required placeholder="Wristbands, Ward 4" onInput=${typing((text) => setNames([shortName(text), typed || undefined]))}/></label>
     <label class="field"><span>Address</span>
       <input name="address" defaultValue=${draft.address} required spellcheck="false" autocapitalize="off" placeholder="10.0.0.9" onInput=${typing(onAddress)}/>
       <small>Its IP address or host name. Detection prints nothing. You can also enter a device URI, or a site’s port, such as COM3.</small></label>
     <${SiteField} site=${draft.site}/>
     <label class="field"><span>Location</span><input name="location" defaultValue=${draft.location} placeholder="Nurses’ station, 2nd floor"/></label>
-    <label class="field"><span>Queue name</span><input name="name" value=${name} required spellcheck="false" autocapitalize="off" onInput=${typing(setName)}/>
+    <label class="field"><span>Queue name</span><input name="name" value=${name} required spellcheck="false" autocapitalize="off" onInput=${typing((text) => setNames([derived, text]))}/>
       <small>For commands and other programs. ${whoMayPrint}</small></label>`;
 }
 
@@ -107,13 +108,13 @@ function Found({ found }) {
   /** @param {string} uri */
   const setDevice = (uri) => choose(candidates.find((c) => stored(c) === uri));
   /** @param {Candidate} c */
-  const option = (c) => html`<option value=${stored(c)} selected=${c === chosen}>${protocols[c.device.split(":")[0]] ?? "Other"}: ${stored(c)}</option>`;
+  const option = (c) => html`<option value=${stored(c)} selected=${c === chosen}>${protocolOf(c.device, "en")}: ${stored(c)}</option>`;
   const facts = [
     ["Model", found.model || "Not known"],
     ["Language", found.languages?.map((language) => titles[language] ?? language.toUpperCase()).join(", ")],
     ["Resolution", found.dpi && `${found.dpi} dpi`],
     ["Paper", found.media && paperName(found.media)],
-    ["Guarantee", chosen && promiseOf(chosen.promise)],
+    ["Guarantee", chosen && promiseOf(chosen.promise, "en")],
     ["Notes", chosen?.note],
   ];
   return html`<div aria-live="polite"><${Facts} facts=${facts}/></div>
@@ -192,7 +193,7 @@ function agree(found, address, add) {
     yes: found.tried && !found.found ? "Add anyway" : "Add",
     done: "added",
     work: (/** @type {FormData} */ form) => {
-      const paper = `${form.get("paper") ?? ""}`.replace(/\s/g, "").replace("×", "x").replaceAll(",", ".");
+      const paper = sizeOf(`${form.get("paper") ?? ""}`);
       const device = `${form.get("device")}`;
       return add(paper ? `${device}${device.includes("?") ? "&" : "?"}media=${encodeURIComponent(paper)}` : device);
     },
@@ -214,24 +215,21 @@ async function windowsLimits(name) {
 /** @param {string} [site] The one that is chosen at first. */
 export async function addPrinter(site = "") {
   const draft = { name: "", info: "", location: "", address: "", site };
-  let made = ""; // the printer that an earlier try has added, but perhaps not described
   let limits = "";
   const nameTaken = () => new Problem({ detail: `there is already a printer with the queue name ${isolate(draft.name)}: choose another one` });
   const checkName = () => {
     const taken = [...printers.value.keys()].some((other) => other.toLowerCase() === draft.name.toLowerCase());
-    if (taken && draft.name !== made) throw nameTaken();
+    if (taken) throw nameTaken();
   };
   /** @param {string} uri */
   const add = async (uri) => {
     checkName();
-    const path = `/v1/printers/${encodeURIComponent(draft.name)}`;
-    const headers = draft.name === made ? {} : { "If-None-Match": "*" }; // the page may not know yet of one that somebody else has added
-    await put(path, { devices: [atSite(uri, draft.site)] }, { headers }).catch((caught) => {
+    const body = plain(JSON.stringify({ devices: [atSite(uri, draft.site)], info: draft.info, location: draft.location }));
+    const headers = { "If-None-Match": "*", "Content-Type": "application/merge-patch+json" }; // somebody else may just have added one
+    await call("PATCH", `/v1/printers/${encodeURIComponent(draft.name)}`, { body, headers }).catch((caught) => {
       throw caught.status === 412 ? nameTaken() : caught;
     });
-    made = draft.name;
-    await post(`${path}/describe`, { info: draft.info, location: draft.location });
-    if (draft.site) limits = await windowsLimits(made);
+    if (draft.site) limits = await windowsLimits(draft.name);
   };
   for (let added = false; !added;) {
     /** @type {Detection | undefined} */
@@ -258,5 +256,5 @@ export async function addPrinter(site = "") {
     added = !found || Boolean(await agree(found, draft.address, add));
   }
   if (limits) await confirmed({ language: "en", title: "The printer was added", text: limits, yes: "Continue", no: "" });
-  location.hash = `#/printers/${encodeURIComponent(made)}`;
+  location.hash = `#/printers/${encodeURIComponent(draft.name)}`;
 }

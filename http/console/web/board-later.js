@@ -61,7 +61,7 @@ export function FirstRun() {
         administers()
           ? html`<p class="btns asked"><button class="btn ink" type="button" onClick=${addPrinter}>Add a printer</button></p>`
           : html`<p class="after">An administrator adds the first printer. If that is you, create an access token in a terminal on a server’s machine, and sign in with it:</p>
-          <${Command} text="printq token new ana --role admin --role submit"/>`
+          <${Command} text="printq token new ana --role submit --role operate --role admin --role audit"/>`
       }
       <section class="section"><h2>Or in a terminal</h2><${Command} text=${`export PRINTQ_SERVER=${all.join(",")}`}/><${Command} text="printq printer add office 10.0.0.9"/>
         <p class="note after">No printer at hand? The address <code>tray:$PWD/tray</code> prints into a folder.</p></section>

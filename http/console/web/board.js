@@ -11,10 +11,9 @@ import { inRow, t } from "./messages.js";
 import { needInWords, needOf, troubleFor } from "./needs.js";
 import { useMishaps } from "./mishaps.js";
 import { Outages } from "./outages.js";
-import { isRedirected } from "./redirect.js";
 import { administers, may, mayAnswer, owns } from "./server.js";
-import { idleWord } from "./supplies.js";
-import { answersAll, followersOf, isStopped, ownPrinters, paperAt, triage, waitingAt } from "./triage.js";
+import { idleKind } from "./supplies.js";
+import { answersAll, followersOf, isRedirected, isStopped, ownPrinters, paperAt, triage, waitingAt } from "./triage.js";
 import { afterVisit } from "./visit.js";
 import { cluster, inDoubt, jobs, printers, titleOf, unreachable } from "./watch.js";
 import { accident, byName, compare, doubtOf, failureOf, isAway, isWhole, jobName, nameBesidePlace, needsLabels, nextOf, notice, number, outOf, printerName, question, total, trouble, unitOf, warningOf } from "./words.js";
@@ -34,7 +33,6 @@ afterVisit(() => seek(""));
 const titled = (kind) => t("board.section", { kind });
 const noted = (kind) => t("board.note", { kind });
 const tallied = (figure, kind, n) => [figure, t("board.tally", { kind, n })];
-const idleKinds = { Ready: "ready", "Switched on": "ready", "Not checked yet": "unchecked", "Not checked": "unknown" };
 
 export function Board({ wall = false }) {
   const { doubts = [] } = useDoubts(), failedAt = Map.groupBy(useFailed(), (job) => job.printer), mishaps = useMishaps();
@@ -68,7 +66,7 @@ function Sections({ list, sorted, failedAt, mishaps, wall, searched }) {
   const { needed = [], waiting = [], printing = [], ready = [], paused = [], off = [] } = Object.groupBy(list, kindOf);
   const room = needed.length < many ? many : Math.min(Math.max(6, needed.filter((p) => doubtAt.has(p.name)).length), many);
   const bays = needed.toSorted((a, b) => urgency(b) - urgency(a)).slice(0, room), inBay = new Set(bays);
-  const idle = wholePlaces(ready, mostLines), idleAs = (kind) => (p) => idleKinds[idleWord(p)] === kind;
+  const idle = wholePlaces(ready, mostLines), idleAs = (kind) => (p) => (idleKind(p) === "on" ? "ready" : idleKind(p)) === kind;
   return html`
     <${Outages} printers=${list} wall=${wall}/>
     ${needed.length > 0 && html`<ul class="bays wide">${bays.map((p) => doubtAt.has(p.name)
@@ -79,7 +77,7 @@ function Sections({ list, sorted, failedAt, mishaps, wall, searched }) {
     ${needed.length > bays.length && html`<section class="section"><div class="bar"><h2>${titled("needed")}</h2></div>
       <${Lines} printers=${needed.filter((p) => !inBay.has(p))} most=${2 * many} sorted=${sorted}/></section>`}
     ${Paused && html`<${Paused} printers=${paused} wall=${wall}/>`}
-    ${Redirected && html`<${Redirected} printers=${list.filter(isRedirected)} most=${mostLines}/>`}
+    ${Redirected && html`<${Redirected} printers=${list.filter((p) => isRedirected(p) && !p.paused)} most=${mostLines}/>`}
     ${mishaps.length > 0 && html`<section class="section"><div class="bar"><h2>${titled("mishaps")}</h2></div>
       <ul class="rows">${mishaps.map((job) => html`<${Mishap} key=${job.id} job=${job}/>`)}</ul></section>`}
     ${LowSupplies && html`<${LowSupplies} printers=${list} whole=${searched} wall=${wall}/>`}
@@ -189,6 +187,7 @@ function Lines({ printers: list, most = mostLines, sorted, placed = list.length 
 /** What is the matter with a printer, in a few words; "": nothing. */
 function wantOf(p, { doubtAt, needsOf }) {
   if (doubtAt.has(p.name)) return noted("doubt");
+  if (p.paused) return t("printer.paused");
   if (isStopped(p)) return isAway(p) && p.never_answered ? noted("silent") : trouble(p)[0];
   return needsOf(p).length ? needInWords(p, needsOf(p)[0])[0] : isRedirected(p) ? noted("redirected") : "";
 }

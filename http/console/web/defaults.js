@@ -3,25 +3,23 @@
 import { confirmed } from "./dialog.js";
 import { html } from "./html.js";
 import { paperName } from "./job-words.js";
+import { t } from "./messages.js";
 
 /** @typedef {Record<string, string>} Options */
 
-/**
- * The options that have a field of their own, with its title and an example.
- * @type {Record<string, [string, string]>}
- */
+/** @type {Options} The options that have a field of their own, each with an example. */
 const common = {
-  media: ["Paper size", "A4, Letter, 4x6in or 58mm"],
-  "media-source": ["Tray", "tray-2 or manual"],
-  charset: ["Character set", "windows-1250 or cp850"],
-  "print-darkness": ["Darkness", "-100 to 100, for labels"],
+  media: "A4, Letter, 4x6in or 58mm",
+  "media-source": "tray-2 or manual",
+  charset: "windows-1250 or cp850",
+  "print-darkness": "-100 to 100, for labels",
 };
 
 /** @param {Options} defaults */
 export const defaultsOf = (defaults = {}) =>
   Object.entries(defaults)
-    .map(([name, value]) => `${common[name]?.[0] ?? name}: ${name === "media" ? paperName(value) : value}`)
-    .join(", ") || "None";
+    .map(([name, value]) => `${t("setting", { kind: name, name })}: ${name === "media" ? paperName(value) : value}`)
+    .join(", ") || t("settings", { kind: "none" });
 
 /**
  * @param {Options} defaults
@@ -39,10 +37,11 @@ export function changeDefaults(defaults, save) {
     return save(Object.fromEntries([...filled.filter(([, value]) => value), ...listed]));
   };
   return confirmed({
+    language: "en",
     title: "Default options",
     text: "They apply to new jobs that do not set these options.",
     fields: [
-      ...Object.entries(common).map(([name, words]) => field(name, words, defaults[name])),
+      ...Object.entries(common).map(([name, example]) => field(name, [t("setting", { kind: name }, "en"), example], defaults[name])),
       field("others", ["Other options", "duplex; cpi=12"], others.map((option) => option.join("=")).join("; ")),
     ],
     yes: "Save",

@@ -1,19 +1,14 @@
 // The kinds of devices that a form offers.
 
+import { t } from "./messages.js";
 import { socketKinds } from "./printer-languages.js";
 
-/** @type {Record<string, string>} What people call the scheme of a URI. */
-export const protocols = {
-  ipp: "IPP",
-  ipps: "IPP, encrypted",
-  http: "IPP",
-  https: "IPP, encrypted",
-  socket: "Raw TCP",
-  lpd: "LPD",
-  file: "Local port or file",
-  head: "Print agent",
-  tray: "Folder",
-};
+/**
+ * What people call the scheme of a URI.
+ * @param {string} uri
+ * @param {string} [language]
+ */
+export const protocolOf = (uri, language) => t("protocol", { kind: uri.split(":")[0].toLowerCase().replace("http", "ipp") }, language);
 
 /** What people call each kind, and what is around the address in the device's URI. */
 export const kinds = [

@@ -1,25 +1,30 @@
 // The settings that are part of a device's URI. The page reads them from the URI and from what was detected, and the member changes them.
 
-import { protocols } from "./device-kinds.js";
-import { placeAndSite, siteOf } from "./devices.js";
+import { protocolOf } from "./device-kinds.js";
+import { placeAndSite, sizeOf, withSite } from "./devices.js";
 import { confirmed } from "./dialog.js";
 import { html } from "./html.js";
 import { paperName } from "./job-words.js";
 import { askLanguage, withoutLanguage } from "./language.js";
+import { t } from "./messages.js";
 import { languages, synonyms } from "./printer-languages.js";
 import { saveSettings } from "./save.js";
 import { isolate } from "./text.js";
+import { compare } from "./words.js";
 
 /** @typedef {import("./save.js").Settings} Settings */
 /** @typedef {ReturnType<typeof read>} Device */
 /**
  * @typedef {object} Field
  * @property {"address" | "language" | "media" | "dpi"} name As in the API's device_settings.
- * @property {string} title
+ * @property {string} setting The variant of the message that names it.
  * @property {string} help
  * @property {(device: Device) => string} show
- * @property {string[][]} [choices] Values and their titles. Without them, the value is typed.
+ * @property {string[]} [choices] The languages to choose from. Without them, the value is typed.
  */
+
+/** @type {(kind: string, values?: object) => string} */
+const says = (kind, values) => t("settings", { kind, ...values });
 
 /** @type {Record<string, string>} The kinds of printer that answer status queries, by language. */
 const withStatus = { zpl: "zebra", escpos: "epson" };
@@ -50,48 +55,43 @@ function read(uri, { status }) {
 /** @type {Field} */
 const address = {
   name: "address",
-  title: "Address",
+  setting: "address",
   help: "An IP address or host name, or the path of a USB or serial port. If you leave out the port number or the queue, it stays the same.",
   show: (d) => isolate(d.address),
 };
 
-/** @type {Record<string, string>} */
-const languageTitles = {
-  ...Object.fromEntries(languages.map((l) => [l.keyword, l.title])),
-  zebra: "ZPL with Zebra status",
-  epson: "ESC/POS with Epson status",
-};
+/** @type {(keyword: string, language?: string) => string | undefined} */
+const titleOfLanguage = (keyword, language) =>
+  Object.values(withStatus).includes(keyword) ? t("settings", { kind: keyword }, language) : languages.find((l) => l.keyword === keyword)?.title;
 
 /** @type {Field} */
 const language = {
   name: "language",
-  title: "Printer language",
+  setting: "language",
   help: "The wrong language gives garbled output. A change resets the old language’s options, such as status queries, so check the size and resolution afterwards.",
-  show: (d) => languageTitles[d.language] ?? (d.detected.length ? `${d.detected.join(", ")} (detected)` : "Not set"),
-  choices: Object.entries(languageTitles).sort(([, a], [, b]) => a.localeCompare(b)),
+  show: (d) => titleOfLanguage(d.language) ?? says(d.detected.length ? "detected" : "unset", { names: d.detected.join(", ") }),
+  choices: [...languages.map((l) => l.keyword), ...Object.values(withStatus)],
 };
 
-/** @type {Record<string, string[]>} The title, the help and the default of the size, by the kind of paper. */
-const sizeWords = {
-  sheets: ["Paper size", "Such as A4 or Letter.", "Default (A4)"],
-  labels: ["Label size", "Width and height, such as 100x50mm or 4x6in.", "Same as each page"],
-  receipts: ["Paper width", "Such as 58mm or 80mm.", "Default"],
-};
+/** @type {Record<string, string>} The help for the size, by the kind of paper. */
+const sizeHelp = { sheets: "Such as A4 or Letter.", labels: "Width and height, such as 100x50mm or 4x6in.", receipts: "Such as 58mm or 80mm." };
 
 /** @type {(paper: string) => Field} */
 const size = (paper) => ({
   name: "media",
-  title: sizeWords[paper][0],
-  help: `${sizeWords[paper][1]} Leave it empty for the default.`,
-  show: (d) => paperName(d.media.replace(/^(?:([\d.]+)x)?([\d.]+)(mm|in)$/, (_, w, h, unit) => `${w ? `${w} × ` : ""}${h} ${unit}`)) || sizeWords[d.paper][2],
+  setting: paper,
+  help: `${sizeHelp[paper]} Leave it empty for the default.`,
+  show: (d) =>
+    paperName(d.media.replace(/^(?:([\d.]+)x)?([\d.]+)(mm|in)$/, (_, w, h, unit) => `${w ? `${w} × ` : ""}${h} ${unit}`)) ||
+    says(d.paper === "receipts" ? "default" : d.paper),
 });
 
 /** @type {Field} */
 const resolution = {
   name: "dpi",
-  title: "Resolution",
+  setting: "dpi",
   help: "In dpi, such as 203, 300 or 600. Labels and receipts print at the wrong size unless it matches the printer. Leave it empty for the default.",
-  show: (d) => (d.dpi ? `${d.dpi} dpi` : d.needsSize ? "Default (203 dpi)" : "Default"),
+  show: (d) => (d.dpi ? `${d.dpi} dpi` : says(d.needsSize ? "dpi" : "default")),
 };
 
 /**
@@ -100,15 +100,19 @@ const resolution = {
  * @param {Device[]} devices
  * @param {Field} field
  */
-function change(settings, devices, { name, title, help, choices }) {
+function change(settings, devices, { name, setting, help, choices }) {
+  const title = t("setting", { kind: setting }, "en");
+  /** @param {string} keyword */
+  const titleFor = (keyword) => titleOfLanguage(keyword, "en") ?? keyword;
   /** @param {string} now */
   const control = (now) =>
     choices
       ? html`<select name=${name}><option value="">As the printer reports</option>
-          ${choices.map(([value, text]) => html`<option value=${value} selected=${value === now}>${text}</option>`)}</select>`
+          ${choices.toSorted((a, b) => compare(titleFor(a), titleFor(b))).map((value) => html`<option value=${value} selected=${value === now}>${titleFor(value)}</option>`)}</select>`
       : html`<input name=${name} defaultValue=${now} required=${name === "address"} spellcheck="false" autocapitalize="off"/>`;
   const pool = settings.devices.length > 1;
   return confirmed({
+    language: "en",
     title: `Change the ${title.toLowerCase()}`,
     text: help,
     fields: devices.map((d) => html`<label class="field"><span>${pool ? placeAndSite(d.uri) : title}</span>${control(d[name])}</label>`),
@@ -116,7 +120,9 @@ function change(settings, devices, { name, title, help, choices }) {
     done: "saved",
     after: `The ${title.toLowerCase()} is saved.`,
     work: (/** @type {FormData} */ form) => {
-      const changed = form.getAll(name).flatMap((value, i) => (value === devices[i][name] ? [] : [[devices[i].uri, { [name]: value }]]));
+      const changed = form
+        .getAll(name)
+        .flatMap((value, i) => (value === devices[i][name] ? [] : [[devices[i].uri, { [name]: name === "media" ? sizeOf(`${value}`) : value }]]));
       return saveSettings(settings, { device_settings: Object.fromEntries(changed) });
     },
   });
@@ -125,7 +131,7 @@ function change(settings, devices, { name, title, help, choices }) {
 /**
  * Returns the rows for the list of settings. In a pool, a row names each device if their values differ.
  * @param {Settings} settings
- * @returns {{title: string, value: unknown, note?: string, change?: () => unknown}[]}
+ * @returns {{name: string, value: unknown, note?: string, change?: () => unknown}[]}
  */
 export function deviceRows(settings) {
   /** @type {Device[]} */
@@ -137,15 +143,15 @@ export function deviceRows(settings) {
     const values = devices.map(field.show);
     const same = devices.length === all.length && new Set(values).size === 1;
     const value = same ? values[0] : devices.map((d, i) => html`<div>${field !== address && `${placeAndSite(d.uri)}: `}${values[i]}</div>`);
-    return { title: field.title, value, change: () => change(settings, devices, field) };
+    return { name: field.setting, value, change: () => change(settings, devices, field) };
   };
   if (!editable.length) return [row(address, all), ...reportedRows(all[0])];
-  const unknown = { note: "PDFs, images and text can be held until it is set.", change: () => askLanguage(settings.name) };
+  const unknown = { note: t("printer.page", { kind: "noLanguageWhy" }), change: () => askLanguage(settings.name) };
   const media = settings.defaults?.media;
   return [
     row(address, all),
     { ...row(language), ...(withoutLanguage({ status: settings.status }).length > 0 && unknown) },
-    { ...row(size(editable[0].paper)), note: media && `The default options override this with ${paperName(media)}.` },
+    { ...row(size(editable[0].paper)), note: media && says("overridden", { paper: paperName(media) }) },
     row(resolution),
   ];
 }
@@ -172,11 +178,11 @@ export const printsOnRolls = (settings) => settings.status.some((d) => read(d.ur
  */
 function reportedRows({ uri }) {
   if (/^tray:/i.test(uri)) return [];
-  return [{ title: "Language, paper size and resolution", value: /^head:/i.test(uri) ? "Set at the print agent" : "Reported by the printer" }];
+  return [{ name: "reported", value: says(/^head:/i.test(uri) ? "atAgent" : "reported") }];
 }
 
 /**
  * "Raw TCP at shop-17"
  * @param {string} uri
  */
-export const connectionOf = (uri) => [protocols[uri.split(":")[0].toLowerCase()] ?? "Other", isolate(siteOf(uri))].filter(Boolean).join(" at ");
+export const connectionOf = (uri) => withSite(protocolOf(uri), uri);

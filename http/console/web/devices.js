@@ -2,6 +2,8 @@
 
 import { endOf, kinds } from "./device-kinds.js";
 import { html } from "./html.js";
+import { t } from "./messages.js";
+import { Problem } from "./server.js";
 import { isolate } from "./text.js";
 
 /** The site that a device is at; "": none. */
@@ -12,7 +14,14 @@ const withoutSite = (uri) => uri.replace(/(?<=[?&])site=[^&]*&?/g, "").replace(/
 /** Puts a device at a site, unless its URI names one. */
 export const atSite = (uri, site) => (site && !siteOf(uri) ? `${uri}${uri.includes("?") ? "&" : "?"}site=${site}` : uri);
 
-const sizeOf = (uri) => /[?&](media=[^&]*)/.exec(uri)?.[1];
+const mediaOf = (uri) => /[?&](media=[^&]*)/.exec(uri)?.[1];
+
+/** Returns a typed size as a URI has it. It throws if the unit is missing. */
+export function sizeOf(typed) {
+  const size = typed.replace(/\s/g, "").replace("×", "x").replaceAll(",", ".");
+  if (/^[\d.]+(x[\d.]+)?$/i.test(size)) throw new Problem({ outcome: "none", detail: `add the unit to the size, as in ${size}mm or 4x6in` });
+  return size;
+}
 
 /** Returns the kind of a device, and its address. Its site is in neither. */
 function partsOf(whole) {
@@ -32,9 +41,9 @@ export const isURI = (typed) => /^[a-z]+:(?![\da-f:]+$)/.test(typed);
 
 /** Returns a device of another kind at the same host. A label printer keeps its label size. */
 function withKind(uri, [, begin, end]) {
-  const labels = (text) => /=(zpl|epl|tspl)\b/.test(text), keepsSize = sizeOf(uri) && labels(end) && (labels(uri) || !/speaks=|status=/.test(uri));
+  const labels = (text) => /=(zpl|epl|tspl)\b/.test(text), keepsSize = mediaOf(uri) && labels(end) && (labels(uri) || !/speaks=|status=/.test(uri));
   const host = uri.replace(/^\w+:\/\/|[/?].*/g, "");
-  return begin + (uri.startsWith(begin) ? host : host.replace(/:\d+$/, "")) + end + (keepsSize ? `&${sizeOf(uri)}` : "");
+  return begin + (uri.startsWith(begin) ? host : host.replace(/:\d+$/, "")) + end + (keepsSize ? `&${mediaOf(uri)}` : "");
 }
 
 /** The URIs that were filled in. A whole URI is taken as it is, unless its type was changed. One that was not changed stays as it was spelled. */
@@ -43,6 +52,10 @@ export function urisOf(form) {
   return form.getAll("address").map((typed, i) => {
     const address = typed.trim(), kind = kinds[chosen[i]];
     const retyped = kind[1] && old[i] && kind !== partsOf(old[i])[0] && address === withoutSite(old[i]) && address.includes("://");
+    const chosenNow = kind[1] && kind !== (old[i] ? partsOf(old[i])[0] : kinds[0]);
+    if (chosenNow && !retyped && isURI(address) && partsOf(address)[0] !== kind) {
+      throw new Problem({ outcome: "none", detail: "the address is a whole URI, which has its own type: enter only the host, or choose Custom device URI" });
+    }
     const uri = retyped ? withKind(address, kind) : isURI(address) ? address : kind[1] + address + endOf(kind, withoutSite(old[i]));
     return uri === withoutSite(old[i]) && sites[i] === siteOf(old[i]) ? old[i] : atSite(uri, sites[i]);
   });
@@ -66,4 +79,6 @@ export function placeOf(uri) {
 }
 
 /** The same with its site, since sites often have the same addresses. */
-export const placeAndSite = (uri) => [placeOf(uri), isolate(siteOf(uri))].filter(Boolean).join(" at ");
+export const placeAndSite = (uri) => withSite(placeOf(uri), uri);
+
+export const withSite = (place, uri) => (siteOf(uri) ? t("device.at", { place, site: isolate(siteOf(uri)) }) : place);

@@ -4,6 +4,7 @@ import { signal } from "@preact/signals";
 import { useLayoutEffect, useRef, useState } from "preact/hooks";
 import { html } from "./html.js";
 import { pageLanguage, t } from "./messages.js";
+import "./second-tap.js";
 import { afterVisit, thisVisit } from "./visit.js";
 import { explained, isTimeout, sentence } from "./words.js";
 
@@ -12,19 +13,24 @@ const said = signal(null);
 afterVisit(() => { question.value = said.value = null; });
 
 /**
- * Asks the user in a dialog. Returns its form's data if the answer is yes, else null. fields are what there is to fill in.
+ * Asks the user in a dialog. Returns its form's data if the answer is yes, else null. content is shown below the text, and fields are what there is to fill in.
  * work gets the data first, and while it fails the dialog stays, with all that was typed. done is the word for it, as in
  * "Not changed", and after is what to say when it is done. no is the way back; "": there is none, because all is done.
  * yes names what will happen, and is never a bare "Cancel". language is "en" for a dialog that is not translated.
  */
 export function confirmed({ language = pageLanguage(), no = t("dialog.back", {}, language), ...asked }) {
-  return new Promise((answer) => { question.value = { no, ...asked, answer, language }; });
+  return new Promise((answer) => { question.value = { no, ...asked, answer, language, page: location.hash.split("?")[0] }; });
 }
 
 export function Question() {
   const dialog = useRef(), working = useRef(), asked = question.value;
   const [problem, setProblem] = useState(null), [waits, setWaits] = useState(false);
   useLayoutEffect(() => { if (asked) { setProblem(null); dialog.current.showModal(); } }, [asked]); // before the next key
+  useLayoutEffect(() => { // a question belongs to the page on which it was asked
+    const leave = () => asked && asked.page !== location.hash.split("?")[0] && dialog.current.dispatchEvent(new Event("cancel"));
+    addEventListener("hashchange", leave);
+    return () => removeEventListener("hashchange", leave);
+  }, [asked]);
   if (!asked) return null;
   const answer = (data) => {
     if (question.value !== asked) return; // answered twice
@@ -50,6 +56,7 @@ export function Question() {
     <form onSubmit=${submit} autocomplete="off">
       <h2 id="question">${asked.title}</h2>
       ${asked.text && html`<p class="asked">${asked.text}</p>`}
+      ${asked.content && html`<div class="asked">${asked.content}</div>`}
       ${asked.fields && html`<div class="asked">${asked.fields}</div>`}
       ${problem && html`<p class="asked" role="alert"><mark>${problem[0]}</mark> ${problem[1]}</p>`}
       ${waits && html`<p class="asked" role="status">${t("dialog.waiting", {}, asked.language)}</p>`}
@@ -124,6 +131,7 @@ export function failure(problem, done, button) {
   if (problem.outcome === "unknown") return [unknown, explained("problem", "unknown", problem.message)];
   if (problem.outcome === "done") return [t("failure.done", { kind: done }), next("done")];
   if (problem.code === "doubt-answered" || problem.code === "doubt-stale") return [not, next(problem.code)];
+  if (problem.code === "key-reused") return [not, t("problem", { kind: problem.code })]; // the key is the page's own business
   if (problem.status === 403) return [not, next("denied")];
   if (problem.status === 503) return [not, next("busy")];
   return [not, explainProblem(problem)];

@@ -23,7 +23,7 @@ export function GoTo({ job }) {
   // Queues of one print server share its address.
   const shared = device && devices.some((d) => d !== device && placeAndSite(d.uri) === placeAndSite(device.uri));
   const address = device && (shared ? device.uri : placeAndSite(device.uri));
-  return html`${t("doubt.go", { kind: p?.location && "located", printer: nameBesidePlace(p) || name, location: p?.location })}
+  return html`${t("doubt.go", { kind: p?.location && !nameBesidePlace(p).endsWith(p.location) && "located", printer: nameBesidePlace(p) || name, location: p?.location })}
     ${device && html` ${t("doubt.device", { device: device.model ? `${address} (${device.model})` : address })}`}`;
 }
 

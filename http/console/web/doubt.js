@@ -11,7 +11,7 @@ import { Settled } from "./doubt-settled.js";
 import { AskTogether, groupOf, tornAdvice } from "./doubt-together.js";
 import { useDoubts, useFetched } from "./fetched.js";
 import { html } from "./html.js";
-import { aboutUnits, outputOf } from "./job-words.js";
+import { aboutUnits, looksAlike, outputOf } from "./job-words.js";
 import { t } from "./messages.js";
 import { languages } from "./printer-languages.js";
 import { pagesOf } from "./progress.js";
@@ -100,8 +100,9 @@ const mayBeInside = (job) => Boolean(job.prints_at) || job.in_doubt.code?.endsWi
 const mayBeSplit = (job) => Boolean(job.reserved && job.inside);
 
 function Ask({ job, answered, isOver }) {
-  const { from, to } = doubtOf(job), several = from < to, kind = unitOf(job), counted = isCounted(job);
+  const { from, to } = doubtOf(job), several = from < to, kind = unitOf(job), counted = looksAlike(job);
   const [row, setRow] = useState(several && !counted); // all sheets in a row, to press the last one that is there
+  const [earlier, setEarlier] = useState(false); // the row also has sheets that should be there
   const [last, setLast] = useState(null); // the one that was pressed, or the number that was typed: so many are there
   const [texts, setTexts] = useState({}); // the fields of each label; a counted job has none, because its serial numbers are not known
   const onText = (unit, fields) => !counted && total(job) > 1 && setTexts((before) => ({ ...before, [unit]: fields }));
@@ -126,7 +127,8 @@ function Ask({ job, answered, isOver }) {
   return html`<article class="ask">
     <div class="q1">
       <h1><span>${accident(job)}</span>${t(counted ? "doubt.count" : row ? "doubt.pressLast" : kind === "label" && total(job) === 1 ? "doubt.lookAtThis" : "doubt.look", aboutUnit(job, from))}</h1>
-      <p><${GoTo} job=${job}/> ${!counted && html`<${Lies} job=${job} unit=${from} several=${several}/>`}${" "}
+      <p class="go"><${GoTo} job=${job}/></p>
+      <p>${!counted && html`<${Lies} job=${job} unit=${from} several=${several}/>`}${" "}
         <b>${adviceOn(job)}${row && ` ${t("doubt.gap")}`}${tornAdvice(job)}</b> ${t(sender ? "doubt.jobFrom" : "doubt.job", { job: link, sender })}${job.reserved && ` ${t("doubt.blocks")}`}</p>
       ${mayBeSplit(job) && html`<p>${t("doubt.split")}</p>`}
       ${mayBeInside(job) && html`<p><b>${t("doubt.inside")}</b></p>`}
@@ -134,14 +136,14 @@ function Ask({ job, answered, isOver }) {
       <${EndsHold} jobs=${[job]}/>
     </div>
     <div class=${row ? "evidence row" : counted ? "evidence" : "evidence one"} data-roll=${isOnRoll(job) || undefined}>${row
-      ? html`<${Row} job=${job} from=${from} to=${to} last=${last} texts=${texts} onText=${onText} press=${(n) => show(true, n)}/>`
+      ? html`<${Row} job=${job} from=${from} to=${to} earlier=${earlier} last=${last} texts=${texts} onText=${onText} press=${(n) => show(true, n)}/>`
       : counted && isUniform(job) ? html`<${Specimen} job=${job} unit=${from}/>` : html`<${Neighbours} job=${job} from=${from} to=${to} texts=${texts} onText=${onText}/>`}</div>
     <div class="answers" ref=${box}>
       ${counted && html`<${Count} job=${job} count=${last} onCount=${(n) => show(false, n)}/>`}
       <${Answers} key=${`${row}/${last}`} pending=${pending} answers=${answers}/>
       <div class="others">
-        ${!counted && (!row ? from > 1 && html`<button class="word" type="button" onClick=${() => show(true, null)}>${t("doubt.earlier", { kind })}</button>`
-          : !several && html`<button class="word" type="button" onClick=${() => show(false, null)}>${t("doubt.back")}</button>`)}
+        ${!counted && from > 1 && !(row && earlier) && html`<button class="word" type="button" onClick=${() => { setEarlier(true); show(true, null); }}>${t("doubt.earlier", { kind })}</button>`}
+        ${!counted && row && !several && html`<button class="word" type="button" onClick=${() => show(false, null)}>${t("doubt.back")}</button>`}
         ${mayBeSplit(job) && html`<button class="word" type="button" onClick=${() => show(!counted, 0)}>${t("doubt.wholeAgain")}</button>`}
         ${!obstacle(job, "cancel") && html`<button class="word" type="button" onClick=${dropRest}>${t("doubt.dropRest")}</button>`}
         ${job.reserved && html`<button class="word" type="button" onClick=${() => stepAside(job)}>${t("doubt.stepAside")}</button>`}
@@ -166,15 +168,15 @@ function Neighbours({ job, from, to, texts, onText }) {
     <${Sheet} job=${job} unit=${n} state=${state} width=${n === from ? large : 480} noted=${n === from} label=${t("doubt.picture", aboutUnit(job, n))} onText=${(fields) => onText(n, fields)}/>
     <figcaption><b>${upper(unitName(job, n, ["doubt.caption", "doubt.captionOfCopy"]))}</b><${LabelName} ...${nameOf(texts, n)}/>${t(says, { ...aboutUnit(job, n), units })}</figcaption>`}</figure>`;
   const units = t("units.name", aboutUnits(job, from, to));
-  return html`${figure(from - 1, outputOf(job), outputOf(job) === "printed" ? "doubt.cameOut" : "doubt.sent")}${figure(from, "doubt", isCounted(job) ? "doubt.range" : "doubt.lookFor")}${figure(to + 1, "waiting", "doubt.notSent")}`;
+  return html`${figure(from - 1, outputOf(job), outputOf(job) === "printed" ? "doubt.cameOut" : "doubt.sent")}${figure(from, "doubt", looksAlike(job) ? "doubt.range" : "doubt.lookFor")}${figure(to + 1, "waiting", "doubt.notSent")}`;
 }
 
 /** The sheets that may be there, and the one before them. 0 stands for none. */
-function Row({ job, from, to, last, texts, onText, press }) {
-  const first = Math.max(1, Math.min(from, to - 30) - 5), units = Array.from({ length: to - first + 1 }, (_, i) => first + i);
+function Row({ job, from, to, earlier, last, texts, onText, press }) {
+  const first = Math.max(1, earlier ? Math.min(from, to - 30) - 5 : from - 1), units = Array.from({ length: to - first + 1 }, (_, i) => first + i);
   return html`<ol class="pages press">${units.map((n) => html`<li key=${n} data-state=${n < from ? "printed" : "doubt"}>
     <button type="button" class="leaf" aria-pressed=${last === n} onClick=${() => press(n)}>
       <${Sheet} job=${job} unit=${n} state="printed" width=${isOnRoll(job) ? large : 480} noted label=${sheetLabel(job, n, n < from ? outputOf(job) : "doubt")} onText=${(fields) => onText(n, fields)}/></button>
     <p aria-hidden="true">${n}<${LabelName} ...${nameOf(texts, n)}/></p></li>`)}
-    ${first === 1 && html`<li><button type="button" class="word" aria-pressed=${last === 0} onClick=${() => press(0)}>${t("doubt.noneButton", { kind: unitOf(job) })}</button></li>`}</ol>`;
+    ${first === 1 && (from === 1 || earlier) && html`<li><button type="button" class="word" aria-pressed=${last === 0} onClick=${() => press(0)}>${t("doubt.noneButton", { kind: unitOf(job) })}</button></li>`}</ol>`;
 }

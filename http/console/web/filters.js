@@ -63,8 +63,7 @@ export const atPrinter = (printer) => ({ printer, related: Boolean(printer) });
  * @param {string | undefined} last
  */
 export const backwards = (first = "", last = "") =>
-  Date.parse(last) < Date.parse(first) &&
-  html`<div class="problem said-last" role="alert"><p><mark>The end date is before the start date.</mark> Change one of them.</p></div>`;
+  Date.parse(last) < Date.parse(first) && html`<div class="problem said-last" role="alert"><p>${t("usage", { kind: "backwards" })}</p></div>`;
 
 /** @param {{label: string, value?: string, change: (value: string) => void, type?: string, placeholder?: string}} props */
 export const Field = ({ label, value = "", change, type = "search", placeholder }) => html`<label class="field"><span>${label}</span>
@@ -88,17 +87,18 @@ function patternsOf(names) {
 
 /**
  * Chooses every printer, one, or all whose names begin alike. value may name a printer that is gone.
- * @param {{value?: string, change: (value: string) => void}} props
+ * @param {{value?: string, own?: boolean, change: (value: string) => void}} props With own, no value stands for the user's printers.
  */
-export function PrinterFilter({ value = "", change }) {
+export function PrinterFilter({ value = "", own, change }) {
   const known = printers.value;
   const choices = useMemo(() => {
-    const others = new Set([...patternsOf([...known.keys()]), ...(value && !known.has(value) ? [value] : [])]);
+    const others = new Set([...patternsOf([...known.keys()]), ...(value && value !== "*" && !known.has(value) ? [value] : [])]);
     return [
-      { name: "", info: t("sign.allPrinters") },
+      ...(own ? [{ name: "", info: t("picker.yours") }] : []),
+      { name: own ? "*" : "", info: t("sign.allPrinters") },
       ...[...others].map((name) => ({ name, info: name.endsWith("*") ? t("picker.allOf", { name }) : name })),
       ...known.values(),
     ];
-  }, [known, value]);
+  }, [known, value, own]);
   return html`<${PrinterPicker} id="printer-filter" label=${t("print.printer")} printers=${choices} value=${value} onChange=${change}/>`;
 }

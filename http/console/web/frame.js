@@ -33,7 +33,7 @@ const Count = ({ n }) => n > 0 && html` <span class="count">${n}<span class="sr"
 /** The stream counts all jobs in doubt. Which of them this user can answer takes a request. */
 const OwnDoubts = () => html`<${Count} n=${useDoubts(3000).doubts?.filter(mayAnswer).length}/>`;
 
-export const Top = ({ at }) => html`<div class="top" lang=${readerLanguage()}>
+export const Top = ({ at, leave = signOut }) => html`<div class="top" lang=${readerLanguage()}>
   <a class="brand" href="#/">printq</a>
   <nav class="nav" aria-label=${t("frame.main")}>${pages.filter(isOffered).filter(([name]) => at === name || isInSight(name)).map(([name, to, title]) => html`
     <a href=${to} aria-current=${at === name ? "page" : undefined}><${Icon} name=${name}/>${t(title)}${name === "doubt" && (answersAll() ? html`<${Count} n=${inDoubt.value}/>` : html`<${OwnDoubts}/>`)}</a>`)}
@@ -43,8 +43,8 @@ export const Top = ({ at }) => html`<div class="top" lang=${readerLanguage()}>
     ${may("submit") && html`<a class="btn print-btn" href="#/print">${t("frame.print")}</a>`}
     <button class="btn bare" type="button" aria-label=${t("frame.theme")} onClick=${switchTheme}><${Icon} name="light"/></button>
     ${me.value?.name
-      ? html`<span class="user" title=${myName()}>${myName()}</span><button class="btn" type="button" onClick=${signOut}>${t("frame.signOut")}</button>`
-      : html`<a class="btn bare" href="#/sign-in">${t("frame.signIn")}</a>`}
+      ? html`<span class="user" title=${myName()}>${myName()}</span><button class="btn" type="button" onClick=${leave}>${t("frame.signOut")}</button>`
+      : html`<a class="btn bare" href=${`#/sign-in?to=${encodeURIComponent(location.hash || "#/")}`}>${t("frame.signIn")}</a>`}
   </div>
 </div>`;
 

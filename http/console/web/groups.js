@@ -33,7 +33,7 @@ const grantTo = (group) => (change) => post("/v1/groups/roles", { group, ...chan
 /** @param {{g: Group}} props */
 const Row = ({ g }) => html`<li><b>${g.name}</b>
   <span><${TaskList} roles=${g.roles}/>${isEveryone(g) && html`<span class="note">Everyone with an account</span>`}</span>
-  <span class="acts"><${Act} name="Change" of=${g.name} act=${() => changeRoles(g, grantTo(g.name))}/>
+  <span class="acts"><${Act} name="Change" of=${g.name} act=${() => changeRoles(g, grantTo(g.name), true)}/>
     <${Act} name="Remove" of=${g.name} act=${() => removeGroup(g)}/></span></li>`;
 
 /**

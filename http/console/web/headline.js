@@ -4,7 +4,7 @@ import { html } from "./html.js";
 import { t } from "./messages.js";
 import { outagesOf } from "./outages.js";
 import { stranded } from "./server.js";
-import { waitingAt } from "./triage.js";
+import { needsAttention } from "./triage.js";
 import { cluster, isCutOff } from "./watch.js";
 
 /** @typedef {Record<string, any>} Printer */
@@ -28,7 +28,7 @@ function headline(own, some, { needed = [], paused = [], off = [], redirected = 
   const calm = (kind) => t(some ? "head.yours" : "head.all", { kind, n: own.length });
   const outages = outagesOf(own).length;
   const sites = t("count.sites", { n: outages });
-  const heldUp = paused.filter((p) => waitingAt(p) > 0).length;
+  const heldUp = paused.filter(needsAttention).length;
   if (needed.length) return t(outages ? "head.bothNeed" : "head.needs", { ...those(needed.length), sites });
   if (outages) return t("head.needs", { n: outages, who: sites });
   if (heldUp) return t("head.heldUp", those(heldUp));
@@ -40,7 +40,7 @@ function headline(own, some, { needed = [], paused = [], off = [], redirected = 
   if (off.length) return calm("someOff");
   if (own.some((p) => p.checked !== "state")) return calm("unchecked");
   if (redirected.length) return t("head.redirected", those(redirected.length));
-  return calm(own.length === 1 ? "oneFine" : "allFine");
+  return calm(["oneFine", "bothFine"][own.length - 1] ?? "allFine");
 }
 
 /** @param {{own: Printer[], some: boolean, kindOf: (p: Printer) => string, doubts: number, mishaps: {state: string}[], children: unknown}} props */

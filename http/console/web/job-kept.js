@@ -17,11 +17,12 @@ export function secondsOf(duration) {
 /**
  * "8 hours 30 minutes", or whole days.
  * @param {number} seconds
+ * @param {string} [language]
  */
-function spelled(seconds) {
+export function spelled(seconds, language = pageLanguage()) {
   const parts = seconds % 86400 ? { hour: Math.floor(seconds / 3600), minute: Math.floor(seconds / 60) % 60, second: seconds % 60 } : { day: seconds / 86400 };
   return Object.entries(parts)
-    .flatMap(([unit, n]) => (n ? n.toLocaleString(pageLanguage(), { style: "unit", unit, unitDisplay: "long" }) : []))
+    .flatMap(([unit, n]) => (n ? n.toLocaleString(language, { style: "unit", unit, unitDisplay: "long" }) : []))
     .join(" ");
 }
 

@@ -2,7 +2,23 @@
 
 import { inRow, pageLanguage, t } from "./messages.js";
 import { pauseSentence } from "./pause.js";
-import { clock, doubtOf, hasQuantities, isAway, lacksDevice, lower, nextOf, outOf, pageOf, total, trouble, unitName, unitOf, upper } from "./words.js";
+import {
+  clock,
+  doubtOf,
+  hasQuantities,
+  isAway,
+  isCounted,
+  lacksDevice,
+  lower,
+  nextOf,
+  outOf,
+  pageOf,
+  total,
+  trouble,
+  unitName,
+  unitOf,
+  upper,
+} from "./words.js";
 
 /** @typedef {Record<string, any>} Job */
 /** @typedef {Record<string, any>} Printer */
@@ -153,3 +169,10 @@ function whyPending(job, p) {
   if (stopped && job.wait_cause !== "blocked") return isAway(p) ? t("state.why", { kind: "away" }) : lower(trouble(p)[0]);
   return job.wait_cause === "turn" && !p?.processing ? "" : causeOf(job);
 }
+
+/**
+ * Like isCounted, but a reprint of a part is not counted if its labels can be told apart.
+ * @param {Job} job
+ */
+export const looksAlike = (job) =>
+  isCounted(job) && !(job.units > 1 && job.copies === 1 && total(job) + job.progress?.left_out === job.units && unitOf(job) === "label");

@@ -5,10 +5,10 @@ import { begun, cancelNow, jobActions, labelOf, mayStartOver, obstacle, startOve
 import { useFetched } from "./fetched.js";
 import { html } from "./html.js";
 import { Icon } from "./icons.js";
+import { Cures } from "./job-cures.js";
 import { KeptUntil } from "./job-kept.js";
 import { Places } from "./job-places.js";
 import { Readers } from "./job-readers.js";
-import { useReprintBy } from "./job-reprint.js";
 import { outputOf, paperName, stateOf } from "./job-words.js";
 import { AskLanguage, unknownLanguage } from "./language.js";
 import { readLines } from "./lines.js";
@@ -37,24 +37,23 @@ export function Job({ id }) {
   const told = found && (own || may("audit", found.printer) || may("admin", found.printer));
   const { data: log, problem: untold } = useFetched(told ? `/v1/jobs/${id}/events${found.ended ? "?history=true" : ""}` : null, getLines, found?.ended ? 10000 : 1000, versionOfLines(found));
   const job = found && withProgress(found, log?.lines ?? []);
-  const reprintBy = useReprintBy(job);
   const sawItLive = useRef(false); // then its buttons stay in their places, or Reprint could move under the pointer
   if (job && !job.ended) sawItLive.current = true;
   if (!numbered || !job && problem?.status === 404) return html`<div class="head"><div><h1>${says("missing", { id: isolate(id) })}</h1><p>${says(numbered ? "longAgo" : "noNumber")} <a href="#/jobs">${says("all")}</a></p></div></div>`;
   if (!job) return problem && html`<div class="head"><h1>${t("job.name", { id })}</h1></div><${Unread} problem=${problem}/>`;
   const at = job.prints_at ?? job.printer, p = printers.value.get(job.printer), actions = jobActions.filter(([, verb]) => own && !job.from_log && (!job.checks_device || verb === "cancel") && (verb !== "move" || may("operate", job.printer)));
-  const shown = sawItLive.current ? actions : actions.filter(([, verb]) => !obstacle(job, verb, reprintBy));
+  const shown = sawItLive.current ? actions : actions.filter(([, verb]) => !obstacle(job, verb));
   const warnings = job.warnings?.filter(({ message }) => message !== job.failure); // the story says why the job is held
   return html`<div class="head">
       <div><h1>${jobName(job)}</h1><p>${summary(job, p, html`<a href=${`#/printers/${at}`}>${titleOf(at)}</a>`)}${job.prints_at && `. ${says("submittedTo", { printer: titleOf(job.printer) })}`}</p></div>
       <div class="btns" hidden=${!shown.length}>${shown.map(([name, verb, act]) => {
-        const why = obstacle(job, verb, reprintBy);
+        const why = obstacle(job, verb);
         return html`<button class="btn" type="button" aria-disabled=${why ? "true" : undefined} title=${why || undefined} onClick=${() => why || act(job)}>${labelOf(name)}</button>`;
       })}${mayStartOver(job) && html`<button class="btn" type="button" onClick=${() => startOver(job)}>${labelOf("start-over")}</button>`}</div>
-      ${actions.length > 0 && !shown.length && reprintBy && !job.checks_device && html`<p class="note">${obstacle(job, "reprint")}.</p>`}
+      ${actions.length > 0 && !shown.length && !job.checks_device && html`<p class="note">${obstacle(job, "reprint")}.</p>`}
     </div>
     ${warnings?.length > 0 && html`<${Warnings} warnings=${warnings}/>`}
-    <${HeldForRelease} job=${job}/><${Others} job=${job}/>
+    <${Cures} job=${job}/><${HeldForRelease} job=${job}/><${Others} job=${job}/>
     ${job.checks_device && !job.ended && html`<p class="said-last">${says("check")}</p>`}
     ${job.from_log && html`<p class="said-last">${says("logged")}</p>`}
     ${untold && !log && html`<${Unread} what=${says("untold")} problem=${untold}/>`}

@@ -1,6 +1,7 @@
 // Supplies on the page of a printer.
 
 import { html } from "./html.js";
+import { t } from "./messages.js";
 
 /** @typedef {import("./supplies.js").Supply} Supply */
 
@@ -12,8 +13,8 @@ export function Levels({ devices, low = [] }) {
   return devices.flatMap((d, i) =>
     (d.condition?.supplies ?? []).map(({ name, level }) => {
       const isLow = low.some((supply) => supply.device === d.id && supply.name === name && supply.level === level);
-      const text = level !== undefined ? `${level}\u00a0%` : isLow ? "Low" : "Not known";
-      return html`<div><dt>${name}${devices.length > 1 && `, device ${i + 1}`}</dt><dd>${isLow ? html`<mark>${text}</mark>` : text}</dd></div>`;
+      const text = level !== undefined ? `${level}\u00a0%` : isLow ? t("printer.page", { kind: "low" }) : t("job.fact", { kind: "unknown" });
+      return html`<div><dt>${devices.length > 1 ? t("printer.page", { kind: "ofDevice", name, n: i + 1 }) : name}</dt><dd>${isLow ? html`<mark>${text}</mark>` : text}</dd></div>`;
     }),
   );
 }

@@ -2,6 +2,7 @@
 
 import { useRef, useState } from "preact/hooks";
 import { attempt } from "./dialog.js";
+import { count } from "./english.js";
 import { atPrinter, backwards, Choice, Field, PrinterFilter, periodOf, queryOf, useFilter } from "./filters.js";
 import { html } from "./html.js";
 import { PrinterLink, readLines, remarksOf, sentenceOf } from "./lines.js";
@@ -9,7 +10,7 @@ import { day, download, Unread, useReport } from "./report.js";
 import { call, Problem } from "./server.js";
 import { isolate } from "./text.js";
 import { cluster, jobs, printers } from "./watch.js";
-import { clock, count, number } from "./words.js";
+import { clock, number } from "./words.js";
 
 /** @typedef {import("./lines.js").Line} Line */
 /** @typedef {import("./filters.js").Filter} Filter */

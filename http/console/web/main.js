@@ -11,7 +11,7 @@ import { offers, Strip, Top } from "./frame.js";
 import { html } from "./html.js";
 import { later } from "./later.js";
 import { chooseLanguage, readerLanguage, setTranslated, t } from "./messages.js";
-import { me, onLoopback, server } from "./server.js";
+import { administers, may, me, onLoopback, server } from "./server.js";
 import { begin, ending, readPlace, signIn } from "./session.js";
 import { SignIn } from "./sign-in.js";
 import { decoded } from "./text.js";
@@ -30,15 +30,15 @@ afterVisit(() => {
 
 /** The pages by the first word of the address: [component, the main link that it belongs to, title]. */
 const pages = {
-  "": ["Board", "printers", "frame.printers"], printers: ["Printer", "printers", "Printer"], jobs: ["Jobs", "jobs", "frame.jobs"],
-  doubt: ["Doubt", "doubt", "frame.doubt"], servers: ["Servers", "servers", "Servers"],
-  sites: ["Sites", "sites", "Sites"], people: ["People", "people", "People"], print: ["Print", "", "frame.print"],
-  usage: ["Usage", "usage", "Usage"], log: ["Log", "log", "Audit log"],
+  "": ["Board", "printers", "frame.printers"], printers: ["Printer", "printers", "frame.printers"], jobs: ["Jobs", "jobs", "frame.jobs"],
+  doubt: ["Doubt", "doubt", "frame.doubt"], servers: ["Servers", "servers", "frame.servers"],
+  sites: ["Sites", "sites", "frame.sites"], people: ["People", "people", "frame.people"], print: ["Print", "", "frame.print"],
+  usage: ["Usage", "usage", "frame.usage"], log: ["Log", "log", "frame.log"],
   release: ["Release", "", "title.release"], sign: ["ReleaseSign", "printers", "title.sign"], phone: ["Phone"],
 };
 
-/** The pages that follow the browser's language, as signing in does. Their titles are messages. */
-const translated = ["Board", "Doubt", "Job", "Jobs", "Print", "Release", "ReleaseSign"];
+/** Whether a page follows the browser's language, as signing in does. Only those for administrators and auditors are English. */
+const isTranslated = (name) => !["People", "Sites", "Log"].includes(name) && !(name === "Servers" && (administers() || may("audit")));
 
 const loadOthers = () => Promise.all([import("./pages.js"), import("./board-later.js")]).then(([others, parts]) => { later.value = { ...others, ...parts }; }, () => { later.value = { Missing }; });
 
@@ -52,13 +52,13 @@ function Missing() {
 function App() {
   const [path, query] = place.value.replace(/^#\/?/, "").split("?");
   const [word, id] = path.split("/").map(decoded);
-  const [name, at, title] = word === "jobs" && id ? ["Job", "jobs", "title.job"] : word === "printers" && !id ? ["PrinterTable", "printers", "All printers"] : pages[Object.hasOwn(pages, word) ? word : ""];
+  const [name, at, title] = word === "jobs" && id ? ["Job", "jobs", "title.job"] : word === "printers" && !id ? ["PrinterTable", "printers", "board.allPrinters"] : pages[Object.hasOwn(pages, word) ? word : ""];
   const Page = { Board, ...later.value }[name] ?? (server.value === location.origin ? later.value.Missing : Missing); // a server that hangs sends no error
   const atDoor = me.value && (!me.value.roles.length || (ending.value && word !== "wall") || word === "sign-in" || word === "phone" || (word === "release" && !me.value.name));
   const shown = Boolean(cluster.value || atDoor); // the page's own server may fail while somebody types a password
   useEffect(() => { if (shown) loadOthers(); }, [shown]);
-  setTranslated(Boolean(atDoor) || translated.includes(name) || !later.value[name]); // English loads with the other pages
-  const heading = atDoor ? t("frame.signIn") : translated.includes(name) ? t(title) : title;
+  setTranslated(!me.value || Boolean(atDoor) || isTranslated(name) || !later.value[name]); // English loads with the other pages
+  const heading = t(atDoor || !title ? "frame.signIn" : title);
   useEffect(() => { document.title = `${heading} · printq`; }, [heading]);
   const last = useRef(path);
   useEffect(() => { // a link that has gone with its page takes the focus with it
@@ -72,7 +72,7 @@ function App() {
   const { Keys, Question, Said } = later.value;
   return html`
     <a class="skip" lang=${readerLanguage()} href="#main" onClick=${(event) => { event.preventDefault(); document.getElementById("main").focus(); }}>${t("frame.skip")}</a>
-    <header><${Top} at=${at}/><${Strip}/></header>
+    <header><${Top} at=${at} leave=${later.value.leave}/><${Strip}/></header>
     <main id="main" key=${me.value.name} tabindex="-1">${Said && html`<${Said}/>`}${offers(at) ? Page && html`<${Page} key=${path} id=${id} query=${query}/>` : html`<${Closed} key=${path}/>`}</main>
     ${Question && html`<${Question}/><${Keys}/>`}<${Expiry}/>`;
 }

@@ -272,6 +272,7 @@ export default {
   "head.paused": { one: "{Who} ist angehalten", other: "{Who} sind angehalten" },
   "head.redirected": { one: "{Who} ist umgeleitet", other: "{Who} sind umgeleitet" },
   "head.all": {
+    bothFine: "Beide Drucker sind in Ordnung",
     oneOff: "Der Drucker antwortet nicht, aber kein Auftrag wartet",
     allOff: "Kein Drucker antwortet, aber kein Auftrag wartet",
     someOff: "Kein Drucker braucht Hilfe",
@@ -280,6 +281,7 @@ export default {
     allFine: "Alle {n} Drucker sind in Ordnung",
   },
   "head.yours": {
+    bothFine: "Ihre beiden Drucker sind in Ordnung",
     oneOff: "Ihr Drucker antwortet nicht, aber kein Auftrag wartet",
     allOff: "Keiner Ihrer Drucker antwortet, aber kein Auftrag wartet",
     someOff: "Keiner Ihrer Drucker braucht Hilfe",
@@ -361,7 +363,6 @@ export default {
     redirected: "Umgeleitet",
     supplies: "Wenig Verbrauchsmaterial",
   },
-  "board.comesOut": "Gedruckt wird bei: {place}",
   "need.doubt": { one: "{Who} ist unklar", other: "{Who} sind unklar" },
   "need.failed": "{Who}: Druck nicht möglich",
   "need.held": { one: "{Who} ist angehalten", other: "{Who} sind angehalten" },

@@ -260,6 +260,7 @@ export default {
   "head.paused": { one: "{Who} is paused", other: "{Who} are paused" },
   "head.redirected": { one: "{Who} is redirected", other: "{Who} are redirected" },
   "head.all": {
+    bothFine: "Both printers are fine",
     oneOff: "The printer does not answer, but no job is waiting",
     allOff: "No printer answers, but no job is waiting",
     someOff: "No printer needs attention",
@@ -268,6 +269,7 @@ export default {
     allFine: "All {n} printers are fine",
   },
   "head.yours": {
+    bothFine: "Both of your printers are fine",
     oneOff: "Your printer does not answer, but no job is waiting",
     allOff: "None of your printers answers, but no job is waiting",
     someOff: "None of your printers needs attention",
@@ -348,7 +350,6 @@ export default {
     redirected: "Redirected",
     supplies: "Supplies are low",
   },
-  "board.comesOut": "Comes out at {place}",
   "need.doubt": { one: "{Who} is in doubt", other: "{Who} are in doubt" },
   "need.failed": "{Who} could not be printed",
   "need.held": { one: "{Who} is held", other: "{Who} are held" },

@@ -269,6 +269,7 @@ export default {
   "head.paused": { one: "{Who} está en pausa", other: "{Who} están en pausa" },
   "head.redirected": { one: "{Who} está redirigida", other: "{Who} están redirigidas" },
   "head.all": {
+    bothFine: "Las dos impresoras están bien",
     oneOff: "La impresora no responde, pero no hay trabajos en espera",
     allOff: "Ninguna impresora responde, pero no hay trabajos en espera",
     someOff: "Ninguna impresora necesita atención",
@@ -277,6 +278,7 @@ export default {
     allFine: "Las {n} impresoras están bien",
   },
   "head.yours": {
+    bothFine: "Sus dos impresoras están bien",
     oneOff: "Su impresora no responde, pero no hay trabajos en espera",
     allOff: "Sus impresoras no responden, pero no hay trabajos en espera",
     someOff: "Sus impresoras no necesitan atención",
@@ -357,7 +359,6 @@ export default {
     redirected: "Redirigida",
     supplies: "Pocos consumibles",
   },
-  "board.comesOut": "Se imprime en {place}",
   "need.doubt": { one: "{Who} está en duda", other: "{Who} están en duda" },
   "need.failed": "{Who}: no se ha podido imprimir",
   "need.held": { one: "{Who} está retenido", other: "{Who} están retenidos" },

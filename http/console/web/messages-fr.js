@@ -270,6 +270,7 @@ export default {
   "head.paused": { one: "{Who} est en pause", other: "{Who} sont en pause" },
   "head.redirected": { one: "{Who} est redirigée", other: "{Who} sont redirigées" },
   "head.all": {
+    bothFine: "Les deux imprimantes fonctionnent",
     oneOff: "L’imprimante ne répond pas, mais aucune tâche n’attend",
     allOff: "Aucune imprimante ne répond, mais aucune tâche n’attend",
     someOff: "Aucune imprimante n’a besoin d’aide",
@@ -278,6 +279,7 @@ export default {
     allFine: "Les {n} imprimantes fonctionnent",
   },
   "head.yours": {
+    bothFine: "Vos deux imprimantes fonctionnent",
     oneOff: "Votre imprimante ne répond pas, mais aucune tâche n’attend",
     allOff: "Vos imprimantes ne répondent pas, mais aucune tâche n’attend",
     someOff: "Vos imprimantes n’ont pas besoin d’aide",
@@ -359,7 +361,6 @@ export default {
     redirected: "Redirigée",
     supplies: "Consommables bas",
   },
-  "board.comesOut": "Sort sur « {place} »",
   "need.doubt": { one: "{Who} est à vérifier", other: "{Who} sont à vérifier" },
   "need.failed": "{Who} : impression impossible",
   "need.held": { one: "{Who} est suspendue", other: "{Who} sont suspendues" },

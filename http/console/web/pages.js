@@ -15,7 +15,7 @@ export { Keys } from "./keys-help.js";
 export { AskLanguage } from "./language.js";
 export { Log } from "./log.js";
 export { People } from "./people.js";
-export { Phone } from "./phone.js";
+export { leave, Phone } from "./phone.js";
 export { Print } from "./print.js";
 export { Printer } from "./printer.js";
 export { PrinterTable } from "./printer-table.js";

@@ -50,6 +50,7 @@ async function add() {
     title: "New access token",
     fields: html`<label class="field"><span>Name</span><input name="name" required spellcheck="false" autocapitalize="off" placeholder="ana"/>
         <small>The name of a person or a program, without spaces. It appears in the audit log.</small></label>
+      <label class="check"><input name="rotate" type="checkbox"/>It replaces a token of the same person or program, and gets its jobs</label>
       <${TaskFields} roles=${[]}/>
       <label class="field"><span>Expires</span><select name="days">${Object.entries(ends).map(([days, text]) => html`<option value=${days}>${text}</option>`)}</select></label>`,
     yes: "Create token",
@@ -57,7 +58,7 @@ async function add() {
     work: async (/** @type {FormData} */ form) => {
       const days = Number(form.get("days"));
       const expires = days ? new Date(Date.now() + days * 86400e3) : undefined;
-      made = await post("/v1/tokens", { name: String(form.get("name")).trim(), roles: rolesOf(form), expires });
+      made = await post("/v1/tokens", { name: String(form.get("name")).trim(), roles: rolesOf(form), expires, rotate: form.has("rotate") || undefined });
     },
   });
   if (!form) return;

@@ -2,13 +2,13 @@
 
 import { useEffect } from "preact/hooks";
 import { Accounts } from "./accounts.js";
+import { count } from "./english.js";
 import { useFetched } from "./fetched.js";
 import { Groups } from "./groups.js";
 import { html } from "./html.js";
 import { AddPassword, Passwords } from "./passwords.js";
 import { get } from "./server.js";
 import { SignInCheck } from "./sign-in-check.js";
-import { count } from "./words.js";
 
 /** @typedef {import("./passwords.js").Token} Token */
 

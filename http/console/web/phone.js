@@ -1,10 +1,11 @@
 // The page that a phone opens from an administrator's QR code. Only a tap uses the code up, so a link preview cannot.
 
 import { useEffect, useState } from "preact/hooks";
+import { confirmed } from "./dialog.js";
 import { html } from "./html.js";
-import { pageLanguage, t } from "./messages.js";
-import { call, me, newKey } from "./server.js";
-import { signInCode, signInWith } from "./session.js";
+import { pageLanguage, readerLanguage, t } from "./messages.js";
+import { call, me, newKey, session } from "./server.js";
+import { signInCode, signInWith, signOut } from "./session.js";
 import { isolate } from "./text.js";
 
 /** @typedef {{code?: string}} Failure */
@@ -24,10 +25,16 @@ export const checkCode = (code) => call("POST", "/v1/sign-in/code/check", reques
 /** @param {Failure | null} failure */
 export const isRefused = (failure) => Boolean(failure?.code?.startsWith("code-"));
 
+/** Takes the code out of the browser's history. @param {Event} [event] */
+function goOn(event) {
+  event?.preventDefault();
+  location.replace("#/");
+}
+
 /** A new code starts afresh. So does a new user, because the requests of the last user never return. */
 export const Phone = () => html`<${Offer} key=${`${signInCode.value} ${me.value.name}`} code=${signInCode.value}/>`;
 
-/** @param {{code: string}} props The code is empty after a reload. */
+/** @param {{code: string}} props */
 function Offer({ code }) {
   const [offer, setOffer] = useState(null);
   const [failure, setFailure] = useState(code ? null : { code: "code-missing" });
@@ -35,7 +42,7 @@ function Offer({ code }) {
   const check = () => checkCode(code).then(setOffer);
   const signIn = async () => {
     await signInWith("/v1/sign-in/code", requestFor(code));
-    location.replace("#/");
+    goOn();
   };
   /** @param {() => Promise<void>} step */
   const run = async (step) => {
@@ -61,7 +68,14 @@ function Offer({ code }) {
       ${present && (offer || !usable) && html`<p>${t(usable ? "phone.replaces" : "phone.stays", { name: present })}</p>`}
       ${failure && html`<p role="alert">${t("phone.failure", { kind: failure.code })}</p>`}
       ${usable && (offer || failure) && html`<button class="btn tall ink" aria-disabled=${busy}>${t(busy ? "signIn.busy" : offer ? "frame.signIn" : "phone.retry")}</button>`}
+      ${usable && offer && html`<p class="note">${t("phone.camera")}</p>`}
     </form></div>
-    <p class="under"><a class="btn bare" href="#/">${t("phone.leave")}</a></p>
+    <p class="under"><a class="btn bare" href="#/" onClick=${goOn}>${t("phone.leave")}</a></p>
   </main>`;
+}
+
+/** Signs out. A phone that a code has signed in asks first, because its user cannot sign in again. */
+export async function leave() {
+  const [title, text] = ["title", "text"].map((kind) => t("frame.leave", { kind }));
+  if (!session.value?.from_code || (await confirmed({ title, text, yes: t("frame.signOut"), no: t("frame.stay"), language: readerLanguage() }))) signOut();
 }

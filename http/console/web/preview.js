@@ -5,7 +5,7 @@ import { confirmed } from "./dialog.js";
 import { html } from "./html.js";
 import { t } from "./messages.js";
 import { languages } from "./printer-languages.js";
-import { call } from "./server.js";
+import { call, Problem } from "./server.js";
 import { explained, sentence } from "./words.js";
 
 /**
@@ -21,6 +21,21 @@ import { explained, sentence } from "./words.js";
  * @property {string[]} [fields]
  * @property {string} [note]
  */
+
+/**
+ * Like call, with a file as the body. A browser refuses to read a file that has changed since it was chosen, and its upload would look
+ * like a server that does not answer.
+ * @param {string} path
+ * @param {{body: File} & Record<string, unknown>} request
+ */
+export async function postFile(path, request) {
+  try {
+    await request.body.slice(0, 1).arrayBuffer();
+  } catch {
+    throw new Problem({ status: 400, outcome: "none", code: "file-changed", detail: "The file has changed since you chose it. Choose it again." });
+  }
+  return call("POST", path, request);
+}
 
 /** How long the options must stay the same before the file is sent again, in milliseconds. */
 const pause = 250;
@@ -46,7 +61,7 @@ export function usePreview(file, printer, options, revision) {
       if (!wanted) return;
       const path = `/v1/printers/${encodeURIComponent(printer)}/preview?${options}&sheet=${sheet}&side=${side}`;
       const request = { body: file, headers: { "Content-Type": "application/octet-stream" }, repeatable: false, change: false, slow: true };
-      const found = await call("POST", path, request).then(
+      const found = await postFile(path, request).then(
         (preview) => ({ preview }),
         (problem) => ({ problem }),
       );

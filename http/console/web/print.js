@@ -5,24 +5,27 @@ import { failure } from "./dialog.js";
 import { useFetched } from "./fetched.js";
 import { keepPrinter, kept } from "./frame.js";
 import { html } from "./html.js";
+import { useHeld } from "./job-cures.js";
 import { paperName } from "./job-words.js";
 import { AskLanguage, unknownLanguage } from "./language.js";
-import { pageLanguage, t } from "./messages.js";
-import { Caption, Paper, usePreview } from "./preview.js";
+import { t } from "./messages.js";
+import { Caption, Paper, postFile, usePreview } from "./preview.js";
 import { PrinterPicker } from "./printer-picker.js";
-import { destinationOf, isRedirected } from "./redirect.js";
-import { call, may, me, newKey } from "./server.js";
+import { destinationOf } from "./redirect.js";
+import { isRedirected } from "./triage.js";
+import { Unread } from "./report.js";
+import { get, may, me, newKey, post } from "./server.js";
 import { isolate } from "./text.js";
 import { useRemedies } from "./warnings.js";
 import { printers } from "./watch.js";
 import { WhoAnswers } from "./who-answers.js";
-import { byName, failureOf, isAway, notice, trouble } from "./words.js";
+import { byName, failureOf, isAway, jobName, notice, trouble } from "./words.js";
 
 /** The printer at which the user has printed last. Most people print at the same place. */
 const lastPrinter = () => ((kept("printer-user") ?? "") === me.value.name ? kept("printer") : null);
 
-/** The field for pages also takes the word for all of them. */
-const optionsOf = (form) => new URLSearchParams([...new FormData(form)].filter(([name, value]) => value && !(name === "page-ranges" && /^\p{L}/u.test(value))));
+/** The field for pages also takes the word for all of them. presets count where the form has no field. */
+const optionsOf = (form, presets) => new URLSearchParams([...Object.entries(presets).filter(([name]) => !form.elements[name]), ...new FormData(form)].filter(([name, value]) => value && !(name === "page-ranges" && /^\p{L}/u.test(value))));
 
 /**
  * For a button that takes the focus only when its click is complete. Leaving the printer's field may choose a printer, whose
@@ -30,22 +33,30 @@ const optionsOf = (form) => new URLSearchParams([...new FormData(form)].filter((
  */
 const focusLate = { onMouseDown: (event) => event.preventDefault(), onClick: (event) => event.currentTarget.focus() };
 
-export function Print() {
-  const [file, setFile] = useState(null);
+export function Print({ query }) {
+  const held = useHeld(query);
+  return held && (held.problem ? html`<div class="head"><h1>${t("frame.print")}</h1></div><${Unread} problem=${held.problem}/>` : html`<${Form} held=${held}/>`);
+}
+
+/** held may have a job that the new one replaces, with its file and its options. */
+function Form({ held }) {
+  const [file, setFile] = useState(held.file ?? null);
+  const replaced = file && file === held.file ? held.job : undefined, presets = replaced ? held.options : {};
   const [over, setOver] = useState(false);
   const [last] = useState(lastPrinter);
-  const [chosen, setChosen] = useState(null); // "" while what was typed names no printer
+  const [chosen, setChosen] = useState(held.job?.printer ?? null); // "" while what was typed names no printer
   const [sending, setSending] = useState(false);
   const [problem, setProblem] = useState(null);
   const [asked, setAsked] = useState("");
-  const key = useRef(), picker = useRef(), form = useRef();
+  const key = useRef(held.file && newKey()), picker = useRef(), form = useRef();
   const offered = byName(printers.value.values()).filter((x) => may("submit", x.name));
   const usual = offered.find((x) => x.name === last) ?? offered.find((x) => x.default || offered.length === 1);
   const p = chosen === null ? usual : offered.find((x) => x.name === chosen);
   const { data: settings } = useFetched(p ? `/v1/printers/${encodeURIComponent(p.name)}` : null);
   const shown = usePreview(file, p?.name, asked, JSON.stringify([settings?.changed, settings?.status.map((d) => d.formats)]));
-  const follow = () => { if (form.current?.checkValidity()) setAsked(String(optionsOf(form.current))); };
-  const [warnings, moreOptions] = useRemedies(key.current, shown.preview?.warnings, shown.preview?.reason);
+  const follow = () => { if (form.current?.checkValidity()) setAsked(String(optionsOf(form.current, presets))); };
+  const [warnings, moreOptions] = useRemedies(key.current, shown.preview?.warnings, shown.preview?.reason, presets);
+  useLayoutEffect(() => setProblem((last) => (last?.settled ? last : null)), [p?.name, asked]); // one that may yet print must stay
   useLayoutEffect(follow); // fields also come and go with the printer and the file
   if (!offered.length) return html`<div class="head"><div><h1>${t("frame.print")}</h1><p>${t("print.noPrinter")}</p></div></div>`;
 
@@ -55,23 +66,34 @@ export function Print() {
     setFile(next);
     setProblem(null);
   };
-  const drop = (event) => { event.preventDefault(); setOver(false); take(event.dataTransfer.files[0]); };
+  const drop = (event) => {
+    event.preventDefault();
+    setOver(false);
+    if (event.dataTransfer.files.length > 1) setProblem([t("failure.not", { kind: "sent" }), t("print.oneFile")]);
+    else take(event.dataTransfer.files[0]);
+  };
+  const refused = !shown.stale && isRefused(shown);
   const send = async (event) => {
     event.preventDefault();
-    if (sending) return;
+    if (sending || refused) return;
     if (!file) return picker.current.click();
-    const options = optionsOf(event.target);
-    options.set("name", file.name.replace(/\.[a-z0-9]{1,5}$/i, ""));
+    const options = optionsOf(event.target, presets);
+    options.set("name", replaced ? file.name : file.name.replace(/\.[a-z0-9]{1,5}$/i, ""));
     keepPrinter(p.name);
     setSending(true);
     setProblem(null);
     try {
-      const job = await call("POST", `/v1/printers/${encodeURIComponent(p.name)}/jobs?${options}`, {
+      if (replaced && (await get(`/v1/jobs/${replaced.id}`)).state !== "held") {
+        setProblem([t("failure.not", { kind: "sent" }), t("print.notHeld")]);
+        return setSending(false);
+      }
+      const job = await postFile(`/v1/printers/${encodeURIComponent(p.name)}/jobs?${options}`, {
         body: file, headers: { "Idempotency-Key": key.current, "Content-Type": "application/octet-stream" }, // file.type goes by the name alone
       });
+      if (replaced) await post(`/v1/jobs/${replaced.id}/cancel`).catch(() => {}); // then it stays held, and the board says so
       location.hash = `#/jobs/${job.id}`;
     } catch (failed) {
-      const words = failure(failed, "sent", t("print.print"));
+      const words = Object.assign(failure(failed, "sent", t("print.print")), { settled: failed.settled });
       setProblem(words);
       failed.settled?.then((last) => setProblem((now) => (now === words ? failure(last, "sent", t("print.print")) : now)));
       setSending(false);
@@ -86,21 +108,22 @@ export function Print() {
         : html`<div class="sheet" data-state="none"><b>${t("print.drop")}</b><button class="btn" type="button" onClick=${() => picker.current.click()}>${t("print.choose")}</button></div>`}</div>
         ${shown.preview && html`<${Caption} ...${shown}/>`}</div>
       <div class="options">
-        <input ref=${picker} type="file" hidden onChange=${(event) => take(event.target.files[0])}/>
+        <input ref=${picker} type="file" hidden onChange=${({ target }) => { take(target.files[0]); target.value = ""; }}/>
         ${file && html`<p class="file"><span><b>${isolate(file.name)}</b><span class="note block">${t("print.replace")}</span></span><button class="btn" type="button" onClick=${() => picker.current.click()}>${t("print.chooseOther")}</button></p>`}
         <div><${PrinterPicker} printers=${offered} value=${p?.name ?? ""} near=${(p ?? usual)?.name} onChange=${setChosen} label=${t("print.printer")} required/>
           ${p && html`<p class="note readiness">${readiness(p, holds)} <${WhoAnswers} job=${p.waits_for} printer=${p.name}/></p>`}</div>
+        ${replaced && html`<p class="note">${t("print.replaces", { job: jobName(replaced) })}</p>`}
         <${Obstacle} ...${shown}/>
         ${warnings}
         <div class="pair">
-          <label class="field"><span>${t("print.copies")}</span><input name="copies" type="number" defaultValue="1" min="1" max="9999" inputmode="numeric" required/></label>
-          <label class="field"><span>${t("print.pages")}</span><input name="page-ranges" defaultValue=${all} pattern=${`${all}|${all.toLowerCase()}|([0-9 ,;–]|-)+`} title=${t("print.pagesHint")}/></label>
+          <label class="field"><span>${t("print.copies")}</span><input name="copies" type="number" defaultValue=${presets.copies ?? "1"} min="1" max="9999" inputmode="numeric" required/></label>
+          <label class="field"><span>${t("print.pages")}</span><input name="page-ranges" defaultValue=${presets["page-ranges"] ?? all} pattern=${`${all}|${all.toLowerCase()}|([0-9 ,;–]|-)+`} title=${t("print.pagesHint")}/></label>
         </div>
-        ${own && html`<${Choices} key=${p.name} choices=${own.choices} defaults=${own.defaults}/>`}
+        ${own && html`<${Choices} key=${p.name} choices=${own.choices} defaults=${{ ...own.defaults, ...presets }}/>`}
         ${!holds && html`<label class="check"><input name="hold" type="checkbox" value="true"/>${t("print.hold")}</label>`}
         ${moreOptions}
         <div class="send">${problem && html`<div class="problem" role="alert"><p><mark>${problem[0]}</mark> ${problem[1]}</p></div>`}
-          <button class="btn ink tall full" ...${focusLate} formNoValidate=${!file} aria-disabled=${sending ? "true" : undefined}>${t(sending ? "print.sending" : file ? "print.print" : "print.chooseFirst")}</button></div>
+          <button class="btn ink tall full" ...${focusLate} formNoValidate=${!file} aria-disabled=${sending || refused ? "true" : undefined}>${t(sending ? "print.sending" : file ? "print.print" : "print.chooseFirst")}</button></div>
       </div>
     </form>`;
 }
@@ -122,18 +145,14 @@ function Choices({ choices: { sides = [], media = [] } = {}, defaults = {} }) {
     ${media.length > 1 && html`<label class="field"><span>${t("print.paper")}</span><select name="media">${papers.map((m) => html`<option value=${m}>${paperName(m)}</option>`)}</select></label>`}`;
 }
 
+/** Whether the preview shows that the file cannot be printed at all. */
+const isRefused = ({ preview, problem }) => (problem ? [400, 409, 415, 422].includes(problem.status) && !problem.type.endsWith("no-picture") : Boolean(preview?.failure && !preview.png));
+
 /** Why the file would not print, or why nobody can tell. */
 function Obstacle({ preview, problem }) {
   if (!problem && !preview?.failure) return null;
-  const refused = [400, 409, 415, 422].includes(problem?.status) && !problem.type.endsWith("no-picture");
   const inContent = preview?.reason?.startsWith("content-"); // the server's advice for these is about a job that was already sent
-  return html`<div class="problem" role="alert"><p>${t(problem && !refused ? "print.noPreview" : preview?.png ? "print.misprint" : "print.refused")}</p>
+  return html`<div class="problem" role="alert"><p>${t(problem && !isRefused({ problem }) ? "print.noPreview" : preview?.png ? "print.misprint" : "print.refused")}</p>
     <p>${problem ? failure(problem, "shown")[1] : inContent ? t("problem", { kind: preview.reason }) : failureOf(preview)}</p>
-    ${preview?.reason === unknownLanguage && html`<p><${Language} printer=${preview.printer}/></p>`}</div>`;
-}
-
-/** The dialog for a printer's language is English, so a translated page leads to the printer's page, which has it too. */
-function Language({ printer }) {
-  if (pageLanguage() === "en") return html`<${AskLanguage} printer=${printer}/>`;
-  return may("admin", printer) ? html`<a class="btn" href=${`#/printers/${printer}`}>${t("print.settings")}</a>` : t("print.askLanguage");
+    ${preview?.reason === unknownLanguage && html`<p><${AskLanguage} printer=${preview.printer}/></p>`}</div>`;
 }

@@ -1,16 +1,15 @@
-// The test page and the switch for new jobs. Both speak the reader's language, although the printer's page is partly English.
+// The test page and the switch for new jobs.
 
 import { change } from "./actions.js";
 import { attempt, confirmed, say } from "./dialog.js";
 import { waitsForOwner } from "./job-words.js";
-import { readerLanguage, t } from "./messages.js";
-import { translated } from "./reader-language.js";
+import { t } from "./messages.js";
 import { printerName } from "./words.js";
 
 /** @typedef {Record<string, any>} Printer */
 
 /** @type {(kind: string, p: Printer) => void} */
-const sayOfPrinter = translated((kind, p) => say(t("printer.done", { kind, printer: printerName(p) })));
+const sayOfPrinter = (kind, p) => say(t("printer.done", { kind, printer: printerName(p) }));
 
 /**
  * Lets a printer accept new jobs, or refuse them after a question.
@@ -18,18 +17,8 @@ const sayOfPrinter = translated((kind, p) => say(t("printer.done", { kind, print
  * @param {boolean} on
  */
 export async function setAccepting(p, on) {
-  const language = readerLanguage();
-  if (
-    !on &&
-    !(await confirmed({
-      title: t("reject.title", { printer: printerName(p) }, language),
-      text: t("reject.text", {}, language),
-      language,
-      yes: t("reject.yes", {}, language),
-      no: t("reject.no", {}, language),
-    }))
-  )
-    return;
+  const question = { title: t("reject.title", { printer: printerName(p) }), text: t("reject.text"), yes: t("reject.yes"), no: t("reject.no") };
+  if (!on && !(await confirmed(question))) return;
   if (await attempt("changed", () => change(p, on ? "accept" : "reject"))) sayOfPrinter(on ? "accepts" : "rejects", p);
 }
 

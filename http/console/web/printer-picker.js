@@ -6,8 +6,10 @@ import { findPrinters } from "./find-printer.js";
 import { html } from "./html.js";
 import { t } from "./messages.js";
 import { hasOtherPaper } from "./paper.js";
-import { destinationOf, isRedirected } from "./redirect.js";
+import { destinationOf } from "./redirect.js";
 import { searchText, tokensOf } from "./search.js";
+import { may } from "./server.js";
+import { isRedirected } from "./triage.js";
 import { printers as known } from "./watch.js";
 import { byName, nameBesidePlace, printerName } from "./words.js";
 
@@ -176,3 +178,10 @@ export async function askPrinter({ printers, near, papers, fields, ...asked }) {
   say(t("picker.noOther"), undefined);
   return null;
 }
+
+/**
+ * The printers that take new jobs, and for which the user has a role.
+ * @param {string} role
+ * @returns {any[]}
+ */
+export const usable = (role) => [...known.value.values()].filter((p) => p.accepting && may(role, p.name));

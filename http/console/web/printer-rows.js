@@ -2,11 +2,12 @@
 
 import { kindsOf } from "./device-settings.js";
 import { placeAndSite } from "./devices.js";
+import { t } from "./messages.js";
 import { needInWords } from "./needs.js";
-import { destinationOf, isRedirected } from "./redirect.js";
+import { destinationOf } from "./redirect.js";
 import { searchText } from "./search.js";
-import { idleWord } from "./supplies.js";
-import { isStopped } from "./triage.js";
+import { idleKind } from "./supplies.js";
+import { isRedirected, isStopped } from "./triage.js";
 import { titleOf } from "./watch.js";
 import { isAway, notice, trouble } from "./words.js";
 
@@ -15,37 +16,35 @@ import { isAway, notice, trouble } from "./words.js";
 /** @typedef {any} Printer As the stream shows it. */
 /** @typedef {ReturnType<typeof rowOf>} Row */
 
+/** @type {(kind: string, values?: object) => string} */
+export const says = (kind, values) => t("table", { kind, ...values });
+
 /** The kinds of states, the most urgent first. */
-export const kinds = {
-  attention: "Needs attention",
-  off: "Not responding, no jobs",
-  paused: "Paused",
-  redirected: "Redirected",
-  printing: "Printing",
-  idle: "Idle",
-};
+export const kinds = ["attention", "off", "paused", "redirected", "printing", "idle"];
 
 /** The answers to whether a printer confirms its jobs, the weakest first. */
-export const confirmations = { no: "No", some: "Some devices", unknown: "Not known", yes: "Yes" };
+export const confirmations = ["no", "partly", "unknown", "yes"];
 
 /**
  * Returns the kind of a printer's state, and the state in words.
  * @param {Printer} p
- * @returns {[keyof typeof kinds, string]}
+ * @returns {[string, string]}
  */
 function stateOf(p) {
   const needs = p.needs_person ?? [];
-  if (needs[0]?.cause === "in-doubt") return ["attention", "A job is in doubt"];
-  if (isStopped(p)) return [isAway(p) && !needs.length && !p.pending ? "off" : "attention", trouble(p)[0]];
+  /** @param {string} kind */
+  const unlessNeeded = (kind) => (p.needs_attention ? "attention" : kind);
+  if (needs[0]?.cause === "in-doubt") return ["attention", t("board.note", { kind: "doubt" })];
+  if (isStopped(p)) return [isAway(p) ? unlessNeeded("off") : "attention", trouble(p)[0]];
   if (needs.length) return ["attention", needInWords(p, needs[0])[0]];
-  if (p.paused || p.paused_by) return ["paused", "Paused"];
-  if (isRedirected(p)) return ["redirected", "Redirected"];
-  return p.state === "processing" ? ["printing", "Printing"] : ["idle", idleWord(p)];
+  if (p.paused || p.paused_by) return [unlessNeeded("paused"), says("paused")];
+  if (isRedirected(p)) return ["redirected", says("redirected")];
+  return p.state === "processing" ? ["printing", says("printing")] : ["idle", t("printer.page", { kind: idleKind(p) })];
 }
 
 /**
  * @param {Device} device
- * @returns {keyof typeof confirmations}
+ * @returns {string}
  */
 function confirmationAt({ promise_keyword: promise, about }) {
   if (!promise) return "unknown";
@@ -57,11 +56,11 @@ function confirmationAt({ promise_keyword: promise, about }) {
 /**
  * A pool confirms its jobs only if all its devices do.
  * @param {Device[]} devices
- * @returns {keyof typeof confirmations}
+ * @returns {string}
  */
 function confirmationOf(devices) {
   const answers = new Set(devices.map(confirmationAt));
-  if (answers.size > 1 && answers.has("yes")) return "some";
+  if (answers.size > 1 && answers.has("yes")) return "partly";
   return answers.size === 1 ? [...answers][0] : "unknown";
 }
 
@@ -76,9 +75,13 @@ export function rowOf(p, details) {
   const reported = [...new Set(devices.flatMap((d) => d.model ?? []))];
   const models = reported.length ? reported : kindsOf({ status: devices });
   const addresses = devices.map((d) => placeAndSite(d.uri));
-  const pool = devices.length > 1 ? `Pool of ${devices.length}` : "";
-  const setup = p.alias_of ? `Alias of ${titleOf(p.alias_of)}` : p.only_holds ? "Holds jobs for release" : pool;
-  const remark = isRedirected(p) ? `To ${destinationOf(p)}` : kind === "paused" ? p.pause?.why : notice(p) || (p.low_supplies && "Supplies are low");
+  const pool = devices.length > 1 ? says("pool", { n: devices.length }) : "";
+  const setup = p.alias_of ? says("alias", { printer: titleOf(p.alias_of) }) : p.only_holds ? says("holds") : pool;
+  const remark = isRedirected(p)
+    ? says("to", { place: destinationOf(p) })
+    : p.paused || p.paused_by
+      ? p.pause?.why
+      : notice(p) || (p.low_supplies && t("board.note", { kind: "supplies" }));
   return {
     name: p.name,
     title: p.info || p.name,

@@ -2,9 +2,8 @@
 
 import { pageLanguage, t } from "./messages.js";
 import { needOf } from "./needs.js";
-import { isRedirected } from "./redirect.js";
-import { idleWord } from "./supplies.js";
-import { followersOf } from "./triage.js";
+import { idleKind } from "./supplies.js";
+import { followersOf, isRedirected } from "./triage.js";
 import { lower, trouble } from "./words.js";
 
 /**
@@ -31,13 +30,10 @@ export function summary(p) {
   return pageLanguage() === "en" ? `${[state, ...clauses].join(", ")}, and ${last}` : [state, ...clauses, last].join(". ");
 }
 
-/** @type {Record<string, string>} */
-const idleKinds = { Ready: "ready", "Switched on": "on", "Not checked yet": "unchecked", "Not checked": "unknown" };
-
 /** @param {any} p */
 function stateOf(p) {
+  if (isRedirected(p) && !p.paused) return t("board.note", { kind: "redirected" }); // its state is that of its destination
   if (p.paused || p.paused_by) return t("printer.paused");
   if (p.state === "stopped") return trouble(p)[0];
-  if (isRedirected(p)) return t("board.note", { kind: "redirected" });
-  return p.state === "processing" ? t("state", { kind: "printing" }) : t("printer.page", { kind: idleKinds[idleWord(p)] });
+  return p.state === "processing" ? t("state", { kind: "printing" }) : t("printer.page", { kind: idleKind(p) });
 }

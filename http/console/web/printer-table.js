@@ -6,12 +6,13 @@ import { useFilter } from "./filters.js";
 import { html, memo } from "./html.js";
 import { Icon } from "./icons.js";
 import { useKeys } from "./keys.js";
-import { confirmations, kinds, rowOf } from "./printer-rows.js";
+import { t } from "./messages.js";
+import { confirmations, kinds, rowOf, says } from "./printer-rows.js";
 import { Unread } from "./report.js";
 import { search } from "./search.js";
 import { get } from "./server.js";
 import { printers } from "./watch.js";
-import { clock, compare, number, plural } from "./words.js";
+import { clock, compare, number } from "./words.js";
 
 /** @typedef {import("./printer-rows.js").Row} Row */
 /** @typedef {import("./filters.js").Typed} Typed */
@@ -20,18 +21,18 @@ import { clock, compare, number, plural } from "./words.js";
 const pageful = 200;
 
 /**
- * The heading of each column, and the value that it is sorted by. Negative numbers put the most and the newest first.
- * @type {Record<string, [string, (row: Row) => string | number | undefined]>}
+ * The value that each column is sorted by. Negative numbers put the most and the newest first.
+ * @type {Record<string, (row: Row) => string | number | undefined>}
  */
 const columns = {
-  name: ["Printer", (row) => row.title],
-  location: ["Location", (row) => row.location],
-  model: ["Model", (row) => row.models[0]],
-  address: ["Address", (row) => row.addresses[0]],
-  state: ["State", (row) => `${Object.keys(kinds).indexOf(row.kind)} ${row.state}`],
-  waiting: ["Waiting", (row) => -row.waiting],
-  last: ["Last job", (row) => (row.last ? -Date.parse(row.last.ended) : 0)],
-  confirms: ["Confirms jobs", (row) => Object.keys(confirmations).indexOf(row.confirms)],
+  name: (row) => row.title,
+  location: (row) => row.location,
+  model: (row) => row.models[0],
+  address: (row) => row.addresses[0],
+  state: (row) => `${kinds.indexOf(row.kind)} ${row.state}`,
+  waiting: (row) => -row.waiting,
+  last: (row) => (row.last ? -Date.parse(row.last.ended) : 0),
+  confirms: (row) => confirmations.indexOf(row.confirms),
 };
 
 /**
@@ -43,7 +44,7 @@ const columns = {
 function sorted(rows, column, reverse) {
   /** @type {(a: any, b: any) => number} */
   const order = (a, b) => Number(a === undefined) - Number(b === undefined) || (reverse ? -1 : 1) * (typeof a === "number" ? a - b : compare(a, b));
-  const keyed = rows.map((row) => ({ row, key: columns[column][1](row) }));
+  const keyed = rows.map((row) => ({ row, key: columns[column](row) }));
   return keyed.sort((a, b) => order(a.key, b.key) || compare(a.row.name, b.row.name)).map(({ row }) => row);
 }
 
@@ -83,28 +84,29 @@ export function PrinterTable() {
     change({ find: "", state: "", confirms: "" });
     field.current.focus(); // the button disappears
   };
-  /** @type {(name: string, label: string, choices: Record<string, string>) => unknown} */
-  const select = (name, label, choices) => html`<label class="field"><span>${label}</span>
+  /** @type {(name: string, choices: string[]) => unknown} */
+  const select = (name, choices) => html`<label class="field"><span>${says(name)}</span>
     <select name=${name} value=${filter[name] ?? ""} onChange=${(/** @type {Typed} */ event) => change({ [name]: event.target.value })}>
-      ${Object.entries({ "": "All", ...choices }).map(([value, word]) => html`<option value=${value}>${word}</option>`)}</select></label>`;
+      ${["", ...choices].map((value) => html`<option value=${value}>${says(value || "all")}</option>`)}</select></label>`;
   const direction = reverse === ["waiting", "last"].includes(column) ? "ascending" : "descending";
   /** @param {string} name */
   const heading = (name) => html`<th data-column=${name} aria-sort=${name === column ? direction : undefined}>
-    <button type="button" onClick=${() => change({ sort: name, reverse: name === column && !reverse ? "1" : "" })}>${columns[name][0]}</button></th>`;
-  const tally = `${found.length < rows.length ? `${number(found.length)} of ` : ""}${number(rows.length)} ${plural(rows.length, "printer")}`;
-  return html`<div class="head"><h1>All printers</h1></div>
+    <button type="button" onClick=${() => change({ sort: name, reverse: name === column && !reverse ? "1" : "" })}>${says(name)}</button></th>`;
+  const all = t("board.printers", { n: rows.length });
+  const tally = found.length < rows.length ? says("some", { n: found.length, all }) : all;
+  return html`<div class="head"><h1>${t("board.allPrinters")}</h1></div>
     <div class="filters fleet-filters" role="search">
-      <span class="find"><${Icon} name="find"/><input ref=${field} type="search" aria-label="Find a printer" placeholder="Name, location, model or address"
+      <span class="find"><${Icon} name="find"/><input ref=${field} type="search" aria-label=${t("board.find")} placeholder=${says("findBy")}
         value=${filter.find ?? ""} onInput=${(/** @type {Typed} */ event) => change({ find: event.target.value, loose: "" })}/></span>
-      ${select("state", "State", kinds)}${select("confirms", "Confirms jobs", confirmations)}
+      ${select("state", kinds)}${select("confirms", confirmations)}
       <span class="note" role="status">${loaded && tally}</span>
-      ${looser > 0 && html`<button class="word note" type="button" onClick=${() => change({ loose: "1" })}>Show ${number(looser)} more with these words</button>`}
+      ${looser > 0 && html`<button class="word note" type="button" onClick=${() => change({ loose: "1" })}>${t("board.widen", { n: looser })}</button>`}
     </div>
-    ${problem && html`<${Unread} problem=${problem} what=${loaded ? "This table may be out of date." : undefined}/>`}
-    <table class="fleet" aria-label="Printers" hidden=${!found.length}><thead><tr>${Object.keys(columns).map(heading)}</tr></thead>
+    ${problem && html`<${Unread} problem=${problem} what=${loaded ? says("stale") : undefined}/>`}
+    <table class="fleet" aria-label=${t("frame.printers")} hidden=${!found.length}><thead><tr data-label=${says("sort")}>${Object.keys(columns).map(heading)}</tr></thead>
       <tbody>${found.slice(0, most).map((row) => html`<${Line} key=${row.name} row=${row}/>`)}</tbody></table>
-    ${found.length > most && html`<p class="after"><button class="btn" type="button" onClick=${() => setMost(most + pageful)}>Show ${Math.min(pageful, found.length - most)} more</button></p>`}
-    ${rows.length > 0 && !found.length && html`<div class="empty"><h2>No printer matches</h2><button class="btn" type="button" onClick=${showAll}>Show all printers</button></div>`}`;
+    ${found.length > most && html`<p class="after"><button class="btn" type="button" onClick=${() => setMost(most + pageful)}>${says("more", { n: Math.min(pageful, found.length - most) })}</button></p>`}
+    ${rows.length > 0 && !found.length && html`<div class="empty"><h2>${says("noMatch")}</h2><button class="btn" type="button" onClick=${showAll}>${says("showAll")}</button></div>`}`;
 }
 
 /** @param {string | undefined} text */
@@ -117,7 +119,7 @@ const Line = memo(
   <td class="name"><a href=${`#/printers/${row.name}`}>${row.title}</a>${row.title.toLowerCase() !== row.name.toLowerCase() && note(row.name)}</td>
   <td class="location">${row.location}</td><td class="model">${lines(row.models)}</td><td class="address">${lines(row.addresses)}${note(row.setup)}</td>
   <td class="status">${row.kind === "attention" ? html`<mark>${row.state}</mark>` : row.state}${note(row.remark)}</td>
-  <td class="waiting" data-label="Waiting">${row.waiting > 0 && number(row.waiting)}</td>
-  <td class="last" data-label="Last job">${last && html`<a href=${`#/jobs/${last.id}`}>${clock(last.ended)}</a>${note({ canceled: "Canceled", aborted: "Failed" }[last.state])}`}</td>
-  <td class="confirms" data-label="Confirms jobs">${confirmations[row.confirms]}</td></tr>`,
+  <td class="waiting" data-label=${says("waiting")}>${row.waiting > 0 && number(row.waiting)}</td>
+  <td class="last" data-label=${says("last")}>${last && html`<a href=${`#/jobs/${last.id}`}>${clock(last.ended)}</a>${last.state !== "completed" && note(t("state", { kind: last.state === "aborted" ? "failed" : "canceled" }))}`}</td>
+  <td class="confirms" data-label=${says("confirms")}>${says(row.confirms)}</td></tr>`,
 );

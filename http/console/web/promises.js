@@ -1,25 +1,15 @@
 // What printq can promise on a device, and what it knows of a job's paper.
 
-import { t } from "./messages.js";
+import { t, untranslated } from "./messages.js";
+import { day } from "./report.js";
 import { outOf, total } from "./words.js";
 
-/** By the keyword of a promise. @type {Record<string, string>} */
-const promises = {
-  exact: "Every page is confirmed, even if a server fails.",
-  counted: "Pages are confirmed by its counter, and are in doubt only if that cannot tell.",
-  "whole-job":
-    "Whole jobs are confirmed, and one is in doubt only if the printer forgets it. Behind LPrint or CUPS, and at a Zebra, jobs are usually only sent.",
-  confirmed: "Each page is confirmed, but after a failure the last ones are in doubt.",
-  relayed: "Pages are only sent, each of them once, by the agent beside it.",
-  watched: "It says when it cannot print, but pages are only sent, and after a failure the last ones are in doubt.",
-  sent: "Pages are only sent, and after a failure the last ones are in doubt.",
-};
-
 /**
- * @param {string} keyword
- * @returns {string | undefined}
+ * @param {string} kind The keyword of a promise.
+ * @param {string} [language]
+ * @returns {string}
  */
-export const promiseOf = (keyword) => promises[keyword];
+export const promiseOf = (kind, language) => t("promise", { kind }, language);
 
 /**
  * Describes a job's output. "Confirmed" alone would suggest that all of a held or canceled job has printed.
@@ -35,10 +25,8 @@ export function outputInWords(job) {
 /**
  * Describes a device's last printer check.
  * @param {{ result: string, time?: string, problems?: string[] }} check
- * @returns {string}
  */
 export function checkInWords({ result, time, problems }) {
-  if (!time) return "never run";
-  const day = new Date(time).toLocaleDateString("en-GB", { dateStyle: "medium" });
-  return problems ? `found problems on ${day} (${problems.join(", ")})` : `${result} on ${day}`;
+  const kind = time ? problems && "problems" : "never";
+  return t("printer.check", { kind, day: time && day(time), result: untranslated(result), problems: untranslated(problems?.join(", ") ?? "") });
 }

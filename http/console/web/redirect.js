@@ -2,7 +2,7 @@
 
 import { t } from "./messages.js";
 import { printers } from "./watch.js";
-import { nameBesidePlace } from "./words.js";
+import { nameBesidePlace, withPlace } from "./words.js";
 
 /**
  * A printer as the stream shows it.
@@ -11,7 +11,9 @@ import { nameBesidePlace } from "./words.js";
  * @property {string} [location]
  * @property {string} state
  * @property {string} [paper]
+ * @property {number} pending
  * @property {number} stopped
+ * @property {boolean} [paused]
  * @property {string} [alias_of]
  * @property {string} [redirect_to]
  * @property {string} [prints_at]
@@ -20,16 +22,10 @@ import { nameBesidePlace } from "./words.js";
  */
 
 /**
- * Whether a printer's pages come out at another place than usual. An alias follows the printer that it is a name for.
- * @param {Printer} p
- */
-export const isRedirected = (p) => Boolean(p.prints_at) && p.prints_at !== p.alias_of;
-
-/**
  * "Letters, 2nd floor"
  * @param {Printer} p
  */
-export const destinationOf = (p) => [nameBesidePlace(printers.value.get(p.prints_at)) || p.prints_at, p.prints_at_location].filter(Boolean).join(", ");
+export const destinationOf = (p) => withPlace(nameBesidePlace(printers.value.get(p.prints_at)) || p.prints_at, p.prints_at_location);
 
 /**
  * "Comes out at Letters, 2nd floor"

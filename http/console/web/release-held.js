@@ -1,6 +1,7 @@
 // What the page of a job shows while the job waits for its owner.
 
 import { attempt, confirmed } from "./dialog.js";
+import { Extent } from "./extent.js";
 import { html } from "./html.js";
 import { waitsForOwner } from "./job-words.js";
 import { t } from "./messages.js";
@@ -20,7 +21,8 @@ const says = (kind, values) => t("held", { kind, ...values });
 async function printNow(job) {
   const at = titleOf(job.prints_at ?? job.printer);
   const text = says(owns(job) ? "readable" : "audited");
-  if (!(await confirmed({ title: says("title", { job: jobName(job), printer: at }), text, yes: t("held.print"), no: says("keep") }))) return;
+  const content = html`<${Extent} jobs=${[job]} kind="print"/>`;
+  if (!(await confirmed({ title: says("title", { job: jobName(job), printer: at }), text, content, yes: t("held.print"), no: says("keep") }))) return;
   await attempt("released", () => post(`/v1/jobs/${job.id}/release`, { at: job.printer }), {
     text: t("done", { kind: "queued", job: jobName(job) }),
     back: undefined,

@@ -1,6 +1,6 @@
 // Saves the settings of a printer without overwriting what somebody else has changed.
 
-import { call, changes, Problem } from "./server.js";
+import { call, changes, get, Problem } from "./server.js";
 import { plain } from "./text.js";
 
 /** @typedef {Record<string, any>} Settings */
@@ -40,11 +40,17 @@ export async function saveSettings(settings, part) {
     return saved;
   } catch (caught) {
     const { status } = /** @type {Settings} */ (caught);
-    throw status === 412 ? changedMeanwhile() : caught;
+    throw status === 412 ? await changedMeanwhile(settings) : caught;
   } finally {
     changes.value++;
   }
 }
 
-export const changedMeanwhile = () =>
-  new Problem({ status: 412, outcome: "none", detail: "Somebody else has just changed this printer. Look at its settings as they are now, and try again." });
+/**
+ * Returns the problem that somebody else has changed a printer. The user's next try then replaces that change.
+ * @param {Settings} settings
+ */
+export async function changedMeanwhile(settings) {
+  ownTags.set(settings, (await get(pathOf(settings))).etag);
+  return new Problem({ status: 412, outcome: "none", detail: "Somebody else has just changed this printer. Go back to see how, or repeat your change now." });
+}

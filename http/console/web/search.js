@@ -39,7 +39,7 @@ const phraseOf = (tokens) => tokens.join(" ").replace(/^\d/, " $&").replace(/\d$
 /**
  * Returns the items that have all typed words, in two parts. The best also have each number behind the word that it was typed
  * with: "ward 4" is better matched by "Ward 4" than by "Ward 3, floor 4", even if there is no Ward 4. If the words beside a number
- * are never numbered, as in "wrist 4", the best have it in their names.
+ * are never numbered, as in "wrist 4", the best have it in their names. The best for "ward a" have that letter by itself.
  * @template T
  * @param {T[]} items
  * @param {string} typed
@@ -61,12 +61,18 @@ export function search(items, typed, textOf, nameOf = textOf) {
     const neighbor = [words[i - 1], words[i + 1]].find(isNumbered);
     return { phrase: phraseOf([...(neighbor ?? []), ...word]), within: neighbor ? textOf : nameOf };
   });
-  const needed = words.map(phraseOf);
+  /** Whether a word is a single letter after another word, as in "Ward A". @type {(word: string[], i: number) => boolean} */
+  const isInitial = (word, i) => i > 0 && /^\p{Ll}$/u.test(word.join(" "));
+  const needed = words.map((word, i) => (isInitial(word, i) ? ` ${word[0]}` : phraseOf(word)));
+  const letters = words.flatMap((word, i) => (isInitial(word, i) ? `${words[i - 1].at(-1)} ${word[0]} ` : []));
+  /** "4" is not "4B", and one space never spans two fields. @type {(text: string, phrase: string) => boolean} */
+  const hasAlone = (text, phrase) => text.split(phrase).some((rest, i) => i > 0 && (letters.length > 0 || !/^\p{Ll} /u.test(rest)));
   /** @type {{best: T[], others: T[]}} */
   const found = { best: [], others: [] };
   texts.forEach((text, i) => {
     if (!needed.every((word) => text.includes(word))) return;
-    found[numbers.every(({ phrase, within }) => within(items[i]).includes(phrase)) ? "best" : "others"].push(items[i]);
+    const isBest = numbers.every(({ phrase, within }) => hasAlone(within(items[i]), phrase)) && letters.every((phrase) => text.includes(phrase));
+    found[isBest ? "best" : "others"].push(items[i]);
   });
   return found;
 }

@@ -14,6 +14,7 @@ import { afterVisit, clearAbandoned, endVisit, isAbandoned, markSignOut, otherTa
  * @property {string} [id]
  * @property {number} [idle_seconds]
  * @property {string} [idle_ends]
+ * @property {boolean} [from_code]
  */
 
 /**
@@ -32,11 +33,9 @@ export const ending = signal(null);
 /** The code of the last QR link that this tab has opened. */
 export const signInCode = signal("");
 
-/** Returns the part after #. A sign-in code leaves the address and the tab's history at once. */
+/** Returns the part after #. A sign-in code stays in the address until it is used, so that a scanner's browser can hand it on. */
 export function readPlace() {
-  const code = location.hash.match(/^#\/phone\?code=([^&]*)/)?.[1];
-  if (code) history.replaceState(null, "", "#/phone");
-  signInCode.value = code ?? "";
+  signInCode.value = location.hash.match(/^#\/phone\?code=([^&]*)/)?.[1] ?? "";
   return location.hash;
 }
 

@@ -9,25 +9,27 @@ import { chosen } from "./chosen.js";
 import { attempt, confirmed } from "./dialog.js";
 import { useFetched } from "./fetched.js";
 import { html } from "./html.js";
+import { secondsOf, spelled } from "./job-kept.js";
 import { paperName } from "./job-words.js";
+import { inRow, t } from "./messages.js";
 import { setAccepting } from "./printer-actions.js";
 import { askPrinter } from "./printer-picker.js";
 import { changedMeanwhile, pathOf, saveSettings, tagOf } from "./save.js";
 import { administers, call, changes, may, post, Problem } from "./server.js";
-import { settingWords, spelled } from "./setting-words.js";
+import { titleOfSetting, valueInWords } from "./setting-words.js";
 import { SiteField } from "./site-field.js";
 import { printers, titleOf } from "./watch.js";
-import { lower, nameBesidePlace, printerName, sentence, upper } from "./words.js";
+import { lower, nameBesidePlace, printerName, upper, withPlace } from "./words.js";
 
-const doubtNotes = {
-  wait: "No page is duplicated, lost or mixed with another job. Other jobs wait behind one that is partly printed.",
-  hold: "No page is duplicated or lost. Other jobs may print in the middle of this one.", reprint: "It may come out twice.", skip: "It may be missing.",
-};
+const says = (kind, values) => t("settings", { kind, ...values });
+
+/** Dialogs that only administrators open are in English. */
+const askAdmin = (asked) => confirmed({ language: "en", ...asked });
 
 /** A job outlives its printer's retention in the audit log. */
-const retentionNote = (log) => `Their ${log?.job_names === false ? "senders" : "names and senders"} stay in the audit log, and on the page Jobs${log?.keep ? `, for up to ${spelled(log.keep)}` : ""}.`;
+const retentionNote = (log) => log?.keep && says(log.job_names ? "names" : "senders", { time: spelled(secondsOf(log.keep)) });
 
-const holdNote = ({ warnings = [] }) => warnings.filter((w) => w.code === "held-by-route").map((w) => sentence(w.message)).join(" ");
+const holdNote = ({ warnings = [], held_by }) => warnings.some((w) => w.code === "held-by-route") && says("heldBy", { printer: titleOf(held_by) });
 
 const hours = (time) => Number(time?.match(/^(\d+)h/)?.[1] ?? 0);
 
@@ -38,45 +40,47 @@ export function Settings({ p, settings }) {
   const admin = may("admin", p.name);
   const save = (part) => saveSettings(settings, { ...part, ...following(settings, part) });
   const [more, setMore] = useState(false), { data: cluster } = useFetched(more ? "/v1/cluster" : null, undefined, 60000);
-  const pick = (field, note, { title, values: options } = settingWords[field], now = settings[field] ?? "0s") => html`<${Row} title=${title} value=${options[now] ?? spelled(now)} note=${note} change=${admin && (async () => {
-    const value = await chosen({ title, choices: Object.entries({ [now]: spelled(now), ...options }), value: now, yes: "Save" });
-    if (value) await attempt("changed", () => save({ [field]: value }), { text: `${title}: ${lower(options[value] ?? spelled(value))}.` });
-  })}/>`;
-  const reprintTitle = settingWords.reprint_by.title, operatorsReprint = settings.reprint_by === "operators";
-  const describe = () => confirmed({
+  const saveOne = (field, value, said) => attempt("changed", () => save({ [field]: value }), { text: `${titleOfSetting(field)}: ${lower(said)}.` });
+  const row = (name, value, change, note, verb) => html`<${Row} title=${titleOfSetting(name)} value=${value} note=${note} verb=${verb ?? says("change")} change=${change}/>`;
+  const pick = (field, note, now = settings[field] ?? "0s") => row(field, valueInWords(field, now), admin && (async () => {
+    const choices = [...new Set([now, ...offered[field]])].map((value) => [value, valueInWords(field, value, "en")]);
+    const value = await chosen({ language: "en", title: titleOfSetting(field, "en"), choices, value: now, yes: "Save" });
+    if (value) await saveOne(field, value, valueInWords(field, value));
+  }), note);
+  const toggle = (name, on, change, note) => html`<li><b>${titleOfSetting(name)}</b><span>${says(on ? "yes" : "no")}${note && html`<span class="note">${note}</span>`}</span>
+    <${Switch} label=${titleOfSetting(name)} on=${on} change=${change}/></li>`;
+  const describe = () => askAdmin({
     title: "Name and location", yes: "Save", done: "changed", after: "The name and location are saved.",
     work: (form) => saveSettings(settings, Object.fromEntries(form)),
     fields: html`<label class="field"><span>Name</span><input name="info" defaultValue=${settings.info}/></label><label class="field"><span>Location</span><input name="location" defaultValue=${settings.location}/></label>`,
   });
   return html`<section class="section">
-    <div class="bar"><h2>Settings</h2><span class="note">Every change is recorded in the audit log</span></div>
+    <div class="bar"><h2>${says("title")}</h2><span class="note">${says("audited")}</span></div>
     <ul class="rows">
-      <li><b>Accepting jobs</b><span>${p.accepting ? "Yes" : "No"}<span class="note">${p.accepting ? "If you switch this off, the" : "The"} jobs that are here still print.</span></span>
-        <${Switch} label="Accepting jobs" on=${p.accepting} change=${may("operate", p.name) && ((on) => setAccepting(p, on))}/></li>
-      <${Row} title="Name and location" value=${[nameBesidePlace(p), p.location].filter(Boolean).join(", ")} change=${admin && describe}/>
-      ${settings.alias_of && html`<${Row} title="Alias of" value=${titleOf(settings.alias_of)} change=${admin && (() => changeAlias(p, (name) => save({ alias_of: name })))}/>`}
-      ${settings.alias_of && administers() && html`<${Row} title="Primary name" value=${settings.alias_of} note="The devices belong to it, so it cannot be removed." verb="Make this primary" change=${() => promote(p, settings.alias_of)}/>`}
-      ${deviceRows(settings).map((row) => html`<${Row} key=${row.title} ...${row} change=${admin && row.change}/>`)}
-      ${!settings.alias_of && html`<${Row} title="Connection" value=${[...new Set(settings.devices.map(connectionOf))].join(", ") || "None: its jobs are released at other printers"} change=${admin && (() => changeDevices(printerName(p), settings.devices, (devices) => save({ devices })))}/>`}
+      ${toggle("accepting", p.accepting, may("operate", p.name) && ((on) => setAccepting(p, on)), says(p.accepting ? "accepts" : "rejects"))}
+      ${row("description", withPlace(nameBesidePlace(p), p.location), admin && describe)}
+      ${settings.alias_of && row("alias_of", titleOf(settings.alias_of), admin && (() => changeAlias(p, (name) => save({ alias_of: name }))))}
+      ${settings.alias_of && administers() && row("primary", settings.alias_of, () => promote(p, settings.alias_of), says("primary"), says("promote"))}
+      ${deviceRows(settings).map(({ name, value, change, note }) => row(name, value, admin && change, note))}
+      ${!settings.alias_of && row("connection", [...new Set(settings.devices.map(connectionOf))].join(", ") || says("noDevice"), admin && (() => changeDevices(printerName(p), settings.devices, (devices) => save({ devices }))))}
       ${pick("hold_for_release", holdNote(settings))}
     </ul>
-    <p class="asked"><button class="word" type="button" aria-expanded=${more} onClick=${() => setMore(!more)}>${more ? "Fewer settings" : "More settings"}</button></p>
+    <p class="asked"><button class="word" type="button" aria-expanded=${more} onClick=${() => setMore(!more)}>${says(more ? "fewer" : "more")}</button></p>
     ${more && html`<ul class="rows asked">
-      ${pick("in_doubt", doubtNotes[settings.in_doubt])}
+      ${pick("in_doubt", settings.in_doubt && says(settings.in_doubt))}
       ${pick("ttl")}
-      ${!p.only_holds && html`<${Row} title="Release sign" value="A QR code that users scan to release their jobs here" verb="Open" change=${() => { location.hash = `#/sign/${p.name}`; }}/>`}
-      ${pick("keep", settings.warnings?.some((w) => w.code === "retention-short") && "Documents are deleted sooner, because the job history is shorter.")}
-      <li><b>${reprintTitle}</b><span>${operatorsReprint ? "Yes" : "No"}<span class="note">Applies to other people’s jobs, and only on this printer. Operators still cannot open the documents.</span></span>
-        <${Switch} label=${reprintTitle} on=${operatorsReprint} change=${admin && ((on) => attempt("changed", () => save({ reprint_by: on ? "operators" : "owners" }), { text: `${reprintTitle}: ${on ? "yes" : "no"}.` }))}/></li>
+      ${!p.only_holds && row("sign", says("sign"), () => { location.hash = `#/sign/${p.name}`; }, "", says("open"))}
+      ${pick("keep", settings.warnings?.some((w) => w.code === "retention-short") && says("sooner"))}
+      ${toggle("reprint_by", settings.reprint_by === "operators", admin && ((on) => saveOne("reprint_by", on ? "operators" : "owners", says(on ? "yes" : "no"))), says("operators"))}
       ${pick("retention", retentionNote(cluster?.log))}
-      <li><b>Default printer</b><span>${p.default ? "Yes" : "No"}</span><${Switch} label="Default printer" on=${Boolean(p.default)} change=${admin && !p.default && (() => makeDefault(p))}/></li>
-      <${Row} title="Default options" value=${defaultsOf(settings.defaults)} change=${admin && (() => changeDefaults(settings.defaults ?? {}, (defaults) => save({ defaults })))}/>
-      <${Row} title="Print options" value=${choicesOf(settings.choices)} change=${admin && (() => changeOffers(settings.offers, (offers) => save({ offers })))}/>
+      ${toggle("default", Boolean(p.default), admin && !p.default && (() => makeDefault(p)))}
+      ${row("defaults", defaultsOf(settings.defaults), admin && (() => changeDefaults(settings.defaults ?? {}, (defaults) => save({ defaults }))))}
+      ${row("offers", choicesOf(settings.choices), admin && (() => changeOffers(settings.offers, (offers) => save({ offers }))))}
       ${settings.devices.length > 1 && pick("pool")}
       ${pick("durability")}
-      <${Row} title="Printing without sign-in" value=${settings.networks?.join(", ") || "No networks"} note=${networksNote(settings)} change=${admin && (() => changeNetworks(settings))}/>
+      ${row("networks", settings.networks?.join(", ") || says("noNetworks"), admin && (() => changeNetworks(settings)), networksNote(settings))}
     </ul>`}
-    ${admin && html`<p class="asked"><button class="word" type="button" onClick=${() => removePrinter(p, settings)}>Remove this printer</button></p>`}</section>`;
+    ${admin && html`<p class="asked"><button class="word" type="button" onClick=${() => removePrinter(p, settings)}>${says("remove")}</button></p>`}</section>`;
 }
 
 /** A setting, and a way to change it. */
@@ -86,7 +90,7 @@ export const Row = ({ title, value, note, change, verb = "Change" }) => html`<li
 /** It moves only when the setting has changed, which a question or a failure can prevent. */
 const Switch = ({ label, on, change }) => html`<input class="switch" type="checkbox" role="switch" aria-label=${label} checked=${on} disabled=${!change} onChange=${(event) => { event.target.checked = on; change(!on); }}/>`;
 
-const choicesOf = ({ sides = [], media = [] } = {}) => upper([sides.length > 1 && "two-sided", media.length > 1 && "paper size"].filter(Boolean).join(", ") || "none");
+const choicesOf = ({ sides = [], media = [] } = {}) => upper([sides.length > 1 && t("print.twoSided"), media.length > 1 && t("print.paper")].filter(Boolean).map(lower).join(", ")) || says("none");
 
 const bothSides = "one-sided,two-sided-long-edge,two-sided-short-edge";
 const papers = ["iso_a4_210x297mm", "iso_a5_148x210mm", "iso_a3_297x420mm", "na_letter_8.5x11in", "na_legal_8.5x14in"];
@@ -95,7 +99,7 @@ const papers = ["iso_a4_210x297mm", "iso_a5_148x210mm", "iso_a3_297x420mm", "na_
 function changeOffers({ sides, media, ...others } = {}, save) {
   const old = media?.split(",") ?? [], duplex = sides?.includes("two-sided");
   const box = (name, value, on, text) => html`<label class="check"><input type="checkbox" name=${name} value=${value} defaultChecked=${on}/>${text}</label>`;
-  return confirmed({
+  return askAdmin({
     title: "Print options", text: "Users can choose from these. An IPP printer reports its own options.", yes: "Save", done: "changed", after: "The print options are saved.",
     fields: html`<fieldset class="field tasks"><legend>Supported options</legend>${box("sides", duplex ? sides : bothSides, duplex, "Two-sided")}
       ${[...new Set([...old, ...papers])].map((paper) => box("media", paper, old.includes(paper), paperName(paper)))}</fieldset>`,
@@ -103,10 +107,10 @@ function changeOffers({ sides, media, ...others } = {}, save) {
   });
 }
 
-const networksNote = ({ plain_networks: plain }) => `Add the addresses of devices and programs that cannot sign in.${plain ? ` Also without encryption: ${plain.join(", ")}.` : ""}`;
+const networksNote = ({ plain_networks: plain }) => inRow(says("networks"), plain && says("plain", { networks: plain.join(", ") }));
 
 /** Changes which networks print without a password. */
-const changeNetworks = (settings, old = settings.networks ?? []) => confirmed({
+const changeNetworks = (settings, old = settings.networks ?? []) => askAdmin({
   title: "Printing without sign-in", yes: "Save", done: "changed", after: "The addresses are changed.",
   fields: html`<label class="field"><span>Addresses or networks</span><input name="networks" defaultValue=${old.join(", ")} spellcheck="false" placeholder="10.1.0.0/16, 10.2.0.7"/></label>`,
   work: (form) => {
@@ -117,7 +121,7 @@ const changeNetworks = (settings, old = settings.networks ?? []) => confirmed({
 
 async function removePrinter(p, settings) {
   const work = () => removeUnchanged(settings);
-  const gone = await confirmed({ title: `Remove ${printerName(p)}?`, text: "Its settings are lost.", yes: "Remove", done: "removed", work });
+  const gone = await askAdmin({ title: `Remove ${printerName(p)}?`, text: "Its settings are lost.", yes: "Remove", done: "removed", work });
   if (gone) location.hash = "#/";
 }
 
@@ -130,20 +134,21 @@ function Devices({ uris }) {
 }
 
 /** Changes the devices of a printer. save gets their URIs. */
-const changeDevices = (name, uris, save) => confirmed({
+const changeDevices = (name, uris, save) => askAdmin({
   title: `Connection of ${name}`, text: "Choosing another type resets the printer language, size and resolution.", fields: html`<${Devices} uris=${uris}/>`, yes: "Save", done: "changed",
   after: `${name} prints there from now on.`, work: (form) => save(urisOf(form)),
 });
 
 /** Makes an alias a name for another printer. save gets that printer's name. */
 const changeAlias = (p, save) => askPrinter({
+  language: "en",
   title: `Which printer is ${printerName(p)} an alias of?`, yes: "Save", done: "changed", after: `${printerName(p)} prints there from now on.`,
   printers: [...printers.value.values()].filter((x) => !x.alias_of && x.name !== p.alias_of && may("admin", x.name)), near: p.alias_of,
   work: (form) => save(form.get("printer")),
 });
 
 /** Lets an alias and its printer change places. */
-const promote = (p, base) => confirmed({
+const promote = (p, base) => askAdmin({
   title: `Make ${p.name} the primary name?`, text: `It gets the devices, and ${base} becomes its alias. Both continue printing.`,
   yes: "Save", done: "changed", after: `${p.name} is the primary name now.`,
   work: () => post(`${pathOf(p)}/promote`).catch((caught) => {
@@ -158,6 +163,6 @@ async function removeUnchanged(settings) {
     await call("DELETE", pathOf(settings), { headers: { "If-Match": tagOf(settings) } });
   } catch (caught) {
     changes.value++;
-    throw caught.status === 412 ? changedMeanwhile() : caught;
+    throw caught.status === 412 ? await changedMeanwhile(settings) : caught;
   }
 }

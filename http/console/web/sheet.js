@@ -4,12 +4,13 @@ import { useEffect, useState } from "preact/hooks";
 import { BlankSheet } from "./blank-sheet.js";
 import { html } from "./html.js";
 import { inkedPart, isLong, isWide } from "./ink.js";
+import { looksAlike } from "./job-words.js";
 import { t } from "./messages.js";
 import { paperOf } from "./paper.js";
 import { call } from "./server.js";
 import { maySee, pathOf, readFields } from "./sheet-access.js";
 import { afterVisit, thisVisit } from "./visit.js";
-import { isCounted, unitName, unitOf } from "./words.js";
+import { unitName, unitOf } from "./words.js";
 
 const kept = new Map(); // pictures by path, oldest first; null: there is none
 const keep = 300;
@@ -39,7 +40,7 @@ async function readPicture(job, path, wanted) {
   if (!blob) return null;
   const image = await createImageBitmap(blob), { width, height } = image;
   const legible = !path.includes("width=160"), long = legible && isLong(image) && isOnRoll(job) && unitOf(job) !== "receipt" && paperOf(job) !== "receipts" && approximate !== "text";
-  const compared = Boolean(job.in_doubt) && job.units > 1 && !isCounted(job); // the question names its labels by their text
+  const compared = Boolean(job.in_doubt) && job.units > 1 && !looksAlike(job); // the question names its labels by their text
   if (compared && !wanted()) throw new Error("the question has been left"); // reading its text now would add a line to the audit log
   const { fields = [], rotation = 0 } = approximate === "drawing" && legible ? await readFields(job, path, long || compared || path.includes("&why=")) : {};
   const turn = long ? -(fields.length ? rotation : 90) : 0; // the direction of a bitmap's text is not known

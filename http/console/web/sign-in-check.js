@@ -3,10 +3,11 @@
 import { useState } from "preact/hooks";
 import { nameOf } from "./accounts.js";
 import { attempt } from "./dialog.js";
+import { count } from "./english.js";
 import { html } from "./html.js";
 import { post } from "./server.js";
 import { TaskList } from "./tasks.js";
-import { count, lower } from "./words.js";
+import { lower } from "./words.js";
 
 /**
  * @typedef {object} Check As /v1/sign-in/check has it.

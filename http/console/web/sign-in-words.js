@@ -3,7 +3,6 @@
 
 import { html } from "./html.js";
 import { pageLanguage, t } from "./messages.js";
-import { count, lower } from "./words.js";
 
 /** @typedef {{name?: string, problem?: string}} Method */
 
@@ -39,7 +38,7 @@ export function sayFailure({ code = "", status }, provider) {
 /** @param {number} seconds */
 function duration(seconds) {
   const [n, unit] = seconds % 3600 === 0 ? [seconds / 3600, "hour"] : seconds % 60 === 0 ? [seconds / 60, "minute"] : [seconds, "second"];
-  return pageLanguage() === "en" ? lower(count(n, unit)) : n.toLocaleString(pageLanguage(), { style: "unit", unit, unitDisplay: "long" });
+  return n.toLocaleString(pageLanguage(), { style: "unit", unit, unitDisplay: "long" });
 }
 
 /**

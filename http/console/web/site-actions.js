@@ -2,10 +2,11 @@
 
 import { Command } from "./command.js";
 import { confirmed } from "./dialog.js";
+import { count } from "./english.js";
 import { html } from "./html.js";
 import { post, remove } from "./server.js";
 import { titleOf } from "./watch.js";
-import { clock, count, number } from "./words.js";
+import { clock, number } from "./words.js";
 
 /**
  * @typedef {object} Site As /v1/sites has it.

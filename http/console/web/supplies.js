@@ -3,8 +3,7 @@
 /** @typedef {{name: string, level?: number, device?: number}} Supply */
 
 /**
- * What can be said of a printer that has no job and reports no problem.
+ * What can be said of a printer that has no job and reports no problem, as a variant of the message printer.page.
  * @param {{checked?: string, only_holds?: boolean, unchecked?: boolean}} p
  */
-export const idleWord = (p) =>
-  p.checked === "state" || p.only_holds ? "Ready" : p.checked === "connection" ? "Switched on" : p.unchecked ? "Not checked yet" : "Not checked";
+export const idleKind = (p) => (p.checked === "state" || p.only_holds ? "ready" : p.checked === "connection" ? "on" : p.unchecked ? "unchecked" : "unknown");

@@ -2,11 +2,11 @@
 
 import { useState } from "preact/hooks";
 import { attempt, confirmed, say } from "./dialog.js";
+import { count } from "./english.js";
 import { html } from "./html.js";
 import { PrinterPicker } from "./printer-picker.js";
-import { Problem } from "./server.js";
+import { me, Problem } from "./server.js";
 import { printers, titleOf } from "./watch.js";
-import { count } from "./words.js";
 
 /**
  * What the roles let people do: everywhere, and at some printers.
@@ -85,7 +85,8 @@ export function rolesOf(form) {
   const start = startOf(form.get("start") ?? "");
   if (task && form.has("start") && !start) throw missing("enter a prefix for the printer names");
   if (task && !form.get("printer")) throw missing("choose a printer");
-  if (start && !task) throw missing("choose their permissions at these printers");
+  if (form.get("printer") && !task) throw missing("choose their permission under At some printers, or clear the printer");
+  if (roles.includes(`${task}`)) throw missing(`“${taskOf(`${task}`)}” covers all printers: untick it, or choose Nothing more`);
   if (task) roles.push(`${task}:${start ? `${start}*` : form.get("printer")}`);
   if (roles.length === 0) throw missing("choose their permissions");
   return [...new Set(roles)];
@@ -108,9 +109,12 @@ export async function setRoles(grant, before, after) {
  * Asks what an access token or a group may do from now on.
  * @param {{name: string, roles: string[]}} holder
  * @param {Grant} grant
+ * @param {boolean} [isGroup] The user may be one of its members.
  */
-export async function changeRoles({ name, roles: before }, grant) {
+export async function changeRoles({ name, roles: before }, grant, isGroup) {
   let after = before;
+  let warned = false;
+  const isDemotion = () => (name === me.value.name || isGroup) && before.includes("admin") && !after.includes("admin");
   const form = await confirmed({
     title: `Change ${name}`,
     fields: html`<${TaskFields} roles=${before}/>`,
@@ -118,10 +122,15 @@ export async function changeRoles({ name, roles: before }, grant) {
     done: "changed",
     work: (/** @type {FormData} */ form) => {
       after = rolesOf(form);
+      if (isDemotion() && !warned) {
+        warned = true;
+        const detail = `you ${isGroup ? "may" : "would"} no longer be an administrator, and only another one could undo that. Save again to do it anyway`;
+        throw new Problem({ outcome: "none", detail });
+      }
       return setRoles(grant, before, after);
     },
   });
-  if (form) say(`The permissions of ${name} are saved.`, ["Undo", () => attempt("changed", () => setRoles(grant, after, before))]);
+  if (form) say(`The permissions of ${name} are saved.`, isDemotion() ? undefined : ["Undo", () => attempt("changed", () => setRoles(grant, after, before))]);
 }
 
 /**

@@ -2,7 +2,6 @@
 
 import { computed } from "@preact/signals";
 import { needOf } from "./needs.js";
-import { isRedirected } from "./redirect.js";
 import { mayAnswer, me } from "./server.js";
 import { printers } from "./watch.js";
 import { isAway } from "./words.js";
@@ -14,13 +13,18 @@ import { isAway } from "./words.js";
 export const answersAll = () => ["operate", "admin"].some((role) => me.value.roles.includes(role));
 
 /**
+ * The names and patterns of printers in the user's roles. There are none for somebody who looks after all printers.
+ * @returns {string[]}
+ */
+export const scopes = () => (answersAll() ? [] : [...new Set(/** @type {string[]} */ (me.value.roles).flatMap((role) => role.split(":")[1] ?? []))]);
+
+/**
  * Returns the printers that the user's roles name. Whoever looks after all printers, or has no role for particular ones, has all.
  * @param {Printer[]} all
  */
 export function ownPrinters(all) {
-  /** @type {string[]} */
-  const scopes = answersAll() ? [] : me.value.roles.flatMap((/** @type {string} */ role) => role.split(":")[1] ?? []);
-  const own = all.filter((p) => scopes.some((scope) => (scope.endsWith("*") ? p.name.startsWith(scope.slice(0, -1)) : p.name === scope)));
+  const named = scopes();
+  const own = all.filter((p) => named.some((scope) => (scope.endsWith("*") ? p.name.startsWith(scope.slice(0, -1)) : p.name === scope)));
   return own.length > 0 ? own : all;
 }
 
@@ -29,6 +33,12 @@ export function ownPrinters(all) {
  * @param {Job} job
  */
 export const paperAt = (job) => (printers.value.has(job.prints_at) ? job.prints_at : job.printer);
+
+/**
+ * Whether a printer's pages come out at another place than usual. An alias follows the printer that it is a name for.
+ * @param {Printer} p
+ */
+export const isRedirected = (p) => Boolean(p.prints_at) && p.prints_at !== p.alias_of;
 
 /** @param {Printer} p */
 export const isStopped = (p) => Boolean((p.state === "stopped" && !p.paused && !p.paused_by) || p.waits_for) && !needOf(/** @type {any} */ (p), "cannot-stop");
@@ -64,11 +74,11 @@ export function triage(doubts) {
   /** @param {Printer} p */
   const kindOf = (p) => {
     if (doubtAt.has(p.name) || needsOf(p).length > 0) return "needed";
-    if (stops(p)) return isAway(p) && waitingAt(p) === 0 ? "off" : "needed";
-    if (isRedirected(/** @type {any} */ (p))) return "redirected";
+    if (stops(p)) return isAway(p) && !needsAttention(p) ? "off" : "needed";
+    if ((p.paused || p.paused_by) && (!p.processing || needsAttention(p))) return "paused";
+    if (isRedirected(p)) return "redirected";
     if (causeOf(p)) return "follows";
     if (p.waits_for_site) return "waiting";
-    if ((p.paused || p.paused_by) && !p.processing) return "paused";
     return p.processing > 0 || p.state === "processing" ? "printing" : "ready";
   };
   /** Adds the printers at which the trouble of these is shown. @param {Printer[]} list @returns {Printer[]} */
@@ -93,6 +103,12 @@ const byHost = computed(() => Map.groupBy(printers.value.values(), (/** @type {P
  * @returns {Printer[]}
  */
 export const followersOf = (p) => byHost.value.get(p.name) ?? [];
+
+/**
+ * Whether the servers say that a printer needs attention, or one whose pages come out there.
+ * @param {Printer} p
+ */
+export const needsAttention = (p) => [p, ...followersOf(p)].some((x) => x.needs_attention);
 
 /**
  * How many jobs wait for a printer's devices.

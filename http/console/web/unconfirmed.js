@@ -4,6 +4,7 @@ import { chosen } from "./chosen.js";
 import { attempt, confirmed, say } from "./dialog.js";
 import { GoTo, keyAndTime } from "./doubt-facts.js";
 import { html } from "./html.js";
+import { needsCount } from "./job-words.js";
 import { inRow, t } from "./messages.js";
 import { get, owns, post } from "./server.js";
 import { large, Sheet } from "./sheet.js";
@@ -16,7 +17,9 @@ import { jobName, outOf, total, unitOf } from "./words.js";
  * @param {Job} job
  */
 export const isUnconfirmed = (job) =>
-  job.state === "held" && !job.release_by && !job.restored && job.warnings?.some((/** @type {{code: string}} */ w) => w.code === "pages-unconfirmed");
+  job.state === "held" &&
+  !job.release_by &&
+  (job.restored ? needsCount(job) : job.warnings?.some((/** @type {{code: string}} */ w) => w.code === "pages-unconfirmed"));
 
 /**
  * Asks what to do with an indivisible batch that a count ends in.
@@ -40,10 +43,13 @@ export async function releaseFromCount(job) {
   const about = { kind: unitOf(job), job: jobName(job) };
   const form = await confirmed({
     title: t("recount.title", about),
-    text: t("recount.why", { which: keyAndTime(job), sent: t("recount.sent", { ...about, out: outOf(job), all: total(job) }) }),
+    text: t(job.restored ? "recount.restored" : "recount.why", {
+      which: keyAndTime(job),
+      sent: t("recount.sent", { ...about, out: outOf(job), all: total(job) }),
+    }),
     fields: html`<p><${GoTo} job=${job}/></p>
       ${owns(job) && html`<p class="asked"><${Sheet} job=${job} unit=${1} state="printed" width=${large} style="max-width: calc(22vh * var(--shape))" noted/></p>`}
-      <label class="field asked"><span>${t("recount.field", about)}</span><input name="came_out" type="number" min="0" max=${outOf(job)} inputmode="numeric" required/>
+      <label class="field asked"><span>${t("recount.field", about)}</span><input name="came_out" type="number" min="0" max=${job.restored ? total(job) : outOf(job)} inputmode="numeric" required/>
       <small>${inRow(t("recount.wait"), t("recount.how", about))}</small></label>`,
     yes: t("recount.yes"),
     no: t("ask.no", { kind: "held" }),
@@ -53,7 +59,7 @@ export async function releaseFromCount(job) {
   const path = `/v1/jobs/${job.id}`;
   return attempt("released", async () => {
     const now = await get(path);
-    if (now.attempts.at(-1).number !== job.attempts.at(-1).number) return say(t("done", { ...about, kind: "overtaken" }));
+    if (now.attempts?.at(-1).number !== job.attempts?.at(-1).number) return say(t("done", { ...about, kind: "overtaken" }));
     const next = await post(`${path}/resolve`, { came_out }).catch(async (/** @type {{code: string}} */ problem) => {
       if (problem.code !== "indivisible") throw problem;
       const partial = await askPartial(job);

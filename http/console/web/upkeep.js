@@ -8,7 +8,8 @@ import { get, homeId, onLoopback, post, remove } from "./server.js";
 import { Row } from "./settings.js";
 import { addSite } from "./site-actions.js";
 import { cluster } from "./watch.js";
-import { clock, number, plural, printerName } from "./words.js";
+import { plural } from "./english.js";
+import { clock, number, printerName } from "./words.js";
 
 export function Upkeep({ members, more }) {
   const { invitations = [], pinned, version_held: held, log } = more;

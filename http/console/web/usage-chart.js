@@ -2,10 +2,13 @@
 
 import { dayAfter } from "./filters.js";
 import { html } from "./html.js";
+import { t } from "./messages.js";
 import { day } from "./report.js";
-import { number, plural } from "./words.js";
 
 /** @typedef {{key: string, confirmed?: number, sent?: number, unknown?: number}} Day */
+
+/** @type {(kind: string, values?: object) => string} */
+export const says = (kind, values) => t("usage", { kind, ...values });
 
 /**
  * The day of a time in the browser's zone: "2026-11-01".
@@ -22,11 +25,11 @@ const sumOf = ({ confirmed = 0, sent = 0 }) => confirmed + sent;
 /** @param {Day} day */
 function wordsOf({ key, confirmed = 0, sent = 0, unknown = 0 }) {
   const parts = [
-    confirmed > 0 && `${number(confirmed)} confirmed`,
-    sent > 0 && `${number(sent)} only sent`,
-    unknown > 0 && `${number(unknown)} ${plural(unknown, "job")} not counted`,
+    confirmed > 0 && says("confirmed", { n: confirmed }),
+    sent > 0 && says("sent", { n: sent }),
+    unknown > 0 && t("extent.unknown", { n: unknown }),
   ];
-  return `${dayName(key)}: ${parts.filter(Boolean).join(", ") || "nothing"}`;
+  return `${dayName(key)}: ${parts.filter(Boolean).join(", ") || says("none")}`;
 }
 
 /** A chart has at most so many bars. A longer period has only the table. */
@@ -62,8 +65,8 @@ export function Chart({ days, first, last }) {
       ${open > 0 && html`<rect class="open" x=${i + 0.2} width="0.6" y=${100 - solid - open} height=${open}/>`}</g>`;
   };
   return html`<figure class="chart">
-    <figcaption class="note"><span>Sides and labels by day. The most were ${number(sumOf(top))}, on ${dayName(top.key)}.</span>
-      <span aria-hidden="true"><svg viewBox="0 0 1 1"><rect width="1" height="1"/></svg>Confirmed <svg viewBox="0 0 1 1"><rect class="open" width="1" height="1"/></svg>Only sent</span></figcaption>
+    <figcaption class="note"><span>${says("chart", { n: sumOf(top), day: dayName(top.key) })}</span>
+      <span aria-hidden="true"><svg viewBox="0 0 1 1"><rect width="1" height="1"/></svg>${t("usage.column", { kind: "confirmed" })} <svg viewBox="0 0 1 1"><rect class="open" width="1" height="1"/></svg>${t("usage.column", { kind: "sent" })}</span></figcaption>
     <svg class="bars" viewBox=${`0 0 ${all.length} 100`} preserveAspectRatio="none" aria-hidden="true">${all.map(bar)}</svg>
     <p class="note" aria-hidden="true"><span>${dayName(all[0].key)}</span><span>${dayName(all[all.length - 1].key)}</span></p>
     <ol class="sr">${all.filter((d) => sumOf(d) > 0 || d.unknown).map((d) => html`<li>${wordsOf(d)}</li>`)}</ol></figure>`;

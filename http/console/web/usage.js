@@ -4,21 +4,21 @@ import { useState } from "preact/hooks";
 import { earliest } from "./clock.js";
 import { backwards, Choice, Field, PrinterFilter, periodOf, queryOf, useFilter } from "./filters.js";
 import { html } from "./html.js";
+import { inRow, pageLanguage, t } from "./messages.js";
 import { download, Unread, useReport } from "./report.js";
 import { search, searchText } from "./search.js";
 import { isolate } from "./text.js";
-import { Chart, dayName, isoDay } from "./usage-chart.js";
+import { Chart, dayName, isoDay, says } from "./usage-chart.js";
 import { cluster, titleOf } from "./watch.js";
-import { clock, count, lower, number, plural } from "./words.js";
+import { clock, number } from "./words.js";
 
 /** @typedef {Record<string, any>} Report As GET /v1/usage has it. */
 /** @typedef {import("./filters.js").Filter} Filter */
 
-const periods = { "": "This month", last: "Last month", days: "Custom range" };
-
-/** @type {Filter} */
-const groups = { user: "Person", printer: "Printer", location: "Location", site: "Site", account: "Account", day: "Day" };
-const withoutSites = Object.fromEntries(Object.entries(groups).filter(([name]) => name !== "site"));
+/** @param {string} kind */
+const heading = (kind) => t("usage.column", { kind });
+const periods = () => Object.fromEntries(["today", "", "last", "days"].map((name) => [name, says(name || "month")]));
+const groups = ["user", "printer", "location", "site", "account", "day"];
 
 /**
  * Returns the first and the last day of a filter's period, and what a sentence calls it.
@@ -26,12 +26,13 @@ const withoutSites = Object.fromEntries(Object.entries(groups).filter(([name]) =
  */
 function daysOf({ period, from, to }) {
   const now = new Date(earliest());
-  const month = now.getMonth() - (period === "last" ? 1 : 0);
-  const [first, last] = [new Date(now.getFullYear(), month, 1), new Date(now.getFullYear(), month + 1, 0)];
-  if (period !== "days")
-    return { first: isoDay(first), last: isoDay(last), name: `in ${first.toLocaleDateString("en-GB", { month: "long", year: "numeric" })}` };
-  const days = { first: from || isoDay(first), last: to || isoDay(now) };
-  return { ...days, name: days.first === days.last ? `on ${dayName(days.first)}` : `from ${dayName(days.first)} to ${dayName(days.last)}` };
+  const index = now.getMonth() - (period === "last" ? 1 : 0);
+  const [first, last] = [new Date(now.getFullYear(), index, 1), new Date(now.getFullYear(), index + 1, 0)];
+  const month = first.toLocaleDateString(pageLanguage(), { month: "long", year: "numeric" });
+  if (period !== "days" && period !== "today") return { first: isoDay(first), last: isoDay(last), name: says("in", { month }) };
+  const days = period === "today" ? { first: isoDay(now), last: isoDay(now) } : { first: from || isoDay(first), last: to || isoDay(now) };
+  const names = { day: dayName(days.first), first: dayName(days.first), last: dayName(days.last) };
+  return { ...days, name: says(days.first === days.last ? "on" : "between", names) };
 }
 
 export function Usage() {
@@ -46,36 +47,32 @@ export function Usage() {
   /** @param {string} period */
   const choose = (period) => setFilter({ ...filter, period, from: period === "days" ? first : "", to: period === "days" ? last : "" });
   const current = data && !stale;
-  return html`<div class="head"><div aria-live="polite"><h1>${current ? headline(data.total, name) : problem || wrong ? "Usage" : "Counting"}</h1>
+  const choices = Object.fromEntries(groups.filter((name) => name !== "site" || cluster.value?.sites || by === name).map((name) => [name, heading(name)]));
+  return html`<div class="head"><div aria-live="polite"><h1>${current ? headline(data.total, name) : problem || wrong ? t("frame.usage") : says("counting")}</h1>
         <p>${current ? summary(data, filter.printer) : "\u00a0"}</p></div>
-      <div class="btns"><button class="btn" type="button" disabled=${Boolean(wrong)} onClick=${() => download(`${path}&format=csv`)}>Download as CSV</button></div></div>
-    <div class="filters labeled"><${Choice} label="Period" choices=${periods} value=${filter.period ?? ""} change=${choose}/>
-      ${filter.period === "days" && html`<${Field} label="From" type="date" ...${bound("from")}/><${Field} label="To" type="date" ...${bound("to")}/>`}
+      <div class="btns"><button class="btn" type="button" disabled=${Boolean(wrong)} onClick=${() => download(`${path}&format=csv`)}>${says("download")}</button></div></div>
+    <div class="filters labeled"><${Choice} label=${says("period")} choices=${periods()} value=${filter.period ?? ""} change=${choose}/>
+      ${filter.period === "days" && html`<${Field} label=${says("from")} type="date" ...${bound("from")}/><${Field} label=${says("to")} type="date" ...${bound("to")}/>`}
       <${PrinterFilter} ...${bound("printer")}/></div>
     ${wrong}${problem && html`<${Unread} problem=${problem} again=${reload}/>`}
-    ${current && !data.complete && html`<p class="said-last" id="uncovered"><span><mark>This is not the whole period.</mark> ${data.gaps?.map(gapOf).join(" ")}</span></p>`}
+    ${current && !data.complete && html`<p class="said-last" id="uncovered"><span><mark>${says("partial")}</mark> ${data.gaps?.map(gapOf).join(" ")}</span></p>`}
     ${
       data?.rows.length > 0 &&
       html`<div aria-busy=${stale || undefined}>${current ? html`<${Chart} days=${data.days} first=${first} last=${last}/>` : html`<div class="chart"></div>`}
-      <section class="section"><div class="filters"><h2>By</h2><${Choice} label="By" choices=${cluster.value?.sites || by === "site" ? groups : withoutSites} ...${bound("by")} value=${by}/></div>
+      <section class="section"><div class="filters"><h2>${says("by")}</h2><${Choice} label=${says("by")} choices=${choices} ...${bound("by")} value=${by}/></div>
         <${Rows} key=${data.by} report=${data}/></section></div>`
     }`;
 }
-
-/**
- * @param {number} n
- * @param {string} noun
- */
-const amount = (n, noun) => (n > 0 ? `${number(n)} ${plural(n, noun)}` : "");
 
 /**
  * @param {Report} total
  * @param {string} period
  */
 function headline(total, period) {
-  const counted = [amount(total.sides, "side"), amount(total.labels, "label")].filter(Boolean).join(" and ");
-  if (counted) return `${total.unknown > 0 ? "At least " : ""}${counted} ${period}`;
-  return total.unknown > 0 ? `${count(total.unknown, "job")} of unknown length ${period}` : `Nothing counted ${period}`;
+  const [sides, labels] = [total.sides > 0 && t("usage.sides", { n: total.sides }), total.labels > 0 && t("release.labels", { n: total.labels })];
+  const amount = sides && labels ? says("both", { sides, labels }) : sides || labels;
+  if (amount) return says(total.unknown > 0 ? "atLeast" : "exact", { amount, period });
+  return says(total.unknown > 0 ? "exact" : "nothing", { amount: t("extent.unknown", { n: total.unknown ?? 0 }), period });
 }
 
 /**
@@ -84,16 +81,12 @@ function headline(total, period) {
  * @param {string} [printer]
  */
 function summary({ scope, total }, printer) {
-  const at = printer ? ` on ${isolate(titleOf(printer))}` : "";
-  const whose = { own: `Only your own jobs${at}.`, printers: `Only your own jobs and those of the printers that you manage${at && `,${at}`}.` }[String(scope)];
-  const units = [total.sides > 0 && "sides", total.labels > 0 && "labels"].filter(Boolean).join(" and ");
-  return [
-    whose ?? `Everybody’s jobs${at}.`,
-    total.sent > 0 && `Of the ${units}, ${number(total.confirmed ?? 0)} ${total.confirmed === 1 ? "is" : "are"} confirmed, ${number(total.sent)} only sent.`,
-    total.unknown > 0 && `The pages of ${lower(count(total.unknown, "job"))} could not be counted.`,
-  ]
-    .filter(Boolean)
-    .join(" ");
+  const at = printer ? ` ${says("at", { printer: isolate(titleOf(printer)) })}` : "";
+  return inRow(
+    says(["own", "printers"].includes(scope) ? scope : "everybody", { at }),
+    total.sent > 0 && says("sure", { confirmed: total.confirmed ?? 0, sent: total.sent }),
+    total.unknown > 0 && says("uncounted", { jobs: t("count.jobs", { n: total.unknown }) }),
+  );
 }
 
 /**
@@ -101,26 +94,12 @@ function summary({ scope, total }, printer) {
  * @param {{reason: string, since?: string, until?: string}} gap
  */
 function gapOf({ reason, since, until }) {
-  if (!until) return "Counting begins when all servers are upgraded.";
-  if (reason === "restore")
-    return `The cluster was restored from a backup, which lacks the time ${since ? `from ${clock(since)} to` : "before"} ${clock(until)}.`;
-  return reason === "upgrade" ? `Nothing was counted before ${clock(until)}.` : `The audit log no longer has the time before ${clock(until)}.`;
+  if (!until) return says("notBegun");
+  const kind = reason === "restore" && since ? "restoredBetween" : ["restore", "upgrade"].includes(reason) ? reason : "trimmed";
+  return says(kind, { since: since && clock(since), until: clock(until) });
 }
 
-const columns = Object.entries({
-  jobs: "Jobs",
-  sides: "Sides",
-  labels: "Labels",
-  sheets: "Sheets",
-  confirmed: "Confirmed",
-  sent: "Only sent",
-  unknown: "Count unknown",
-  reprints: "Reprints",
-  doubts: "Doubts",
-});
-
-/** @type {Filter} */
-const nameless = { user: "Unknown user", location: "No location", site: "No site", account: "No account" };
+const columns = ["jobs", "sides", "labels", "sheets", "confirmed", "sent", "unknown", "reprints", "doubts"];
 
 /**
  * @param {string} by
@@ -128,7 +107,7 @@ const nameless = { user: "Unknown user", location: "No location", site: "No site
  */
 function nameOf(by, { key, name }) {
   if (by === "day") return dayName(key);
-  return by === "printer" ? titleOf(key) : name || key || nameless[by];
+  return by === "printer" ? titleOf(key) : name || key || t("usage.nameless", { kind: by });
 }
 
 /** So many rows are drawn at first, and so many more on request. */
@@ -142,17 +121,16 @@ function Rows({ report: { by, rows, total, other } }) {
   const found = [...best, ...others];
   /** @param {Report} row */
   const cells = (row) =>
-    columns.map(([field, title]) => html`<td class="num" data-label=${title} data-none=${row[field] ? undefined : ""}>${number(row[field] ?? 0)}</td>`);
+    columns.map((field) => html`<td class="num" data-label=${heading(field)} data-none=${row[field] ? undefined : ""}>${number(row[field] ?? 0)}</td>`);
   return html`${
     (rows.length > screenful || sought) &&
-    html`<div class="filters labeled" role="search"><${Field} label="Find in the table" value=${sought} change=${seek}/>
-      <span class="note" role="status">${amount(found.length, "row") || "No row"}</span></div>`
+    html`<div class="filters labeled" role="search"><${Field} label=${says("find")} value=${sought} change=${seek}/>
+      <span class="note" role="status">${t("usage.rows", { n: found.length })}</span></div>`
   }
-    <table class="usage stack"><thead><tr><th>${groups[by]}</th>${columns.map(([, title]) => html`<th class="num">${title}</th>`)}</tr></thead>
-      <tbody><tr class="total"><th scope="row">Total</th>${cells(total)}</tr>
-        ${found.slice(0, drawn).map((/** @type {Report} */ row) => html`<tr><th scope="row">${nameOf(by, row)} <span class="note">${row.unverified ? "(not\u00a0verified)" : row.login}</span></th>${cells(row)}</tr>`)}
-        ${other && html`<tr><th scope="row">Others, too many to list</th>${cells(other)}</tr>`}</tbody></table>
-    ${found.length > drawn && html`<p class="after"><button class="btn" type="button" onClick=${() => setDrawn(drawn + 4 * screenful)}>More rows</button> <span class="note">${number(found.length - drawn)} are left. The download has all.</span></p>`}
-    <p class="note asked"><b>Confirmed</b>: the printer said that these sides or labels came out. <b>Only sent</b>: it took them, but cannot say that.
-      ${" "}<b>Count unknown</b>: jobs whose pages could not be counted.</p>`;
+    <table class="usage stack"><thead><tr><th>${heading(by)}</th>${columns.map((field) => html`<th class="num">${heading(field)}</th>`)}</tr></thead>
+      <tbody><tr class="total"><th scope="row">${says("total")}</th>${cells(total)}</tr>
+        ${found.slice(0, drawn).map((/** @type {Report} */ row) => html`<tr><th scope="row">${nameOf(by, row)} <span class="note">${row.unverified ? says("unverified") : row.login}</span></th>${cells(row)}</tr>`)}
+        ${other && html`<tr><th scope="row">${says("others")}</th>${cells(other)}</tr>`}</tbody></table>
+    ${found.length > drawn && html`<p class="after"><button class="btn" type="button" onClick=${() => setDrawn(drawn + 4 * screenful)}>${says("more")}</button> <span class="note">${says("left", { n: found.length - drawn })}</span></p>`}
+    <p class="note asked">${says("legend")}</p>`;
 }

@@ -18,16 +18,18 @@ const remedies = {
       " ",
     ),
   "print-scaling": ["none", "fit"],
-  "orientation-requested": ["portrait", "landscape", "none"],
+  "orientation-requested": ["portrait", "landscape", "reverse-portrait", "reverse-landscape", "none"],
   cpi: ["12", "17"],
   lpi: ["8", "10"],
 };
 
-/** @param {{name: string}} props */
-const Remedy = ({
-  name,
-}) => html`<label class="field"><span>${t("option.name", { kind: name })}</span><select name=${name}><option value="">${t("option.usual")}</option>
-  ${remedies[name].map((value) => html`<option value=${value}>${t("option.value", { kind: `${name}=${value}` })}</option>`)}</select></label>`;
+/** @param {{name: string, preset?: string}} props */
+function Remedy({ name, preset }) {
+  /** @param {string} value */
+  const option = (value) => html`<option value=${value} defaultSelected=${value === preset}>${t("option.value", { kind: `${name}=${value}` })}</option>`;
+  return html`<label class="field"><span>${t("option.name", { kind: name })}</span><select name=${name}>
+    <option value="">${t("option.usual")}</option>${remedies[name].map(option)}</select></label>`;
+}
 
 /** @param {Warning} warning */
 function advise(warning) {
@@ -41,16 +43,18 @@ function advise(warning) {
  * @param {string | undefined} file Names the file. Both parts begin anew with another one.
  * @param {Warning[]} warnings
  * @param {string} [reason] The code of the warning that would hold the job. The page explains that one itself.
+ * @param {Record<string, string>} [presets] The options that are chosen at first.
  */
-export function useRemedies(file, warnings = [], reason = "") {
+export function useRemedies(file, warnings = [], reason = "", presets = {}) {
   const [opened, setOpened] = useState();
-  const named = useMemo(() => new Set(), [file]);
+  const named = useMemo(() => new Set(Object.keys(presets)), [file]);
   if (!file) return [];
   const all = opened === file;
   if (!all) for (const { option } of warnings) named.add(option);
   if (named.has("columns")) named.add("orientation-requested").add("cpi");
   /** @param {boolean} wanted */
-  const fields = (wanted) => Object.keys(remedies).map((name) => named.has(name) === wanted && html`<${Remedy} key=${`${file} ${name}`} name=${name}/>`);
+  const fields = (wanted) =>
+    Object.keys(remedies).map((name) => named.has(name) === wanted && html`<${Remedy} key=${`${file} ${name}`} name=${name} preset=${presets[name]}/>`);
   return [
     html`<div class="warnings" role="status">${warnings.filter(({ code }) => code !== reason).map(advise)}</div>${fields(true)}`,
     all ? fields(false) : html`<p><button class="word" type="button" onClick=${() => setOpened(file)}>${t("option.more")}</button></p>`,

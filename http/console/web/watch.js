@@ -70,6 +70,7 @@ function apply(message, first) {
     for (const id of next.keys()) if (!printing.has(id)) next.delete(id);
     jobs.value = next;
   }
+  if (message.roles && String(message.roles) !== String(me.value.roles)) me.value = { ...me.value, roles: message.roles };
   if (message.in_doubt !== undefined) inDoubt.value = message.in_doubt;
   if (message.cluster) {
     cluster.value = message.cluster;
@@ -138,6 +139,7 @@ async function follow(stop) {
       heard.value = new Date();
       if (!message) continue;
       apply(message, first);
+      if (message.roles && !first) return 0; // a new stream begins with all that these roles may see
       if (isCutOff() !== wasCutOff) {
         wasCutOff = !wasCutOff;
         if (wasCutOff) return;

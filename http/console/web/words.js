@@ -1,14 +1,9 @@
 // The words of the interface for people who print. What happened comes first, then what to do.
-// What the translated pages show comes from the catalogs (messages.js). What is spelled out here is only for English pages.
 
-import { formatNumber, inEnglish, inRow, numerals, pageLanguage, t, untranslated } from "./messages.js";
+import { formatNumber, inEnglish, inRow, pageLanguage, t, untranslated } from "./messages.js";
 import { rollName, rollsOf } from "./rolls.js";
 import { withPause } from "./text.js";
 
-/** "Three", "13": numbers up to twelve are words at the beginning of a sentence. */
-export const word = (n) => upper(numerals[n] ?? number(n));
-export const count = (n, noun) => `${word(n)} ${plural(n, noun)}`;
-export const plural = (n, noun) => (n === 1 ? noun : { copy: "copies", batch: "batches" }[noun] ?? `${noun}s`);
 export const number = formatNumber;
 /** The order of names. */
 export const compare = new Intl.Collator("en", { numeric: true }).compare;
@@ -27,8 +22,10 @@ export function clock(time, seconds = false, language = pageLanguage()) {
 }
 
 /** What a printer is called: its description, with its place or else its name if another has the same. watch.js sets toldBy. */
-export const printerName = (p) => (p?.toldBy === "place" ? `${p.info}, ${p.location}` : nameBesidePlace(p));
-/** The same, where its place is shown anyway. */
+export const printerName = (p) => (p?.toldBy === "place" ? withPlace(p.info, p.location) : nameBesidePlace(p));
+/** Adds a place to a name that does not end with it already. */
+export const withPlace = (name, place) => (!place || name.endsWith(place) ? name : `${name}, ${place}`);
+/** Like printerName, where its place is shown anyway. */
 export const nameBesidePlace = (p) => (p?.toldBy === "name" ? `${p.info} (${p.name})` : p?.info || p?.name || "");
 export const byName = (printers) => [...printers].sort((a, b) => compare(printerName(a), printerName(b)));
 export const jobName = (job) => job.name || t("job.name", { id: String(job.id) });
@@ -183,10 +180,21 @@ export function notice(p) {
 export const kindOfWarning = ({ code, option = "" }) => (code === "content-invalid-characters" ? ["letters"] : [`${code} ${option}`, code]);
 
 /** A warning as [what is wrong, the servers' words]. */
-export const warningOf = (warning) => [t("warning", { kind: kindOfWarning(warning) }), sentence(warning.message)];
+export const warningOf = (warning) => [t("warning", { kind: kindOfWarning(warning) }), withoutCommands(sentence(warning.message))];
 
-/** Returns a server's sentence on an English page. On another one, the message for its kind stands for it, and may quote it. */
-export const explained = (key, kind, detail) => (pageLanguage() === "en" ? detail : t(key, { kind, detail: inEnglish(detail) }));
+/** The servers' sentences are also those of the command line. This matches one from the clause on that needs a terminal. */
+const terminalAdvice = /(?:[:;.] |, or )(?:(?![:;.] ).)*(?:\bprintq (?:job|member|printer|site|token)\b|\bcurl\b|[ (]--[a-z]|\boption raw\b).*/;
+
+const withoutCommands = (text) => text.replace(terminalAdvice, ".");
+
+/**
+ * Returns a server's sentence on an English page, unless its advice needs a terminal. Otherwise the message for its kind stands for it,
+ * and may quote it.
+ */
+export function explained(key, kind, detail) {
+  const cause = withoutCommands(detail), own = t(key, { kind, detail: inEnglish(cause) }), quotes = typeof own !== "string";
+  return pageLanguage() === "en" && (cause === detail || quotes) ? cause : own;
+}
 
 /** Why a job is held that could not be printed. */
 export const failureOf = (job) => (job.reason === "language-unknown" ? t("job.noLanguage") : explained("problem", job.reason, sentence(job.failure)));

@@ -81,7 +81,7 @@ func (h *Handler) sessionFor(r *nethttp.Request) (api.Session, string, error) {
 	terms := gate.Terms(caller)
 	return api.Session{
 		Who: h.callerFor(r), ID: terms.ID, Pass: pass, PassExpires: expires.UTC(), Ends: terms.Ends.UTC(),
-		IdleEnds: terms.IdleEnds.UTC(), IdleSeconds: int(terms.Idle.Seconds()),
+		IdleEnds: terms.IdleEnds.UTC(), IdleSeconds: int(terms.Idle.Seconds()), FromCode: caller.HasCodeSession(),
 	}, text, call.CheckDeadline(r)
 }
 

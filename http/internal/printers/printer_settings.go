@@ -11,6 +11,7 @@ import (
 	"printq/http/internal/intake"
 	"printq/http/ipp"
 	"printq/internal/device/hostaddr"
+	deviceuri "printq/internal/device/uri"
 	"printq/internal/printersetting"
 	"printq/internal/ticket"
 	"printq/queue"
@@ -70,8 +71,12 @@ func unofferedDefaults(s *queue.Settings) (warnings []api.Warning) {
 }
 
 // checkAddresses refuses the devices whose hosts are mistyped. A host that the printer has already stays allowed: 127.1 may well work.
+// The same goes for the size of the paper.
 func checkAddresses(uris, has []string) error {
 	for _, uri := range uris {
+		if err := checkSize(uri, has); err != nil {
+			return err
+		}
 		host, _ := hostaddr.HostOf(uri)
 		same := func(old string) bool {
 			other, _ := hostaddr.HostOf(old)
@@ -101,6 +106,19 @@ func (h *Handler) checkNewAddresses(ctx context.Context, name string, uris []str
 
 // devicesOf returns the URIs in both fields that may have them.
 func devicesOf(v *api.PrinterSettings) []string { return append([]string{v.Device}, v.Devices...) }
+
+// No printer takes paper whose shorter side is outside these limits, in hundredths of a millimeter.
+const narrowestPaper, widestPaper = 300, 120_000
+
+func checkSize(device string, has []string) error {
+	media := deviceuri.Get(device, "media")
+	width, height, isSize := ticket.MediaSize(media)
+	isOld := slices.ContainsFunc(has, func(old string) bool { return deviceuri.Get(old, "media") == media })
+	if short := min(width, height); isSize && !isOld && (short < narrowestPaper || short > widestPaper) {
+		return call.Invalid("no printer takes paper of %s: the shorter side must have 3 to 1200 mm", media)
+	}
+	return nil
+}
 
 func (h *Handler) checkDevice(uri string) error {
 	if err := call.CheckText("device", uri); err != nil {

@@ -182,7 +182,7 @@ func watchedPrinter(s *node.PrinterStatus) api.WatchedPrinter {
 		Name: s.Name, Info: s.Description.GetInfo(), Location: s.Description.GetLocation(), State: view.StateOf(s), Paused: s.Paused,
 		Route: view.RouteOf(s), Accepting: !s.Rejecting, Default: s.Default, Since: s.StateChanged.UTC(), Checked: view.Checked(s.Devices),
 		Pending: s.Pending, Held: s.Held, Processing: s.Processing, Stopped: s.Stopped, NeedsPerson: view.NeedsOf(s), LowSupplies: view.LowSupplies(s),
-		Unchecked: view.Unchecked(s), Paper: view.Paper(s.Devices),
+		Unchecked: view.Unchecked(s), Paper: view.Paper(s.Devices), NeedsAttention: view.NeedsAttention(s), ReprintBy: s.Settings.ReprintBy, ETag: view.ETagOf(s.Printer),
 	}
 	for _, d := range s.Devices {
 		if p.Reason == "" || d.Reason == queue.Reserved && !queue.Blocking(p.Reason) {

@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"fmt"
 	nethttp "net/http"
+	"slices"
 	"time"
 
 	"printq/http/access"
@@ -30,6 +31,7 @@ func (h *Handler) watch(w *call.Response, r *nethttp.Request) error {
 		return nil
 	}
 	shown, sent := new(snapshot), time.Time{}
+	var shownRoles []string
 	for {
 		caller, err := h.CallerNow(WatchPath, r)
 		if err != nil {
@@ -39,7 +41,12 @@ func (h *Handler) watch(w *call.Response, r *nethttp.Request) error {
 		if err != nil {
 			return err
 		}
-		message := now.since(shown, caller)
+		var roles []byte
+		if !slices.Equal(caller.Roles(), shownRoles) {
+			shownRoles = caller.Roles()
+			roles = fmt.Appendf(nil, `,"roles":%s`, encode(append([]string{}, shownRoles...)))
+		}
+		message := now.since(shown, caller, roles)
 		if message == nil && time.Since(sent) >= WatchSilence {
 			message = []byte(":\n\n")
 		}
@@ -60,8 +67,9 @@ func (h *Handler) watch(w *call.Response, r *nethttp.Request) error {
 	}
 }
 
-// since returns the message for a caller who has seen an earlier snapshot, or nil if it would say nothing.
-func (v *snapshot) since(old *snapshot, c *access.Caller) []byte {
+// since returns the message for a caller who has seen an earlier snapshot, or nil if it would say nothing. more has further
+// members of the JSON object.
+func (v *snapshot) since(old *snapshot, c *access.Caller, more ...[]byte) []byte {
 	printers, removed := v.fresh, [][]byte(nil)
 	if printers == nil || !v.previous.Equal(old.taken) {
 		printers, removed = v.printers, gone(v.printers, old.printers)
@@ -73,7 +81,7 @@ func (v *snapshot) since(old *snapshot, c *access.Caller) []byte {
 	if v.inDoubt != old.inDoubt || old.taken.IsZero() {
 		parts = append(parts, fmt.Appendf(nil, `,"in_doubt":%d`, v.inDoubt))
 	}
-	news := bytes.Join(parts, nil)
+	news := bytes.Join(append(parts, more...), nil)
 	if len(news) == 0 {
 		return nil
 	}

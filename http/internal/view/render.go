@@ -167,8 +167,8 @@ func PrinterOf(s *node.PrinterStatus) api.Printer {
 		Info: s.Description.GetInfo(), Location: s.Description.GetLocation(), State: StateOf(s), Reason: s.Reason, OperatorMessage: s.Description.GetMessage(),
 		Pending: s.Pending, Held: s.Held, Processing: s.Processing, Stopped: s.Stopped, NeedsPerson: NeedsOf(s),
 		Status: make([]api.Device, len(s.OwnDevices())), Created: s.Created, Changed: s.Changed,
-		Networks: s.Networks, PlainNetworks: s.PlainNetworks, Route: RouteOf(s), ETag: etagOf(s.Printer), LowSupplies: LowSupplies(s),
-		Unchecked: Unchecked(s),
+		Networks: s.Networks, PlainNetworks: s.PlainNetworks, Route: RouteOf(s), ETag: ETagOf(s.Printer), LowSupplies: LowSupplies(s),
+		Unchecked: Unchecked(s), NeedsAttention: NeedsAttention(s),
 	}
 	printersetting.Show(&p, &s.Settings)
 	if j := s.LastJob; j.ID != 0 {
@@ -196,6 +196,20 @@ func NeedsOf(s *node.PrinterStatus) (needs []api.Need) {
 		needs = append(needs, api.Need{Cause: string(a.Need), Jobs: a.Jobs, Job: a.Job, Why: a.Why})
 	}
 	return needs
+}
+
+// NeedsAttention returns api.Printer.NeedsAttention.
+func NeedsAttention(s *node.PrinterStatus) bool {
+	switch {
+	case len(s.Alarms) > 0:
+		return true
+	case StateOf(s) != "stopped":
+		return false
+	case s.Pending+s.Stopped > 0:
+		return true
+	}
+	hasFault := func(d *queue.Device) bool { return d.Stopped || queue.Blocking(d.Reason) && !queue.IsSilence(d.Reason) }
+	return s.PausedBy() == "" && slices.ContainsFunc(s.Devices, hasFault)
 }
 
 // StateOf returns the printer-state of IPP (RFC 8011 §5.4.11). A printer is stopped if it would not print a new job.
@@ -335,8 +349,8 @@ func RouteOf(s *node.PrinterStatus) api.Route {
 	return r
 }
 
-// etagOf returns a printer's entity tag, with its quotes.
-func etagOf(p *queue.Printer) string { return `"` + queue.TagOf(p) + `"` }
+// ETagOf returns a printer's entity tag, with its quotes.
+func ETagOf(p *queue.Printer) string { return `"` + queue.TagOf(p) + `"` }
 
 // logSettingsOf converts the settings for the API. They are empty until the member has read its state.
 func logSettingsOf(s queue.LogSettings) api.LogSettings {

@@ -23,8 +23,10 @@ func Parse(typed string) (q Query) {
 		if word == " " {
 			continue
 		}
-		// A word may begin or end amid letters, but not amid digits.
-		if !isDigit(rune(word[1])) {
+		// A word may begin or end amid letters, but not amid digits. A single letter after another word, as in "Ward A", begins a word.
+		letters := []rune(strings.TrimSpace(word))
+		isInitial := len(q) > 0 && len(letters) == 1 && unicode.IsLower(letters[0])
+		if !isDigit(rune(word[1])) && !isInitial {
 			word = word[1:]
 		}
 		if last := len(word) - 1; !isDigit(rune(word[last-1])) {

@@ -14,8 +14,12 @@ import (
 func (s *status) workAlarms() (list []string) {
 	var causes []queue.Need
 	groups, first := map[queue.Need]*group{queue.NeedStopped: {}, queue.NeedInDoubt: {}}, map[queue.Need]uint64{}
+	var paused group
 	for i := range s.printers {
 		p := &s.printers[i]
+		if p.NeedsAttention && len(needsOf(p)) == 0 && (p.Paused || p.PausedBy != "") {
+			paused.add(p, p.Pending+p.Stopped)
+		}
 		for _, n := range needsOf(p) {
 			cause := queue.Need(n.Cause)
 			if cause == queue.NeedStopped && s.behindSite[p.Name] != "" {
@@ -43,6 +47,9 @@ func (s *status) workAlarms() (list []string) {
 		g := groups[cause]
 		list = append(list, fmt.Sprintf("%s %s, at %s: printq job show %d says what to do",
 			cli.Counted(g.jobs, "job"), printers.NeedWords(cause), g.names(), first[cause]))
+	}
+	if paused.jobs > 0 {
+		list = append(list, fmt.Sprintf("%s cannot print while paused, at %s: printq printer resume continues", cli.Counted(paused.jobs, "job"), paused.names()))
 	}
 	return list
 }

@@ -1,0 +1,28 @@
+// A click often puts another control under the pointer, such as a dialog's button. The second half of a double click must not press it.
+
+/** @type {{event: PointerEvent, control: Element | null, text?: string | null} | undefined} */
+let first;
+
+/**
+ * Whether two clicks are one gesture. A finger is slower than a mouse, and less exact.
+ * @param {PointerEvent} a
+ * @param {PointerEvent} b
+ */
+function isDouble(a, b) {
+  const isLoose = b.pointerType !== "mouse" || b.detail > 1;
+  return b.timeStamp - a.timeStamp < (isLoose ? 1000 : 500) && Math.hypot(b.x - a.x, b.y - a.y) < (isLoose ? 30 : 4);
+}
+
+addEventListener(
+  "click",
+  (event) => {
+    const control = /** @type {Element} */ (event.target).closest("button, a");
+    if (event.detail === 0) return; // a key, or a label's click on its field
+    const isOther = control !== first?.control || control?.textContent !== first.text;
+    if (control && first?.control && isOther && isDouble(first.event, event)) {
+      event.preventDefault();
+      event.stopImmediatePropagation();
+    } else first = { event, control, text: control?.textContent };
+  },
+  true,
+);
