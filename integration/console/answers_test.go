@@ -65,7 +65,7 @@ func (b *browser) answer(text string) {
 	b.run(chromedp.Evaluate[chromedp.Void](`document.dispatchEvent(new Event("visibilitychange"))`))
 }
 
-func (b *browser) confirm() { b.run(chromedp.Click(chromedp.CSS("dialog .ink"))) }
+func (b *browser) confirm() { b.run(pause, chromedp.Click(chromedp.CSS("dialog .ink"))) }
 
 // answerTruthfully does what the question's words ask for, knowing only the paper. choice is for a batch that cannot go on.
 func (b *browser) answerTruthfully(r roll, choice string) {

@@ -130,7 +130,7 @@ func (b *browser) signIn(password string) {
 	b.t.Helper()
 	const field = chromedp.CSS("input[name=password]")
 	if !strings.Contains(b.text(), "Cannot sign in?") {
-		b.run(chromedp.Click(chromedp.CSS(`a[href="#/sign-in"]`)))
+		b.run(chromedp.Click(chromedp.CSS(`a[href^="#/sign-in"]`)))
 	}
 	b.run(chromedp.WaitVisible(field), chromedp.SendKeys(field, password+"\n"))
 	b.reads("Print a file")
@@ -139,8 +139,11 @@ func (b *browser) signIn(password string) {
 // press clicks on the button or link with a text.
 func (b *browser) press(text string) {
 	b.t.Helper()
-	b.run(chromedp.Click(fmt.Sprintf(`//main//*[self::button or self::a][starts-with(normalize-space(.), %q)]`, text)))
+	b.run(pause, chromedp.Click(fmt.Sprintf(`//main//*[self::button or self::a][starts-with(normalize-space(.), %q)]`, text)))
 }
+
+// pause keeps the page from taking the next click for the second half of a double click. A test is faster than any person.
+var pause = chromedp.Evaluate[chromedp.Void](`void dispatchEvent(new Event("input"))`)
 
 // drop drops a file on the page.
 func (b *browser) drop(name, content string) {

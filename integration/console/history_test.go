@@ -163,7 +163,7 @@ func (d *desk) backup() {
 		age    time.Duration
 		reads  string
 		marked bool
-	}{{73 * time.Hour, "Three days old", true}, {time.Minute, "Less than an hour old", false}} {
+	}{{73 * time.Hour, "3 days old", true}, {time.Minute, "Less than an hour old", false}} {
 		d.asAna(http.MethodPost, "/v1/backup/saved", fmt.Sprintf(`{"sha256": "%064d", "begun": %q}`, 0, time.Now().Add(-backup.age).Format(time.RFC3339)))
 		b.reads(backup.reads)
 		if marked := evaluate[bool](b, `document.querySelector("#backup mark") !== null`); marked != backup.marked {
@@ -357,7 +357,7 @@ func (d *desk) largeUsage() {
 	}
 	b.open("#/usage?period=days&from=2020-11-01&to=2020-11-30")
 	b.reads("At least 3,600,009 sides and 800,002 labels from 1 Nov 2020 to 30 Nov 2020")
-	b.inSequence("the printers that you manage", "Of the sides and labels, 3,200,008 are confirmed, 1,200,003 only sent", "The pages of one job could not be counted", "This is not the whole period. The audit log no longer has the time before",
+	b.inSequence("the printers that you manage", "Confirmed: 3,200,008. Only sent: 1,200,003.", "The pages of one job could not be counted", "This is not the whole period. The audit log no longer has the time before",
 		"5 Nov 2020: 120,000 confirmed, 45,000 only sent", "Nurse Müller 1 (not\u00a0verified)", "4,950 are left")
 	b.run(chromedp.SendKeys(chromedp.CSS("input[type=search]"), "4321 muller"))
 	b.reads("Nurse Müller 4321")

@@ -48,9 +48,9 @@ func TestConsolePhone(t *testing.T) {
 	phone.run(chromedp.EmulateViewport(360, 640), chromedp.Navigate(link))
 	phone.reads("Sign this phone in as")
 	phone.readable("phone-offer")
-	phone.wantNoCodeInHistory()
 	phone.press("Sign in")
 	phone.reads("Is label 2 complete?")
+	phone.wantNoCodeInHistory()
 	desk.reads("A phone has signed in with this code")
 	desk.gets("401")
 	if log, err := os.ReadFile(h.Members[0].Output); err != nil || strings.Contains(string(log), "sign-in failed") {
@@ -85,9 +85,9 @@ func TestConsolePhone(t *testing.T) {
 	other.readable("phone-offer-de")
 	phone.open(page) // in a tab that is open already
 	phone.reads("This replaces the current sign-in")
-	phone.wantNoCodeInHistory()
 	phone.press("Go to the start page")
 	phone.reads("Sign out")
+	phone.wantNoCodeInHistory()
 
 	h.must(ctx, http.MethodDelete, fmt.Sprint("/v1/tokens/", token.ID), nil, nil)
 	other.press("Anmelden")

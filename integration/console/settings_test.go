@@ -75,7 +75,7 @@ func TestConsoleSettings(t *testing.T) {
 	}
 	b.open("#/log?printer=till")
 	b.reads("administrator changed Till (Keep printed documents: 365 days; Job history: 365 days)")
-	b.inSequence("(Devices: localhost:2)", "(Secure release: off, jobs print immediately)", "(Secure release: hold jobs for up to twelve hours)",
+	b.inSequence("(Devices: localhost:2 with speaks=escpos)", "(Secure release: off, jobs print immediately)", "(Secure release: hold jobs for up to twelve hours)",
 		"Ana changed Till (Job history: one week)", "Ana added Till")
 	b.usableAtAnyWidth("log-changes")
 	if _, csv := b.download("Download as CSV"); strings.Count(csv, `""changed"":[""hold_for_release""]`) != 2 {

@@ -143,7 +143,7 @@ func TestNoLoginPrompt(t *testing.T) {
 	b.reads("This page now uses server")
 	b.signOut()
 	b.press("Continue without signing in")
-	b.sees(`a[href="#/sign-in"]`)
+	b.sees(`a[href^="#/sign-in"]`)
 }
 
 // answerProvider goes to the provider by keyboard and gives it a user name. meanwhile, unless nil, runs while it asks.

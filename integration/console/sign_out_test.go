@@ -100,7 +100,7 @@ func TestSignOutAtAnotherServer(t *testing.T) {
 	h.Start(h.Members[0])
 	h.Ready(ctx, h.Members[0])
 	b.run(chromedp.Navigate(home))
-	b.sees(`a[href="#/sign-in"]`)
+	b.sees(`a[href^="#/sign-in"]`)
 	if who := b.whoAmI(); who.Name != "" {
 		t.Errorf("the next user is %s", who.Name)
 	}
@@ -147,7 +147,7 @@ func TestSignOutUnconfirmed(t *testing.T) {
 	h.Start(h.Members...)
 	h.Ready(ctx, h.Members...)
 	b.run(chromedp.Navigate(jobs))
-	b.sees(`a[href="#/sign-in"]`)
+	b.sees(`a[href^="#/sign-in"]`)
 	b.lacks("Ana")
 	harness.Until(ctx, t, "her session has ended", func() bool {
 		return h.statusWith(ctx, pass, h.Members[1], http.MethodGet, "/v1/whoami") == http.StatusUnauthorized

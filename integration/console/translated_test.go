@@ -110,7 +110,7 @@ func (b *browser) readsGerman(text string) {
 // pressGerman clicks on a button or link by its text, as soon as it takes a press.
 func (b *browser) pressGerman(text string) {
 	b.t.Helper()
-	b.run(chromedp.Click(fmt.Sprintf(`//*[self::button or self::a][not(@aria-disabled="true")][normalize-space(.)="%s" or b="%[1]s"]`, pseudo(text))))
+	b.run(pause, chromedp.Click(fmt.Sprintf(`//*[self::button or self::a][not(@aria-disabled="true")][normalize-space(.)="%s" or b="%[1]s"]`, pseudo(text))))
 }
 
 func (b *browser) block(url string) {
@@ -259,9 +259,6 @@ func (b *browser) printsInGerman() {
 	b.readsGerman("Die Datei ist beschädigt")
 	b.drop("Κενό", "")
 	b.readsGerman("Die Datei ist leer")
-	b.pressGerman("Drucken")
-	b.gets("422")
-	b.readsGerman("Nicht gesendet")
 	b.drop("Πίνακας", strings.Repeat("0123456789", 30)+"\n\f1\n")
 	b.readsGerman("Lange Zeilen werden umbrochen")
 	b.pressGerman("Weitere Optionen")

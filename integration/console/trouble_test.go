@@ -41,7 +41,8 @@ func TestConsoleFailure(t *testing.T) {
 	b.open("#/jobs")
 	b.reads("could not be printed")
 	b.open(fmt.Sprintf("#/jobs/%d", id))
-	b.reads("The document is damaged: open it in another program")
+	b.reads("The file is damaged. Open it in another program")
+	b.lacks("option raw")
 	b.usable("a job that failed")
 }
 

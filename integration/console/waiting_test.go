@@ -52,6 +52,8 @@ func TestConsolePDFAtDeadPrinter(t *testing.T) {
 	b.choose("Hold")
 	b.reads("Rota is held.")
 	b.choose("Release it")
+	b.reads("To print: 6 pages.")
+	b.choose("Print it")
 	b.reads("Rota is released, and waits for Laser: does not answer")
 }
 

@@ -51,6 +51,8 @@ func TestConsoleReleasesWaveInOrder(t *testing.T) {
 	ids := holdWave(ctx, b, h, 12)
 	h.must(ctx, http.MethodPost, "/v1/printers/kitchen/resume", api.Cause{}, nil)
 	b.run(chromedp.KeyEvent("r"))
+	b.reads("To print: 12 pages.")
+	b.choose("Release")
 	b.reads("jobs are released")
 	h.wantOrder(ctx, "kitchen", ids)
 }

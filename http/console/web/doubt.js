@@ -178,5 +178,5 @@ function Row({ job, from, to, earlier, last, texts, onText, press }) {
     <button type="button" class="leaf" aria-pressed=${last === n} onClick=${() => press(n)}>
       <${Sheet} job=${job} unit=${n} state="printed" width=${isOnRoll(job) ? large : 480} noted label=${sheetLabel(job, n, n < from ? outputOf(job) : "doubt")} onText=${(fields) => onText(n, fields)}/></button>
     <p aria-hidden="true">${n}<${LabelName} ...${nameOf(texts, n)}/></p></li>`)}
-    ${first === 1 && (from === 1 || earlier) && html`<li><button type="button" class="word" aria-pressed=${last === 0} onClick=${() => press(0)}>${t("doubt.noneButton", { kind: unitOf(job) })}</button></li>`}</ol>`;
+    ${first === 1 && html`<li><button type="button" class="word" aria-pressed=${last === 0} onClick=${() => press(0)}>${t("doubt.noneButton", { kind: unitOf(job) })}</button></li>`}</ol>`;
 }

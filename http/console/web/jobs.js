@@ -3,7 +3,7 @@
 import { useEffect, useRef, useState } from "preact/hooks";
 import { cancel, hold, move, release } from "./actions.js";
 import { earliest } from "./clock.js";
-import { Choice, Field, periodOf, PrinterFilter, queryOf, useFilter } from "./filters.js";
+import { atPrinter, Choice, Field, periodOf, PrinterFilter, queryOf, useFilter } from "./filters.js";
 import { html } from "./html.js";
 import { Icon } from "./icons.js";
 import { ended, useJobs } from "./job-pages.js";

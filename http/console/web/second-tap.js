@@ -26,3 +26,11 @@ addEventListener(
   },
   true,
 );
+
+addEventListener(
+  "input",
+  () => {
+    first = undefined; // nobody types in the middle of a double click
+  },
+  true,
+);

@@ -16,7 +16,7 @@ import { setAccepting } from "./printer-actions.js";
 import { askPrinter } from "./printer-picker.js";
 import { changedMeanwhile, pathOf, saveSettings, tagOf } from "./save.js";
 import { administers, call, changes, may, post, Problem } from "./server.js";
-import { titleOfSetting, valueInWords } from "./setting-words.js";
+import { offered, titleOfSetting, valueInWords } from "./setting-words.js";
 import { SiteField } from "./site-field.js";
 import { printers, titleOf } from "./watch.js";
 import { lower, nameBesidePlace, printerName, upper, withPlace } from "./words.js";
