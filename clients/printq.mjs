@@ -134,6 +134,8 @@ export class Client {
     const { key, ...rest } = fields;
     if (!key) throw new TypeError("a submit needs an idempotency key, such as order-1042");
     const path = `/v1/printers/${encodeURIComponent(printer)}/jobs`;
+    const chosen = Object.entries(rest.options ?? {}).filter(([, value]) => value !== undefined);
+    rest.options &&= Object.fromEntries(chosen.map(([name, value]) => [name, String(value ?? "")]));
     if (typeof document === "string") return this.call("POST", `${path}:json`, { ...rest, text: document }, { key });
     const blob = blobOf(document);
     if (!inPage || blob.size > large) return this.call("POST", `${path}?${query(rest)}`, blob, { key });
@@ -512,8 +514,8 @@ function blobOf(document) {
 function query({ options, ...fields }) {
   fields.format ||= "application/octet-stream";
   const given = Object.entries(fields).filter(([, value]) => (value ?? "") !== "");
-  const chosen = Object.entries(options ?? {}).filter(([, value]) => value !== undefined);
-  return new URLSearchParams([...given, ...chosen.map(([name, value]) => [`options[${name}]`, value ?? ""])].map(([name, value]) => [name, String(value)]));
+  const chosen = Object.entries(options ?? {}).map(([name, value]) => [`options[${name}]`, value]);
+  return new URLSearchParams([...given, ...chosen].map(([name, value]) => [name, String(value)]));
 }
 
 /**

@@ -92,6 +92,19 @@ func TestUsageRights(t *testing.T) {
 	}
 }
 
+// A filter gives a printer the same figure as its row. An alias has no row, and gets the jobs that were sent to it.
+func TestUsageOfOnePrinter(t *testing.T) {
+	n := newCountingNode()
+	n.SetPrinter("duplex", &queuepb.PrinterSettings{AliasOf: "lab"})
+	n.lines = append(n.lines, `10 "type":"usage","printer":"duplex","at":"lab","sides":32,"count":"sent","ended":"completed"`)
+	s := newServer(t, n)
+	for printer, want := range map[string]uint64{"lab": 2 + 16 + 32, "ward4-a": 1 + 4 + 8, "duplex": 32} {
+		if u := decodeAs[api.Usage](t, ask(s, "GET", "/v1/usage?printer="+printer, "")); u.Total.Sides != want {
+			t.Errorf("%s has %s, want %d", printer, sidesByRow(u), want)
+		}
+	}
+}
+
 func TestUsagePeriods(t *testing.T) {
 	s := newServer(t, newCountingNode())
 	for query, want := range map[string]string{

@@ -128,3 +128,13 @@ func (t *transition) reroute(p *printer) {
 
 // Aliases returns the names of a printer's aliases. The caller must not modify the result.
 func (a *Access) Aliases(printer string) []string { return a.aliases[printer] }
+
+// IsAlias reports whether a printer is an alias of another.
+func (a *Access) IsAlias(printer string) bool {
+	for _, names := range a.aliases {
+		if slices.Contains(names, printer) {
+			return true
+		}
+	}
+	return false
+}

@@ -31,7 +31,7 @@ func (b *browser) printsBed(r roll, bed string) {
 	b.drop("band.zpl", formats(bed, ""))
 	b.reads("1 label")
 	b.choose("Print")
-	b.reads("What happened")
+	b.reads("Job details")
 	harness.Until(b.ctx, b.t, "the label has printed", func() bool { return strings.HasSuffix(r.beds(), bed) })
 }
 

@@ -56,7 +56,7 @@ func (h *hospital) bringAbout(ctx context.Context, name string, p plight) {
 }
 
 // marks says for each printer whether the table marks it, and whether the headline of a board with only that printer is marked.
-const marks = `Promise.all(["preact", "./headline.js", "./triage.js", "./watch.js", "./printer-rows.js", "./fetched.js"].map((name) => import(name)))
+const marks = `Promise.all(["preact", "./headline.js", "./triage.js", "./watch.js", "./printer-rows.js", "./fetched.js", "./pages.js"].map((name) => import(name)))
 	.then(async ([{ h, render }, { Call }, { triage }, { printers }, { rowOf }, { getAllJobs }]) => {
 		const { kindOf } = triage((await getAllJobs("/v1/jobs?state=held&reason=in-doubt")).jobs);
 		return Object.fromEntries([...printers.value.values()].map((p) => {
@@ -100,7 +100,7 @@ func TestConsoleRedirectsPausedPrinter(t *testing.T) {
 	b.open("#/printers/ward4")
 	b.reads("A cover is open")
 	b.choose("Pause")
-	b.reads("Resume")
+	b.reads("No reason was given")
 	b.choose("Redirect")
 	b.reads("Also end its pause")
 	b.readable("redirect-paused")

@@ -236,10 +236,12 @@ func TestConsoleStaysCalm(t *testing.T) {
 	b.readable("morning-calm")
 	said := evaluate[string](b, `(async () => {
 		const { render } = await import("preact"), { sentenceOf } = await import("./lines.js"), line = document.createElement("p");
-		render(sentenceOf({ type: "printed", job: 1, printed: 0 }), line);
-		return line.textContent;
+		return [{ printed: 0 }, { printed: 1, sent: 2 }].map((count) => {
+			render(sentenceOf({ type: "printed", job: 1, ...count }), line);
+			return line.textContent;
+		}).join("; ");
 	})()`)
-	if said != "Data of job 1 was sent to the printer" {
-		t.Errorf("before the first page is out, the audit log says %q", said)
+	if said != "Data of job 1 was sent to the printer; Page 1 of job 1 was sent to the printer, and 1 more after it" {
+		t.Errorf("the audit log says %q", said)
 	}
 }

@@ -105,7 +105,8 @@ func TestConsoleRolesAreWhatWasChosen(t *testing.T) {
 	nurse.reads("Operators cannot reprint while the printer is redirected")
 
 	b.choose("Change: Ana")
-	b.run(chromedp.Click(chromedp.CSS("dialog [value=admin]")))
+	b.tabTo("Change printers, servers and people")
+	b.run(chromedp.KeyEvent(" "))
 	b.choose("Save")
 	b.reads("You would no longer be an administrator")
 	if !slices.Contains(rolesOf("Ana"), "admin") {
@@ -113,6 +114,7 @@ func TestConsoleRolesAreWhatWasChosen(t *testing.T) {
 	}
 	b.choose("Save")
 	b.reads("You do not have access to this page")
+	b.excuse("403") // the lists were being read again
 }
 
 // The print page refuses what cannot print, and offers the cures of a job that is held for its content.

@@ -5,7 +5,6 @@ import (
 	"net/http"
 	"slices"
 	"testing"
-	"time"
 
 	"github.com/chromedp/chromedp"
 
@@ -52,12 +51,12 @@ func TestConsoleDoubleClickHolds(t *testing.T) {
 		t.Fatalf("the second click has reached another button:\n%s", b.text())
 	}
 
-	b.choose("Release r")
+	b.press("Release")
 	b.reads("To print: 5 labels.")
 	b.inSequence("Release 2 jobs?", "Admissions (Job 1) 3 labels", "Transfers (Job 2) 2 labels")
 	b.readable("release-question")
 	b.choose("Go back")
-	b.choose("Cancel jobs c")
+	b.press("Cancel jobs")
 	b.reads("Will not print: 5 labels.")
 	b.choose("Keep them")
 	b.open(fmt.Sprint("#/jobs/", first))
@@ -71,7 +70,7 @@ func TestConsoleDoubleClickHolds(t *testing.T) {
 
 	b.open("#/jobs?state=ended")
 	b.tick(first)
-	b.choose("Reprint")
+	b.press("Reprint")
 	b.reads("3 labels will print.")
 	b.run(chromedp.Evaluate[chromedp.Void](`history.back()`))
 	b.readsNo("3 labels will print.")
@@ -118,7 +117,6 @@ func TestConsoleSearchStartsAfresh(t *testing.T) {
 	b.open("#/jobs")
 	b.retype(field, "return")
 	b.lists(names, "Return pears")
-	b.shiftClock(time.Minute) // the jobs are old
 	b.tick(ids[2])
 	b.reads("1 selected")
 	b.retype(field, "pears")

@@ -31,16 +31,16 @@ const mark = (message) => typeof message === "string"
 export default mark(real);`
 
 // strays lists the texts, seen or not, that are marked as German but have letters from elsewhere, or the other way round.
-// The test's own names are Greek, but for those of people. Keys, units, addresses and the names of languages are the same in all languages,
+// The test's own names are Greek, but for those of people. Keys, commands, units, addresses and the names of languages are the same in all languages,
 // and the browser names units of time and months.
 const strays = `(() => {
 	const texts = [[document.documentElement, document.title]], walker = document.createTreeWalker(document.body, NodeFilter.SHOW_TEXT);
-	for (let node; node = walker.nextNode();) if (!node.parentElement.closest("kbd, noscript, option[lang]")) texts.push([node.parentElement, node.data]);
+	for (let node; node = walker.nextNode();) if (!node.parentElement.closest("code, kbd, noscript, option[lang]")) texts.push([node.parentElement, node.data]);
 	for (const e of document.body.querySelectorAll("*")) {
 		for (const name of ["aria-label", "title", "placeholder", "alt"]) texts.push([e, e.getAttribute(name) ?? ""]);
 		if (e.validity?.customError) texts.push([e, e.validationMessage]);
 	}
-	const foreign = (text) => /[A-Za-z](?!\u2060)/.test(text.replace(/\b(printq|Ana|administrator|mm|Tage?|Stunden?|Jan|Feb|Mär|Apr|Mai|Juni?|Juli?|Aug|Sept?|Okt|Nov|Dez)\b|http\S+|\S+\.prn/g, ""));
+	const foreign = (text) => /[A-Za-z](?!\u2060)/.test(text.replace(/\b(printq|Ana|Ben|administrator|mm|ZPL|dev|Tage?|Stunden?|(Jan|Feb|Mär|Apr|Mai|Jun|Jul|Aug|Sep|Okt|Nov|Dez)[a-z]*)\b|(http|ipp)\S+|lpadmin.*|\S+\.prn/g, ""));
 	return texts.filter(([e, text]) => (e.closest("[lang]").lang.startsWith("de") ? foreign(text) : text.includes("\u2060"))).map(([, text]) => text);
 })()`
 

@@ -55,7 +55,7 @@ func TestConsoleOperatorReadsGerman(t *testing.T) {
 	h.submitWith(ctx, h.password, "7", "Κιβώτιο", "", []byte(formats("B", "")))
 	harness.Until(ctx, t, "the label has printed", func() bool { return h.job(ctx, own).State == "completed" })
 	token := new(api.AccessToken)
-	h.must(ctx, http.MethodPost, "/v1/tokens", api.NewToken{Name: "4", Roles: []string{"operate:41", "operate:42", "submit:41"}}, token)
+	h.must(ctx, http.MethodPost, "/v1/tokens", api.NewToken{Name: "Ben", Roles: []string{"operate:41", "operate:42", "submit:41"}}, token)
 	link := h.linkFor(ctx, token.ID, "http://"+h.Members[0].Addr)
 
 	scanner := openBrowser(ctx, t)
@@ -103,7 +103,7 @@ func TestConsoleOperatorReadsGerman(t *testing.T) {
 	b.pressGerman("Abmelden")
 	reads("Nur der IT-Support kann es wieder anmelden")
 	b.pressGerman("Angemeldet bleiben")
-	if name := b.whoAmI().Name; name != "4" {
+	if name := b.whoAmI().Name; name != "Ben" {
 		t.Errorf("%q is signed in", name)
 	}
 }

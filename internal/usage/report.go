@@ -46,8 +46,10 @@ type Query struct {
 	Zone *time.Location
 	// By is one of Groupings.
 	By string
-	// Printer is a name or a pattern, for the job's printer or the one where the paper came out.
+	// Printer is a name or a pattern for the printer where the paper came out.
 	Printer string
+	// IsAlias says that Printer names an alias. That has no paper of its own, so the jobs that were sent to it count.
+	IsAlias bool
 	// User is an owner's id, login or name, or the name that a job without an owner claims.
 	User string
 	// Person is like User, but also matches without regard to accents.
@@ -112,7 +114,7 @@ func (p *Report) Add(r *Record) {
 }
 
 func (q *Query) matches(r *Record) bool {
-	return (q.Printer == "" || queue.Matches(q.Printer, r.Place())) &&
+	return (q.Printer == "" || queue.Matches(q.Printer, r.Place()) || q.IsAlias && r.Printer == q.Printer) &&
 		(q.Account == "" || strings.EqualFold(q.Account, r.Account)) &&
 		(q.Location == "" || strings.EqualFold(q.Location, r.Location)) &&
 		(q.Site == "" || strings.EqualFold(q.Site, r.Site)) &&

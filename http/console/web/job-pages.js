@@ -20,14 +20,17 @@ export const ended = "completed,canceled,aborted";
 export function useJobs(managed, wanted) {
   const path = `/v1/jobs?${queryOf({ ...wanted, limit: 100 })}`,
     parts = managed.length ? [...managed.map(atPrinter), { owner: me.value.name }] : [{}];
-  /** @type {(slow: boolean) => (from: string) => Promise<Page>} */
-  const load = (slow) => (from) => Promise.all(parts.map((part) => call("GET", [from, queryOf(part)].filter(Boolean).join("&"), { slow }))).then(merged);
+  /** @type {(slow: boolean) => (from: string) => Promise<Page & {from: string}>} */
+  const load = (slow) => async (from) => {
+    const pages = await Promise.all(parts.map((part) => call("GET", [from, queryOf(part)].filter(Boolean).join("&"), { slow })));
+    return { ...merged(pages), from };
+  };
   const rested = useRested(path);
   const { data: live, problem } = useFetched(wanted.search ? rested : path, load(false));
   const { data, stale } = useReport(wanted.state && wanted.state !== ended ? null : `${path}&history=true`, load(true));
   const past = stale ? undefined : data;
   if (!live || !past) return { ...live, searching: stale, problem };
-  return { ...merged([{ ...past, logged: true }, live]), knownFrom: past.known_since, problem };
+  return { ...merged([{ ...past, logged: true }, live]), from: live.from, knownFrom: past.known_since, problem };
 }
 
 /** Merges pages of jobs, newest first. Where one of them is cut, the others have to end, too. @param {Page[]} pages */

@@ -102,7 +102,7 @@ export function Bulk({ jobs, none }) {
   if (seen.has("hold") || seen.has("release")) seen.add("hold").add("release");
   const offered = all.filter(([verb]) => seen.has(verb));
   return html`<div class="bulk" role="toolbar" aria-label=${says("selected")}><b>${t("bulk.selected", { n: jobs.length })}${only && ` · ${jobName(only)}`}</b>
-    ${offered.map(([verb, act, key]) => html`<button class="btn" type="button" aria-disabled=${!isPossible(verb) || undefined} onClick=${() => actOn(jobs, act)}>${verb === "cancel" ? t("bulk.cancel", { n: jobs.length }) : labelOf(verb)} <kbd>${key}</kbd></button>`)}
+    ${offered.map(([verb, act, key]) => html`<button class="btn" type="button" aria-disabled=${!isPossible(verb) || undefined} onClick=${() => isPossible(verb) && actOn(jobs, act)}>${verb === "cancel" ? t("bulk.cancel", { n: jobs.length }) : labelOf(verb)} <kbd>${key}</kbd></button>`)}
     ${only && !obstacle(only, "reprint") && html`<button class="btn" type="button" onClick=${() => reprint(only)}>${labelOf("reprint")}</button>`}
     <button class="btn bare" type="button" aria-label=${says("selectNone")} onClick=${none}><${Icon} name="close"/></button></div>`;
 }

@@ -3,7 +3,7 @@
 import { useEffect, useRef, useState } from "preact/hooks";
 import { cancel, hold, move, release } from "./actions.js";
 import { earliest } from "./clock.js";
-import { atPrinter, Choice, Field, periodOf, PrinterFilter, queryOf, useFilter } from "./filters.js";
+import { atPrinter, Choice, Field, periodOf, PrinterFilter, useFilter } from "./filters.js";
 import { html } from "./html.js";
 import { Icon } from "./icons.js";
 import { ended, useJobs } from "./job-pages.js";
@@ -31,7 +31,7 @@ export function Jobs() {
   const change = (part) => setFilter({ ...filter, cursor: "", ...part });
   const mine = Boolean(me.value.name) && (filter.person ? filter.person === "me" : onlyPrints());
   const managed = may("operate") && !mine && !filter.printer ? scopes() : [];
-  const { jobs, cursor, knownFrom, searching, problem } = useJobs(managed, {
+  const { jobs, from, cursor, knownFrom, searching, problem } = useJobs(managed, {
     search: filter.find?.trim().replace(/^(job|auftrag|trabajo|t[aâ]che)\s*#?(?=\d+$)/i, ""), state: states[filter.state], ...atPrinter(filter.printer), owner: mine && me.value.name, cursor: filter.cursor, ...(filter.day && periodOf(filter.day, filter.day)),
   });
   const field = useRef(), answered = Boolean(jobs || problem), finding = filter.find === "" && location.hash === "#/jobs?find";
@@ -51,7 +51,7 @@ export function Jobs() {
         <span class="note" id="reach">${searching ? says("searching") : knownFrom ? says("since", { day: day(knownFrom) }) : says("kept")}</span></div>
     </form>
     ${refused ? html`<${Unread} problem=${problem}/>` : problem && html`<div class="problem"><p><mark>${t("release.stale")}</mark> ${says("offline")}</p></div>`}
-    ${jobs && !refused && (jobs.length ? html`<${List} key=${queryOf(filter)} jobs=${jobs}/>` : cursor ? html`<p>${says("soFar")}</p>` : !searching && html`<${Empty} filter=${filter} mine=${mine} all=${() => setFilter({})}/>`)}
+    ${jobs && !refused && (jobs.length ? html`<${List} key=${from} jobs=${jobs}/>` : cursor ? html`<p>${says("soFar")}</p>` : !searching && html`<${Empty} filter=${filter} mine=${mine} all=${() => setFilter({})}/>`)}
     ${(cursor || filter.cursor) && html`<div class="btns after">
       ${filter.cursor && html`<button class="btn" type="button" onClick=${() => change({})}>${says("newest")}</button>`}
       ${cursor && html`<button class="btn" type="button" onClick=${() => { change({ cursor }); scrollTo(0, 0); }}>${says("older")}</button>`}</div>`}`;

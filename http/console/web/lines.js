@@ -79,8 +79,10 @@ const sentences = {
   "document-read": (_, { who, ofJob }) => html`${who} read the document${ofJob}`,
 
   term: () => "The leader has changed",
-  printed: (line, { ofJob }) =>
-    html`${(line.out ?? line.printed) ? `${line.out === undefined ? "Page" : "Label or receipt"} ${number(line.out ?? line.printed)}` : "Data"}${ofJob} was sent to the printer`,
+  printed: ({ out, printed, sent }, { ofJob }) => {
+    const what = (out ?? printed) ? `${out === undefined ? "Page" : "Label or receipt"} ${number(out ?? printed)}` : "Data";
+    return html`${what}${ofJob} was sent to the printer${printed > 0 && sent > printed && `, and ${number(sent - printed)} more after it`}`;
+  },
   done: (line, { job, ofJob }) => (line.outcome === "completed" ? html`The last page${ofJob} was sent to the printer` : html`The printer has stopped ${job}`),
   doubt: (_, { ofJob }) => html`The printer cannot say which pages${ofJob} came out`,
 

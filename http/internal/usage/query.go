@@ -29,6 +29,7 @@ func (h *Handler) parse(q *call.Query) usage.Query {
 		Printer: h.PrinterNamed(q.Text("printer")), User: q.Text("user"), Person: q.Text("person"),
 		Account: q.Text("account"), Location: q.Text("location"), Site: q.Text("site"),
 	}
+	query.IsAlias = h.Node.Access().IsAlias(query.Printer)
 	switch {
 	case !p.Since.Before(p.Until):
 		q.Fail(call.Invalid("since must not be in the future, got %q", q.Values.Get("since")))

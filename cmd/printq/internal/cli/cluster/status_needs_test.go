@@ -3,6 +3,7 @@ package cluster
 import (
 	"log/slog"
 	"net/http/httptest"
+	"strings"
 	"testing"
 	"time"
 
@@ -43,7 +44,12 @@ func TestStoppedAsInMetrics(t *testing.T) {
 			if got := isStopped(&s.printers[0]); got != c.stopped || got != (counts.Stopped == 1) {
 				t.Errorf("stopped: %t, want %t; the metrics count %d", got, c.stopped, counts.Stopped)
 			}
-			if alarms := s.workAlarms(); len(alarms) != counts.StoppedWithJobs {
+			alarms := s.workAlarms()
+			if c.paused && c.toAdopt == 0 { // the job waits for a person, but nothing is wrong with the printer
+				if len(alarms) != 1 || !strings.HasPrefix(alarms[0], "1 job cannot print while paused, at pool") || counts.StoppedWithJobs != 0 {
+					t.Errorf("alarms: %q; the metrics count %d", alarms, counts.StoppedWithJobs)
+				}
+			} else if len(alarms) != counts.StoppedWithJobs {
 				t.Errorf("alarms: %q; the metrics count %d", alarms, counts.StoppedWithJobs)
 			}
 			if got := len(s.Stopped) == 1; got != c.listed {
