@@ -50,6 +50,8 @@ type WatchedPrinter struct {
 	Held       int  `json:"held"`
 	Processing int  `json:"processing"`
 	Stopped    int  `json:"stopped"`
+	// OwnReason is why the device of a redirected printer cannot print a job that has stayed there. Reason is the destination's.
+	OwnReason string `json:"own_reason,omitempty"`
 	// Jobs are the ids of the jobs at its devices.
 	Jobs []uint64 `json:"jobs,omitempty"`
 	// WaitsFor is a job that does not move, and that one of its devices is reserved for.

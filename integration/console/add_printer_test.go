@@ -136,7 +136,7 @@ func TestConsoleAddsByAddress(t *testing.T) {
 		b.reads(want)
 	}
 	b.open("#/printers/payslips")
-	b.reads("PDFs and images are held")
+	b.reads("PDFs, images and text can be held")
 	b.reads("Pages are only sent, and after a failure the last ones are in doubt.")
 	b.usableAtAnyWidth("no-language")
 	b.choose("Choose its language")

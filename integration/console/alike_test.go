@@ -5,6 +5,7 @@ import (
 	"net/http"
 	"path/filepath"
 	"strings"
+	"slices"
 	"testing"
 	"time"
 
@@ -37,13 +38,10 @@ func TestConsoleAlikePrinters(t *testing.T) {
 	b.sees(".readiness") // of the default printer
 	b.drop("band.txt", "Ana")
 	b.reads("Sheet 1 of 1")
-	for _, c := range []struct {
-		typed string
-		marks []string
-	}{{"ward 5 wristbands", []string{"No exact match"}}, {"ward b wristbands", nil}, {"wrist 5", []string{"No exact match"}}} {
-		b.retype("[role=combobox]", c.typed)
-		b.lists("[role=option] b", "Wristbands")
-		b.lists("[role=option] mark", c.marks...)
+	for typed, offered := range map[string]int{"ward 5 wristbands": 1, "ward b wristbands": 0, "wrist 5": 1} {
+		b.retype("[role=combobox]", typed)
+		b.lists("[role=option] b", slices.Repeat([]string{"Wristbands"}, offered)...)
+		b.lists("[role=option] mark", slices.Repeat([]string{"No exact match"}, offered)...)
 		b.lists("[aria-selected=true], .readiness")
 		b.press("Print")
 		b.sees("[role=combobox]:invalid:focus")

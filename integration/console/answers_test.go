@@ -249,7 +249,7 @@ func (b *browser) movesQuestion(ctx context.Context, h *hospital) {
 }
 
 func (b *browser) startsOver(ctx context.Context, h *hospital) {
-	for i, c := range []struct{ button, want string }{{"Release", "abc"}, {"Start over", "aabc"}} {
+	for i, c := range []struct{ button, asks, want string }{{"Release", "To print: 2 labels", "abc"}, {"Start over", "That part will print twice", "aabc"}} {
 		name := fmt.Sprint("held", i)
 		r, id := h.tear(ctx, b, name, formats("abc", ""), 1, 2)
 		h.Post(ctx, "/v1/printers/"+name+"/pause")
@@ -258,10 +258,9 @@ func (b *browser) startsOver(ctx context.Context, h *hospital) {
 		h.Post(ctx, "/v1/printers/"+name+"/resume")
 		b.open(fmt.Sprint("#/jobs/", id))
 		b.reads("Release prints it from label 2")
-		if b.press(c.button); c.button == "Start over" {
-			b.reads("That part will print twice")
-			b.confirm()
-		}
+		b.press(c.button)
+		b.reads(c.asks)
+		b.confirm()
 		b.reads("All of it was sent")
 		if got := r.beds(); got != c.want {
 			b.t.Errorf("%s has printed %s, want %s", c.button, got, c.want)

@@ -88,6 +88,31 @@ func TestConsoleAttention(t *testing.T) {
 	}
 }
 
+// A job that stays at an empty printer does not get the trouble of the printer's stand-in, and its cancel promises no more than is known.
+func TestConsoleJobStaysBehind(t *testing.T) {
+	t.Parallel()
+	ctx, b, h := singleConsole(t)
+	empty, spare := h.addRoll(ctx, "ward4"), h.addRoll(ctx, "spare")
+	empty.DuringPage(2, empty.PaperOut)
+	id := h.submitAs(ctx, "ward4", "Bands", "Ana", []byte(formats("ABCDEF", "")))
+	harness.Until(ctx, t, "the job has stopped", func() bool { return h.job(ctx, id).State == "stopped" })
+	h.must(ctx, http.MethodPost, "/v1/printers/ward4/redirect", api.Redirect{To: "spare"}, nil)
+	spare.OpenCover()
+	h.submitAs(ctx, "ward4", "Next", "Ana", []byte(formats("N", "")))
+	h.addRoll(ctx, "lab")
+	h.Post(ctx, "/v1/printers/lab/pause")
+	h.submitAs(ctx, "lab", "Tubes", "Ana", []byte(formats("T", "")))
+	b.reads("A cover is open")
+	b.reads("Three printers need attention")
+	b.reads("Out of labels")
+
+	b.open(fmt.Sprint("#/jobs/", id))
+	b.reads("Labels ward4: out of labels")
+	b.lacks("a job that stays", "cover")
+	b.press("Cancel")
+	b.reads("may have come out")
+}
+
 // A jammed printer is paused and then redirected. Its jobs come out at the other printer, and each page keeps the two apart.
 func TestConsoleRedirectsPausedPrinter(t *testing.T) {
 	t.Parallel()

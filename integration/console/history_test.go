@@ -280,7 +280,7 @@ func (d *desk) findJobs() {
 
 	b.open(fmt.Sprint("#/jobs/", d.letter))
 	b.reads("Sent from\n127.0.0.1\nDevice\ntray-office\n")
-	b.reads("Ask its sender or an administrator to print it again.")
+	b.reads("Only its sender or an administrator can reprint it.")
 	b.lists(".head button")
 	b.usableAtAnyWidth("job-of-another")
 

@@ -104,7 +104,7 @@ func (b *browser) jobByKeyboard() {
 		{"Hold", "", "", "letter is held"},
 		{"Urgent", "", "", "prints before the jobs that are not urgent"},
 		{"Not urgent", "", "", "has its previous priority again"},
-		{"Release", "", "", "is in the queue"},
+		{"Release", "", "Print it", "is in the queue"},
 		{"Move", "Prescription", "Move it", "letter prints on"}, // which is slow
 		{"Cancel", "", "Cancel the job", "letter is canceled"},
 		{"Reprint", "", "Print it again", "as this job"},
@@ -138,6 +138,7 @@ func (b *browser) shortcuts() {
 	b.reads("Handover, night is held")
 	b.sees("[data-cursor] [data-state=held]")
 	b.run(chromedp.KeyEvent("r"))
+	b.choose("Print it")
 	b.reads("is in the queue")
 }
 

@@ -45,7 +45,7 @@ func TestConsoleOperatorReprints(t *testing.T) {
 
 	b.run(chromedp.EmulateViewport(360, 640))
 	visit(nurse, page)
-	b.reads("Ask its sender or an administrator to print it again.")
+	b.reads("Only its sender or an administrator can reprint it.")
 	b.lists(buttons)
 	check("refused")
 

@@ -97,7 +97,7 @@ func TestConsoleRolesAreWhatWasChosen(t *testing.T) {
 	if got := rolesOf("nurse"); !slices.Equal(slices.Sorted(slices.Values(got)), []string{"operate:ward4", "submit"}) {
 		t.Errorf("the nurse has the roles %v", got)
 	}
-	nurse.reads("Ask its sender or an administrator")
+	nurse.reads("Only its sender or an administrator")
 	h.must(ctx, http.MethodPatch, "/v1/printers/ward4", api.PrinterPatch{"reprint_by": "operators"}, nil)
 	nurse.lists(".head .btn", "Reprint")
 	h.addRoll(ctx, "spare")

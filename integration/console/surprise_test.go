@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"github.com/chromedp/chromedp"
+	"github.com/chromedp/chromedp/kb"
 
 	"printq/http/api"
 	"printq/integration/internal/harness"
@@ -132,4 +133,46 @@ func TestConsoleSearchStartsAfresh(t *testing.T) {
 	if held := slices.IndexFunc(ids, func(id uint64) bool { return h.job(ctx, id).State == "held" }); held != 2 {
 		t.Errorf("job number %d of the list is held", held)
 	}
+}
+
+// A reprint's page does not print the same label again unasked, a double click prints one test page, and several jobs reprint in order.
+func TestConsoleReprintsOnlyWhatIsMeant(t *testing.T) {
+	t.Parallel()
+	ctx, b, h := singleConsole(t)
+	r := h.addRoll(ctx, "ward4")
+	first := h.submitAs(ctx, "ward4", "Bands", "Ana", []byte(formats("ABC", "")))
+	second := h.submitAs(ctx, "ward4", "Tubes", "Ana", []byte(formats("D", "")))
+	printed := func(beds string) {
+		t.Helper()
+		harness.Until(ctx, t, beds+" has printed", func() bool { return r.beds() == beds })
+	}
+	printed("ABCD")
+	b.open("#/jobs?state=ended")
+	b.lists("table.jobs .what a", "Tubes", "Bands")
+	b.tick(first)
+	b.tick(second)
+	b.press("Reprint")
+	b.reads("To print: 4 labels.")
+	b.fill("Reason", "smudged")
+	printed("ABCDABCD")
+
+	b.open(fmt.Sprint("#/jobs/", second+2))
+	b.reads("All of it was sent")
+	b.press("Reprint")
+	b.reads("This job is itself a reprint")
+	b.run(chromedp.KeyEvent(kb.Escape))
+
+	b.open("#/printers/ward4")
+	b.reads("Print a test page")
+	const takesSecondClick = `(() => {
+		const click = (detail) => document.querySelector(".head button").dispatchEvent(new PointerEvent("click", { bubbles: true, cancelable: true, detail, pointerType: "mouse" }));
+		dispatchEvent(new Event("input"));
+		click(1);
+		return click(2);
+	})()`
+	if evaluate[bool](b, takesSecondClick) {
+		t.Error("the second half of a double click presses the same button again")
+	}
+	b.sees(".said-last")
+	h.wantJobs(ctx, 5)
 }

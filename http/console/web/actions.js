@@ -14,7 +14,8 @@ import { get, may, owns, post } from "./server.js";
 import { sayUntilStopped } from "./stopping.js";
 import { isUnconfirmed, moveAndAsk, releaseFromCount } from "./unconfirmed.js";
 import { printers, titleOf } from "./watch.js";
-import { clock, isAway, jobName, lower, outOf, printerName, total, unitOf } from "./words.js";
+import { clock, isAway, jobName, outOf, printerName, total, unitOf } from "./words.js";
+import { lower } from "./english.js";
 
 const ended = (job) => ["completed", "canceled", "aborted"].includes(job.state);
 export const begun = (job) => job.state === "processing" || job.state === "stopped";
@@ -79,7 +80,8 @@ export async function release(job) {
   if ((twice || isLong) && !await confirmed({
     title: ask(twice ? "twice" : "release", job), text: twice ? findingOf(job)[1] : "", content: extentOf([job], "print"), yes: t("ask.yes", { kind: "print" }), no: t("ask.no", { kind: "held" }),
   })) return;
-  await attempt("released", () => act(job, "release"), { again: labelOf("release"), text: out ? done("reached", job) : job.release_by ? forOwner(job) : outlook(job) });
+  const waits = () => holdUp(printers.value.get(job.printer));
+  await attempt("released", () => act(job, "release"), { again: labelOf("release"), holds: waits() && waits, text: out ? done("reached", job) : job.release_by ? forOwner(job) : outlook(job) });
 }
 
 /** When a released job prints. */
@@ -113,9 +115,9 @@ export const hurry = (job) => attempt("changed", () => act(job, "priority", { pr
 
 export async function cancel(job) {
   const all = total(job), n = Math.min(outOf(job) + (job.state === "processing" ? 1 : 0), all); // the page at hand still comes out
-  const rest = n < all ? t("units.dropped", aboutUnits(job, n + 1, all)) : "";
-  const out = n ? `${outputSoFar(job, n)} ` : "";
-  const text = unitOf(job) !== "document" ? out + rest : t(begun(job) ? "job.mayComeOut" : "job.willNotPrint");
+  const open = job.state === "stopped" && n < all ? n + 1 : n; // a printer may stop before it has reported its last page
+  const parts = [n > 0 && outputSoFar(job, n), open > n && t("units.maybeOut", aboutUnits(job, open, open)), open < all && t("units.dropped", aboutUnits(job, open + 1, all))];
+  const text = unitOf(job) !== "document" ? inRow(...parts) : t(begun(job) ? "job.mayComeOut" : "job.willNotPrint");
   const content = unitOf(job) === "document" && !begun(job) && restOf(job) > 1 && extentOf([job], "drop");
   if (!await confirmed({ title: t("job.cancelTitle", { job: jobName(job) }), text, content, yes: t("job.cancel"), no: t("job.keep") })) return;
   await stop(job, "cancel");

@@ -87,16 +87,16 @@ export function say(text, back, language = pageLanguage()) { said.value = text ?
 
 /**
  * Does something, and says what came of it. done is the word for it, as in "Not sent", and again names the button if it prints
- * something. Returns whether it was done.
+ * something. The text goes once the function holds returns false. Returns whether it was done.
  */
-export async function attempt(done, work, { text, back, again } = {}) {
+export async function attempt(done, work, { text, back, again, holds } = {}) {
   said.value = null;
   const button = document.activeElement?.closest("button"), language = pageLanguage(), slow = { text: t("dialog.waiting"), language };
   button?.setAttribute("aria-busy", "true");
   const failed = await problemOf(done, work, () => { said.value ??= slow; }, again).finally(() => button?.removeAttribute("aria-busy"));
   if (said.value === slow) said.value = null;
   if (failed) sayFailed(failed);
-  else if (text) say(text, back, language);
+  else if (text) said.value = { text, back, language, holds };
   return !failed;
 }
 
@@ -107,7 +107,9 @@ function sayFailed(failed) {
 
 /** What was said last. It goes with the page that it was said on. */
 export function Said() {
-  const { what, text, back, language } = said.value ?? {};
+  const { what, text, back, language, holds } = said.value ?? {};
+  const isOver = holds && !holds();
+  useLayoutEffect(() => { if (isOver) said.value = null; }, [isOver]);
   return html`<div class="in-sight" role="status">${said.value && html`<div class="problem said-last" lang=${language}>
     <p>${what && html`<mark>${what}</mark> `}${text}</p>
     ${back && html`<button class="word" type="button" onClick=${() => { said.value = null; back[1](); }}>${back[0]}</button>`}

@@ -36,8 +36,10 @@ export function Extent({ jobs, kind, lengthOf = restOf }) {
   for (const { key, n } of parts) if (n) sums.set(key, n + (sums.get(key) ?? 0));
   const amounts = [...sums].map(([key, n]) => t(key, { n }));
   if (unknown) amounts.push(t("extent.unknown", { n: unknown }));
+  const sum = amounts.join(", ");
+  const isOpen = lengthOf === restOf && !unknown && jobs.some((job) => job.state === "processing" || job.state === "stopped");
   /** @param {(typeof parts)[0]} part */
   const line = ({ job, key, n }) => html`<li>${distinctName(job)} <span class="note">${n ? t(key, { n }) : t("extent", { kind: "unknown" })}</span></li>`;
-  return html`<p class="extent"><b>${t("extent", { kind, amount: amounts.join(", ") })}</b></p>
+  return html`<p class="extent"><b>${t("extent", { kind, amount: isOpen ? t("extent", { kind: "atMost", amount: sum }) : sum })}</b></p>
     ${jobs.length > 1 && html`<ul class="affected" tabindex="0">${parts.slice(0, most).map(line)}${jobs.length > most && html`<li>${t("extent", { kind: "more", n: jobs.length - most })}</li>`}</ul>`}`;
 }

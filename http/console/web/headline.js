@@ -29,7 +29,7 @@ function headline(own, some, { needed = [], paused = [], off = [], redirected = 
   const outages = outagesOf(own).length;
   const sites = t("count.sites", { n: outages });
   const heldUp = paused.filter(needsAttention).length;
-  if (needed.length) return t(outages ? "head.bothNeed" : "head.needs", { ...those(needed.length), sites });
+  if (needed.length) return t(outages ? "head.bothNeed" : "head.needs", { ...those(needed.length + heldUp), sites });
   if (outages) return t("head.needs", { n: outages, who: sites });
   if (heldUp) return t("head.heldUp", those(heldUp));
   if (aborted) return t("head.failed", { n: aborted });

@@ -42,7 +42,7 @@ export function obstacleToReprint(job, verb) {
  * The number of labels, receipts, sheets or pages that a reprint prints, or 0 if it is unknown. A reprint of a reprint prints the same part.
  * @param {Job} job
  */
-const lengthOf = (job) => restOf(job, job.of ? 0 : -(job.progress?.left_out ?? 0));
+export const lengthOf = (job) => restOf(job, job.of ? 0 : -(job.progress?.left_out ?? 0));
 
 /**
  * Says how much a reprint of the whole job prints.
@@ -61,16 +61,26 @@ function extentOf(job) {
  * @param {Job} job
  */
 function fieldsFor(job) {
-  const several = lengthOf(job) !== 1;
-  const needsReason = !owns(job) && mayReprintAnywhere(job);
-  const reason = html`<p>${t("ask", { kind: "foreign" })}</p>
-    <label class="field"><span>${t("ask", { kind: "reason" })}</span><input name="why" required/></label>`;
-  const choices = choicesOf(job);
+  const several = lengthOf(job) !== 1 || job.of; // a reprint's page looks like its original's, where the user may have meant to choose
+  const choices = lengthOf(job) !== 1 && choicesOf(job);
+  const original = job.of && html`<p>${t("reprint.again", { job: html`<a href=${`#/jobs/${job.of}`}>${jobName({ id: job.of })}</a>` })}</p>`;
   // An administrator must give a reason first, so only owners and operators see pictures.
-  const why = owns(job) ? "" : needsReason ? undefined : "choosing what to reprint";
+  const why = owns(job) ? "" : needsReason(job) ? undefined : "choosing what to reprint";
   const extent = choices ? html`<${Part} job=${choices} whole=${extentOf(job)} why=${why}/>` : html`<p>${extentOf(job)}</p>`;
-  return (several || needsReason) && html`${several && extent}${needsReason && reason}`;
+  return several ? html`${extent}${original}${reasonFor([job])}` : reasonFor([job]);
 }
+
+/** @param {Job} job */
+const needsReason = (job) => !owns(job) && mayReprintAnywhere(job);
+
+/**
+ * Returns the field in which an administrator says why other people's jobs print again, if there are such jobs.
+ * @param {Job[]} jobs
+ */
+export const reasonFor = (jobs) =>
+  jobs.some(needsReason) &&
+  html`<p>${t("ask", { kind: "foreign" })}</p>
+    <label class="field"><span>${t("ask", { kind: "reason" })}</span><input name="why" required autofocus/></label>`;
 
 /**
  * Reprints a job on its own printer, and opens the new job.

@@ -1,24 +1,9 @@
 // The words for a job's state, its pages and its paper. They are apart from words.js because the first view does not need them.
 
+import { lower } from "./english.js";
 import { inRow, pageLanguage, t } from "./messages.js";
 import { pauseSentence } from "./pause.js";
-import {
-  clock,
-  doubtOf,
-  hasQuantities,
-  isAway,
-  isCounted,
-  lacksDevice,
-  lower,
-  nextOf,
-  outOf,
-  pageOf,
-  total,
-  trouble,
-  unitName,
-  unitOf,
-  upper,
-} from "./words.js";
+import { clock, doubtOf, hasQuantities, isAway, isCounted, lacksDevice, nextOf, outOf, pageOf, total, trouble, unitName, unitOf, upper } from "./words.js";
 
 /** @typedef {Record<string, any>} Job */
 /** @typedef {Record<string, any>} Printer */
@@ -102,7 +87,7 @@ export function stateOf(job, printer) {
     case "processing":
       return is("printing", job.stopping ? because(unitOf(job) === "label" ? "lastLabel" : "lastPage") : causeOf(job));
     case "stopped":
-      return is("stopped", [printer ? lower(stopOf(printer)[0]) : causeOf(job), job.stopping && because(job.stopping)].filter(Boolean).join(", "));
+      return is("stopped", [printer ? lower(stopOf(job, printer)[0]) : causeOf(job), job.stopping && because(job.stopping)].filter(Boolean).join(", "));
     case "completed":
       return is(outputOf(job));
     case "canceled":
@@ -118,10 +103,15 @@ export function stateOf(job, printer) {
 }
 
 /**
- * Why a job that has begun cannot go on, as [what is wrong, what to do].
+ * Why a job has stopped, as [what is wrong, what to do].
+ * @param {Job} job
  * @param {Printer} p
  */
-export const stopOf = (p) => (p.reason || !p.recovering ? trouble(p) : [t("printer.asked"), t("printer.resumes")]);
+export function stopOf(job, p) {
+  // A job that has stayed behind at a redirected printer does not share the trouble of the destination, which p shows.
+  if (p.own_reason && !job.prints_at) return trouble({ ...p, reason: p.own_reason, detail: "", since: undefined });
+  return p.reason || !p.recovering ? trouble(p) : [t("printer.asked"), t("printer.resumes")];
+}
 
 /**
  * Why a printer begins no job, as [what is wrong, what to do]; undefined: nothing is wrong.

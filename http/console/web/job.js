@@ -68,7 +68,8 @@ export function Job({ id }) {
 function FirstLabel({ job }) {
   if (job.checks_device || job.from_log || job.document_gone || !total(job)) return null;
   if (!owns(job)) return html`<p class="first-label note">${says(job.reason === "in-doubt" && mayAnswer(job) ? "somePictures" : "noPictures")}</p>`;
-  return isOnRoll(job) && html`<p class="first-label"><b>${upper(unitName(job, 1))}</b> <${Sheet} job=${job} unit=${1} state="sent" width=${large} noted label=${upper(unitName(job, 1))}/></p>`;
+  const unit = Math.min(1 + (job.progress?.left_out ?? 0), total(job)), name = upper(unitName(job, unit));
+  return isOnRoll(job) && html`<p class="first-label"><b>${name}</b> <${Sheet} job=${job} unit=${unit} state="sent" width=${large} noted label=${name}/></p>`;
 }
 
 /** What the job has to do with others: whom it waits for, who waits for it, and whose pages lie inside it. */

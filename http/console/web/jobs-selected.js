@@ -3,14 +3,15 @@
 import { useRef } from "preact/hooks";
 import { afterMove, askMove, cancel, extentOf, hold, jobActions, labelOf, mayPrintTwice, move, notYet, obstacle, release } from "./actions.js";
 import { attempt, confirmed, failure, say } from "./dialog.js";
+import { lower } from "./english.js";
 import { html } from "./html.js";
 import { Icon } from "./icons.js";
-import { reprint } from "./job-reprint.js";
+import { lengthOf, reasonFor, reprint } from "./job-reprint.js";
 import { postForJobs } from "./jobs-together.js";
 import { inRow, t } from "./messages.js";
 import { sayUntilStopped } from "./stopping.js";
 import { isUnconfirmed, releaseFromCount } from "./unconfirmed.js";
-import { jobName, lower } from "./words.js";
+import { jobName } from "./words.js";
 
 /** @typedef {any} Job */
 
@@ -41,19 +42,17 @@ export async function actOn(jobs, act) {
     asked = {
       title: t("bulk.title", about),
       text,
-      content: extentOf(able, verb === "cancel" ? "drop" : "print"),
+      content: extentOf(able, verb === "cancel" ? "drop" : "print", verb === "reprint" ? lengthOf : undefined),
+      fields: verb === "reprint" && reasonFor(able),
       yes: t("bulk.yes", about),
       no: verb === "cancel" ? says("keep") : undefined,
     };
-  /** @type {Record<string, any> | null | undefined} */
-  let to;
-  if (verb === "move") {
-    to = await askMove(able, asked);
-    if (!to) return;
-  } else if (verb !== "hold" && !(await confirmed(asked))) return;
-  const done = { hold: "held", release: "released", move: "moved" }[verb] ?? "canceled";
+  const form = verb === "hold" || verb === "move" ? new FormData() : await confirmed(asked);
+  const to = verb === "move" ? await askMove(able, asked) : undefined;
+  if (!form || to === null) return;
+  const done = { hold: "held", release: "released", move: "moved", reprint: "sent" }[verb] ?? "canceled";
   await attempt(done, async () => {
-    const results = await postForJobs(verb, able, to ? { to: to.printer, start_over: to.start_over, ask: true } : undefined);
+    const results = await postForJobs(verb, able, to ? { to: to.printer, start_over: to.start_over, ask: true } : Object.fromEntries(form));
     const changed = results.flatMap((result) => result.job ?? []),
       problems = results.flatMap((result) => result.problem ?? []);
     if (!changed.length) throw problems[0];
@@ -103,6 +102,6 @@ export function Bulk({ jobs, none }) {
   const offered = all.filter(([verb]) => seen.has(verb));
   return html`<div class="bulk" role="toolbar" aria-label=${says("selected")}><b>${t("bulk.selected", { n: jobs.length })}${only && ` · ${jobName(only)}`}</b>
     ${offered.map(([verb, act, key]) => html`<button class="btn" type="button" aria-disabled=${!isPossible(verb) || undefined} onClick=${() => isPossible(verb) && actOn(jobs, act)}>${verb === "cancel" ? t("bulk.cancel", { n: jobs.length }) : labelOf(verb)} <kbd>${key}</kbd></button>`)}
-    ${only && !obstacle(only, "reprint") && html`<button class="btn" type="button" onClick=${() => reprint(only)}>${labelOf("reprint")}</button>`}
+    ${jobs.every((job) => !job.from_log) && isPossible("reprint") && html`<button class="btn" type="button" onClick=${() => actOn(jobs, reprint)}>${labelOf("reprint")}</button>`}
     <button class="btn bare" type="button" aria-label=${says("selectNone")} onClick=${none}><${Icon} name="close"/></button></div>`;
 }

@@ -19,7 +19,8 @@ import { may, mayAnswer, me, onlyPrints } from "./server.js";
 import { isolate } from "./text.js";
 import { scopes } from "./triage.js";
 import { printers, titleOf } from "./watch.js";
-import { clock, jobName, lower, total, warningOf } from "./words.js";
+import { clock, jobName, total, warningOf } from "./words.js";
+import { lower } from "./english.js";
 
 const says = (kind, values) => t("list", { kind, ...values });
 const stateNames = () => Object.fromEntries(["", ...Object.keys(states)].map((kind) => [kind, t("list.state", { kind })]));

@@ -1,6 +1,6 @@
 // The lines of the audit log in words. The log's page and the Servers page use these, and so does a job's story for rare lines.
 
-import { plural } from "./english.js";
+import { lower, plural } from "./english.js";
 import { html } from "./html.js";
 import { stoppedAs } from "./job-words.js";
 import { t } from "./messages.js";
@@ -9,7 +9,7 @@ import { changesIn } from "./setting-words.js";
 import { taskOf } from "./tasks.js";
 import { parse } from "./text.js";
 import { titleOf } from "./watch.js";
-import { clock, lower, number } from "./words.js";
+import { clock, number } from "./words.js";
 
 /** @typedef {Record<string, any>} Line As docs/reference/log-lines.md has it. */
 

@@ -659,24 +659,28 @@ export default {
   "list.fresh": { one: "One new job", other: "{N:words} new jobs" },
   "bulk.selected": { one: "{n} selected", other: "{n} selected" },
   "bulk.title": {
+    reprint: "Reprint {n} jobs?",
     hold: "Hold {n} jobs?",
     release: "Release {n} jobs?",
     move: "Move {n} jobs",
     cancel: "Cancel {n} jobs?",
   },
   "bulk.yes": {
+    reprint: "Print them again",
     hold: "Hold",
     release: "Release",
     move: "Move them",
     cancel: "Cancel {n} jobs",
   },
   "bulk.doneOne": {
+    reprint: "One job prints again.",
     hold: "One job is held.",
     release: "One job is released.",
     move: "One job is moved.",
     cancel: "One job is canceled.",
   },
   "bulk.done": {
+    reprint: "{N:words} jobs print again.",
     hold: "{N:words} jobs are held.",
     release: "{N:words} jobs are released.",
     move: "{N:words} jobs are moved.",
@@ -727,7 +731,7 @@ export default {
     check: "A check of a printer can only be canceled",
     unfinished: "It has not ended yet",
     gone: "Its file is no longer kept",
-    reprint: "Ask its sender or an administrator to print it again. An administrator can also let this printer’s operators reprint",
+    reprint: "Only its sender or an administrator can reprint it. An administrator can also let this printer’s operators reprint",
     samePrinter: "An operator’s reprint prints only on the job’s own printer",
     ended: "It has ended",
     foreign: "It belongs to somebody else",
@@ -1070,6 +1074,7 @@ export default {
   "line.reason": "reason: “{why}”",
   "release.sheets": { one: "{n} sheet", other: "{n} sheets" },
   extent: {
+    atMost: "at most {amount}",
     print: "To print: {amount}.",
     drop: "Will not print: {amount}.",
     unknown: "length not known",
@@ -1418,6 +1423,19 @@ export default {
     diskLost: "If this server’s disk is lost, so are the printers’ settings and the jobs.",
     allLost: "If all servers are lost, so are the printers’ settings and the jobs.",
     makeBackup: "An administrator can make one with {command}, ideally every night.",
+  },
+  "units.maybeOut": "{Unit} may have come out.",
+  "reprint.again": "This job is itself a reprint. To choose another part, open {job}.",
+  "warning.check": {
+    other: "{detail}",
+    "printer-unwatched":
+      "printq could not see every page come out. If the printer jammed or lost power, or somebody pressed Cancel, check that nothing is missing.",
+    "pages-dropped": "The printer may have dropped pages. Check all pages of this job.",
+    "pages-unconfirmed": "The printer did not confirm the last pages before the interruption. Check that they are there. {detail}",
+    "too-late": "The printer already had the whole job. Collect it at the original printer.",
+    "resolution-differs": "The job was meant for a printer with another resolution, and has the wrong size here.",
+    "content-scaled": "The page is larger than the paper, and was scaled down.",
+    "content-cut-off": "A part of the page is outside the printable area.",
   },
 
   // The rest is only for translators: English pages show the server's own sentence, which is the detail here.

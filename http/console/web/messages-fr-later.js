@@ -777,24 +777,28 @@ export default {
   "list.fresh": { one: "Une nouvelle tâche", other: "{n} nouvelles tâches" },
   "bulk.selected": { one: "{n} sélectionnée", other: "{n} sélectionnées" },
   "bulk.title": {
+    reprint: "Réimprimer {n} tâches ?",
     hold: "Suspendre {n} tâches ?",
     release: "Libérer {n} tâches ?",
     move: "Déplacer {n} tâches",
     cancel: "Annuler {n} tâches ?",
   },
   "bulk.yes": {
+    reprint: "Les réimprimer",
     hold: "Suspendre",
     release: "Libérer",
     move: "Les déplacer",
     cancel: "Annuler {n} tâches",
   },
   "bulk.doneOne": {
+    reprint: "Une tâche est réimprimée.",
     hold: "Une tâche est suspendue.",
     release: "Une tâche est libérée.",
     move: "Une tâche est déplacée.",
     cancel: "Une tâche est annulée.",
   },
   "bulk.done": {
+    reprint: "{n} tâches sont réimprimées.",
     hold: "{n} tâches sont suspendues.",
     release: "{n} tâches sont libérées.",
     move: "{n} tâches sont déplacées.",
@@ -845,8 +849,7 @@ export default {
     check: "Un test d’imprimante peut seulement être annulé",
     unfinished: "La tâche n’est pas encore terminée",
     gone: "Son fichier n’est plus conservé",
-    reprint:
-      "Demandez à son auteur ou au service informatique de la réimprimer. Le service informatique peut aussi y autoriser le personnel chargé de cette imprimante",
+    reprint: "Seul l’expéditeur ou le support informatique peut la réimprimer. Le support peut aussi y autoriser le personnel de cette imprimante",
     samePrinter: "Le personnel ne peut réimprimer la tâche que sur la même imprimante",
     ended: "La tâche est terminée",
     foreign: "La tâche appartient à quelqu’un d’autre",
@@ -1191,6 +1194,7 @@ export default {
   "line.reason": "motif : « {why} »",
   "release.sheets": { one: "{n} feuille", other: "{n} feuilles" },
   extent: {
+    atMost: "au plus {amount}",
     print: "À imprimer : {amount}.",
     drop: "Ne sera pas imprimé : {amount}.",
     unknown: "longueur inconnue",
@@ -1543,5 +1547,18 @@ export default {
     diskLost: "Si le disque de ce serveur est perdu, les réglages et les tâches le sont aussi.",
     allLost: "Si tous les serveurs sont perdus, les réglages et les tâches le sont aussi.",
     makeBackup: "Le service informatique peut en faire une avec {command}, idéalement chaque nuit.",
+  },
+  "units.maybeOut": "Peut-être déjà imprimé : {unit}.",
+  "reprint.again": "Cette tâche est déjà une réimpression. Pour choisir une autre partie, ouvrez {job}.",
+  "warning.check": {
+    other: "{detail}",
+    "printer-unwatched":
+      "printq n’a pas vu sortir chaque page. En cas de bourrage, de coupure de courant ou d’appui sur Annuler, vérifiez qu’il ne manque rien.",
+    "pages-dropped": "L’imprimante a peut-être abandonné des pages. Vérifiez toutes les pages de cette tâche.",
+    "pages-unconfirmed": "L’imprimante n’a pas confirmé les dernières pages avant l’interruption. Vérifiez qu’elles sont là. {detail}",
+    "too-late": "L’imprimante avait déjà toute la tâche. Le document se trouve à l’imprimante d’origine.",
+    "resolution-differs": "La tâche était destinée à une imprimante d’une autre résolution, et sort ici à la mauvaise taille.",
+    "content-scaled": "La page est plus grande que le papier et a été réduite.",
+    "content-cut-off": "Une partie de la page se trouve hors de la zone imprimable.",
   },
 };

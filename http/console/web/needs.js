@@ -6,7 +6,7 @@ import { titleOf } from "./watch.js";
 import { isAway, trouble } from "./words.js";
 
 /** @typedef {{cause: string, jobs: number, job: number}} Need */
-/** @typedef {{needs_person?: Need[], paused_by?: string, state: string}} Printer */
+/** @typedef {{needs_person?: Need[], own_reason?: string, paused_by?: string, state: string}} Printer */
 
 /**
  * @param {Printer | undefined} p
@@ -49,7 +49,7 @@ export function needInWords(p, { cause, jobs, job }) {
     case "cannot-stop":
       return [t("need.stuck", about), p.state === "stopped" ? inRow(`${trouble(p)[0]}.`, trouble(p)[1], step) : step];
     case "printer-stopped":
-      return [t("need.stopped", about), step];
+      return p.own_reason ? trouble({ ...p, reason: p.own_reason, detail: "" }) : [t("need.stopped", about), step];
     case "no-device":
       return trouble(p);
   }

@@ -30,6 +30,6 @@ export function nextStepOf(job) {
   if (job.wait_cause === "possible-duplicate") return t("need.step", { kind: job.wait_cause });
   if (job.state === "held") return "";
   if (job.waits_for) return t("step", { kind: "open", id: String(job.waits_for) });
-  if (job.state === "stopped") return p ? stopOf(p)[1] : "";
+  if (job.state === "stopped") return p ? stopOf(job, p)[1] : "";
   return holdUp(p)?.[1] ?? "";
 }

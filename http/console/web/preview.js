@@ -122,7 +122,8 @@ export function Caption({ preview, sheet, side, turn }) {
   ];
   /** @type {(text: string, by: number, end: boolean) => unknown} */
   const button = (text, by, end) =>
-    sheets * sides > 1 && html`<button class="btn" type="button" aria-disabled=${end ? "true" : undefined} onClick=${() => turn(by)}>${text}</button>`;
+    sheets * sides > 1 &&
+    html`<button class="btn" type="button" data-repeats aria-disabled=${end ? "true" : undefined} onClick=${() => turn(by)}>${text}</button>`;
   return html`<p class="leaves">${button(t("preview.previous"), -1, sheet * side === 1)}<span>${facts.filter(Boolean).join(", ")}</span>
     ${button(t("preview.next"), 1, sheet === sheets && side === sides)}</p>
     ${png && html`<p class="note"><button class="word" type="button" onClick=${() => enlarge(png)}>${t("preview.enlarge")}</button></p>`}

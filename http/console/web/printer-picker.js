@@ -148,7 +148,7 @@ export function PrinterPicker({ printers, value, onChange, label, id, near = val
   const count = !matches.length ? (words.none ?? t("picker.none")) : left ? t("picker.more", { n: left }) : found;
   return html`<div class="picker" data-listed=${listed ? "" : undefined}>
     <label class="field"><span id=${`${own}-label`} class=${quiet ? "sr" : undefined}>${label}</span>
-      <input ref=${field} id=${id} role="combobox" aria-autocomplete="list" aria-expanded=${options.length > 0} aria-controls=${`${own}-list`}
+      <input ref=${field} id=${id} autofocus=${listed} role="combobox" aria-autocomplete="list" aria-expanded=${options.length > 0} aria-controls=${`${own}-list`}
         aria-activedescendant=${activeId} aria-required=${required} autocomplete="off" autocapitalize="off" spellcheck=${false} placeholder=${words.choose ?? t("picker.choose")}
         value=${edited ? typed : printerName(chosen)} onKeyDown=${press} onBlur=${leave} onFocus=${() => field.current.select()}
         onClick=${() => setState({ typed, edited, open: true, at })} onInput=${type}/></label>

@@ -1,13 +1,14 @@
 // The side of a printer's page: its supplies and its devices.
 
 import { placeOf } from "./devices.js";
+import { lower } from "./english.js";
 import { html } from "./html.js";
 import { Levels } from "./levels.js";
 import { t } from "./messages.js";
 import { checkInWords, promiseOf } from "./promises.js";
 import { administers } from "./server.js";
 import { isRedirected } from "./triage.js";
-import { isAway, lower, notice, trouble } from "./words.js";
+import { isAway, notice, trouble } from "./words.js";
 
 /** @typedef {any} Printer */
 /** @typedef {Record<string, any>} Device */

@@ -1,10 +1,11 @@
 // The state of a printer and of its jobs, in one line.
 
+import { lower } from "./english.js";
 import { pageLanguage, t } from "./messages.js";
 import { needOf } from "./needs.js";
 import { idleKind } from "./supplies.js";
 import { followersOf, isRedirected } from "./triage.js";
-import { lower, trouble } from "./words.js";
+import { trouble } from "./words.js";
 
 /**
  * "Printing, two jobs are waiting, and one job is held"
@@ -23,7 +24,7 @@ export function summary(p) {
     jobsThat("printer.ofOthers", ofOthers),
   ]
     .filter(Boolean)
-    .map(lower);
+    .map((text) => lower(String(text)));
   const state = stateOf(p);
   if (!clauses.length && p.waits_for) return state;
   const last = clauses.pop() ?? lower(t("printer.page", { kind: "none" }));

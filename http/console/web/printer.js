@@ -24,7 +24,8 @@ import { Settings } from "./settings.js";
 import { Sheet } from "./sheet.js";
 import { isolate } from "./text.js";
 import { jobs, printers, titleOf } from "./watch.js";
-import { isAway, jobName, lower, nameBesidePlace, nextOf, siteRemedy } from "./words.js";
+import { isAway, jobName, nameBesidePlace, nextOf, siteRemedy } from "./words.js";
+import { lower } from "./english.js";
 
 const says = (kind, values) => t("printer.page", { kind, ...values });
 

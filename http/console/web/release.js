@@ -3,6 +3,7 @@
 import { useRef, useState } from "preact/hooks";
 import { cancel } from "./actions.js";
 import { attempt, confirmed, failure } from "./dialog.js";
+import { lower } from "./english.js";
 import { getAllJobs, useFetched } from "./fetched.js";
 import { html } from "./html.js";
 import { outputOf } from "./job-words.js";
@@ -17,7 +18,7 @@ import { isolate, withPause } from "./text.js";
 import { isRedirected } from "./triage.js";
 import { printers, titleOf } from "./watch.js";
 import { WhoAnswers } from "./who-answers.js";
-import { clock, failureOf, isTimeout, jobName, lower, nameBesidePlace, nextOf, outOf, printerName, total, trouble, unitName, unitOf, upper } from "./words.js";
+import { clock, failureOf, isTimeout, jobName, nameBesidePlace, nextOf, outOf, printerName, total, trouble, unitName, unitOf, upper } from "./words.js";
 
 /** @typedef {import("./progress.js").Job & Record<string, any>} Job */
 /** @typedef {import("./redirect.js").Printer & Record<string, any>} Printer */

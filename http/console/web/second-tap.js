@@ -1,4 +1,4 @@
-// A click often puts another control under the pointer, such as a dialog's button. The second half of a double click must not press it.
+// The second half of a double click presses nothing. It would print twice, or reach a control that the first half has put under the pointer.
 
 /** @type {{event: PointerEvent, control: Element | null, text?: string | null} | undefined} */
 let first;
@@ -19,7 +19,8 @@ addEventListener(
     const control = /** @type {Element} */ (event.target).closest("button, a");
     if (event.detail === 0) return; // a key, or a label's click on its field
     const isOther = control !== first?.control || control?.textContent !== first.text;
-    if (control && first?.control && isOther && isDouble(first.event, event)) {
+    const isRepeat = (event.detail > 1 || event.pointerType === "touch") && !control?.matches("[data-repeats]");
+    if (control && first?.control && (isOther || isRepeat) && isDouble(first.event, event)) {
       event.preventDefault();
       event.stopImmediatePropagation();
     } else first = { event, control, text: control?.textContent };

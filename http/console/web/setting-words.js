@@ -2,10 +2,10 @@
 
 import { defaultsOf } from "./defaults.js";
 import { placeAndSite } from "./devices.js";
+import { lower } from "./english.js";
 import { secondsOf, spelled } from "./job-kept.js";
 import { t } from "./messages.js";
 import { titleOf } from "./watch.js";
-import { lower } from "./words.js";
 
 /** @typedef {Record<string, any>} Line */
 

@@ -19,7 +19,8 @@ import { administers, call, changes, may, post, Problem } from "./server.js";
 import { offered, titleOfSetting, valueInWords } from "./setting-words.js";
 import { SiteField } from "./site-field.js";
 import { printers, titleOf } from "./watch.js";
-import { lower, nameBesidePlace, printerName, upper, withPlace } from "./words.js";
+import { nameBesidePlace, printerName, upper, withPlace } from "./words.js";
+import { lower } from "./english.js";
 
 const says = (kind, values) => t("settings", { kind, ...values });
 

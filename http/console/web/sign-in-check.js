@@ -3,11 +3,10 @@
 import { useState } from "preact/hooks";
 import { nameOf } from "./accounts.js";
 import { attempt } from "./dialog.js";
-import { count } from "./english.js";
+import { count, lower } from "./english.js";
 import { html } from "./html.js";
 import { post } from "./server.js";
 import { TaskList } from "./tasks.js";
-import { lower } from "./words.js";
 
 /**
  * @typedef {object} Check As /v1/sign-in/check has it.

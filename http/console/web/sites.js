@@ -3,7 +3,7 @@
 import { useEffect, useMemo, useState } from "preact/hooks";
 import { addPrinter } from "./add-printer.js";
 import { earliest } from "./clock.js";
-import { count } from "./english.js";
+import { count, lower } from "./english.js";
 import { useFetched } from "./fetched.js";
 import { html } from "./html.js";
 import { Icon } from "./icons.js";
@@ -14,7 +14,7 @@ import { get } from "./server.js";
 import { addSite, removeSite, renewSite } from "./site-actions.js";
 import { Act } from "./tasks.js";
 import { cluster, titleOf } from "./watch.js";
-import { clock, compare, lower, number, sentence } from "./words.js";
+import { clock, compare, number, sentence } from "./words.js";
 
 /** @typedef {import("./site-actions.js").Site} Site */
 

@@ -1,11 +1,12 @@
 // The last event in the story of a job that waits.
 
+import { lower } from "./english.js";
 import { causeOf, findingOf, holdUp, resumption, stopOf } from "./job-words.js";
 import { inRow, t, untranslated } from "./messages.js";
 import { nextStepOf } from "./next-step.js";
 import { isUnconfirmed } from "./unconfirmed.js";
 import { printers, titleOf } from "./watch.js";
-import { clock, failureOf, lower, outOf, sentence } from "./words.js";
+import { clock, failureOf, outOf, sentence } from "./words.js";
 
 /** @typedef {Record<string, any>} Job */
 /** @typedef {Record<string, any>} Printer */
@@ -60,11 +61,11 @@ function afterFailure(job) {
  */
 function stopped(job, p) {
   if (job.stopping) {
-    const note = inRow(p && `${stopOf(p)[0]}.`, p && stopOf(p)[1], t("story.ifBroken", { kind: job.stopping }));
+    const note = inRow(p && `${stopOf(job, p)[0]}.`, p && stopOf(job, p)[1], t("story.ifBroken", { kind: job.stopping }));
     return { what: t("story.notYet", { kind: job.stopping }), more: says("report"), note };
   }
   if (job.wait_cause === "expired") return { what: says("expired"), more: says("expires") };
-  return { what: says("stopped"), ...because(job, p && stopOf(p)) };
+  return { what: says("stopped"), ...because(job, p && stopOf(job, p)) };
 }
 
 /**

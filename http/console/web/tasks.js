@@ -1,6 +1,6 @@
 // Roles in words, and the fields in which they are chosen: for an access token, and for a group.
 
-import { useState } from "preact/hooks";
+import { useLayoutEffect, useRef, useState } from "preact/hooks";
 import { attempt, confirmed, say } from "./dialog.js";
 import { count } from "./english.js";
 import { html } from "./html.js";
@@ -48,9 +48,17 @@ export function TaskList({ roles }) {
 /** The choice of a printer that stands for a pattern. No printer has it as its name. */
 const several = "*";
 
+/** The patterns for printers whose names have the same first word, such as ward4-*. */
+function patterns() {
+  const groups = Map.groupBy(printers.value.keys(), (/** @type {string} */ name) => name.match(/^[^-_.]+[-_.]/)?.[0]);
+  return [...groups]
+    .filter(([start, names]) => start && names.length > 1)
+    .map(([start]) => ({ name: `${start}*`, info: `${start}*, also later ones`, state: "idle" }));
+}
+
 /** @param {{roles: string[]}} props */
 export function TaskFields({ roles }) {
-  const all = [{ name: several, info: "Several, by name prefix" }, ...printers.value.values()];
+  const all = [{ name: several, info: "Several, by name prefix" }, ...patterns(), ...printers.value.values()];
   const [printer, setPrinter] = useState("");
   return html`<fieldset class="field tasks"><legend>Permissions</legend>
       ${choicesOf(roles).map((role) => html`<label class="check"><input type="checkbox" name="role" value=${role} defaultChecked=${roles.includes(role)}/>${taskOf(role)}</label>`)}
@@ -67,10 +75,12 @@ const startOf = (typed) => String(typed).trim().replace(/\*$/, "");
 
 function Pattern() {
   const [start, setStart] = useState("");
+  const field = useRef();
+  useLayoutEffect(() => field.current.focus(), []);
   const found = matching(start).sort();
   const some = `${found.slice(0, 3).join(", ")}${found.length > 3 ? ` and ${found.length - 3} more` : ""}`;
   return html`<label class="field"><span>Names begin with</span>
-    <input name="start" placeholder="ward4-" spellcheck=${false} autocapitalize="off" autocomplete="off" onInput=${(/** @type {{target: HTMLInputElement}} */ event) => setStart(startOf(event.target.value))}/>
+    <input ref=${field} name="start" placeholder="ward4-" spellcheck=${false} autocapitalize="off" autocomplete="off" onInput=${(/** @type {{target: HTMLInputElement}} */ event) => setStart(startOf(event.target.value))}/>
     <small aria-live="polite">${start && (some ? `Now ${some}. ` : "No printer has such a name now. ")}Printers that are added later count, too.</small></label>`;
 }
 

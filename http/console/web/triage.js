@@ -66,9 +66,10 @@ export function triage(doubts) {
   };
   /** Returns the needs that no other printer shows. @param {Printer} p @returns {{cause: string}[]} */
   const needsOf = (p) =>
-    (p.needs_person ?? []).filter((/** @type {{cause: string}} */ { cause }) =>
-      cause === "in-doubt" ? !p.prints_at && !doubtsOf.has(p.name) : !(p.waits_for_site ? ofSite : causeOf(p) ? inherited : []).includes(cause),
-    );
+    (p.needs_person ?? []).filter((/** @type {{cause: string}} */ { cause }) => {
+      const follows = causeOf(p) && !p.own_reason;
+      return cause === "in-doubt" ? !p.prints_at && !doubtsOf.has(p.name) : !(p.waits_for_site ? ofSite : follows ? inherited : []).includes(cause);
+    });
   /** @param {Printer} p */
   const stops = (p) => isStopped(p) && !causeOf(p) && !p.waits_for_site;
   /** @param {Printer} p */

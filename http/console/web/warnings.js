@@ -3,7 +3,7 @@
 import { useMemo, useState } from "preact/hooks";
 import { html } from "./html.js";
 import { inEnglish, t } from "./messages.js";
-import { kindOfWarning, warningOf } from "./words.js";
+import { explained, kindOfWarning, warningOf } from "./words.js";
 
 /** @typedef {{option?: string, code: string, message: string}} Warning */
 
@@ -65,5 +65,11 @@ export function useRemedies(file, warnings = [], reason = "", presets = {}) {
  * The warnings of a job that was sent.
  * @param {{warnings: Warning[]}} props
  */
-export const Warnings = ({ warnings }) =>
-  html`<ul class="rows neighbours" aria-label=${t("job.fact", { kind: "warnings" })}>${warnings.map(warningOf).map(([what, more]) => html`<li><b><mark>${what}</mark></b><span lang="en">${more}</span></li>`)}</ul>`;
+export const Warnings = ({ warnings }) => html`<ul class="rows neighbours" aria-label=${t("job.fact", { kind: "warnings" })}>${warnings.map(explain)}</ul>`;
+
+/** @param {Warning} warning */
+function explain(warning) {
+  const [what, more] = warningOf(warning);
+  const kind = warning.code.endsWith("-too-late") ? "too-late" : warning.code;
+  return html`<li><b><mark>${what}</mark></b><span>${explained("warning.check", kind, more)}</span></li>`;
+}

@@ -7,10 +7,8 @@ import { withPause } from "./text.js";
 export const number = formatNumber;
 /** The order of names. */
 export const compare = new Intl.Collator("en", { numeric: true }).compare;
-/** Other languages may begin with a noun that keeps its capital. */
-export const lower = (text) => (pageLanguage() === "en" ? text.charAt(0).toLowerCase() + text.slice(1) : text);
 /** For the servers' sentences, which may be isolated (text.js), and our own words. Names keep their case. */
-export const upper = (text) => text.replace(/^\u2066?./, (first) => first.toUpperCase());
+export const upper = (text) => text.replace(/^(?!printq\b)\u2066?./, (first) => first.toUpperCase());
 export const sentence = (text) => `${upper(text)}${/[.?]\u2069?$/.test(text) ? "" : "."}`;
 
 /** "14:06", with the day if it is not today. A list has many: toLocaleString would take most of its time. */
@@ -182,8 +180,8 @@ export const kindOfWarning = ({ code, option = "" }) => (code === "content-inval
 /** A warning as [what is wrong, the servers' words]. */
 export const warningOf = (warning) => [t("warning", { kind: kindOfWarning(warning) }), withoutCommands(sentence(warning.message))];
 
-/** The servers' sentences are also those of the command line. This matches one from the clause on that needs a terminal. */
-const terminalAdvice = /(?:[:;.] |, or )(?:(?![:;.] ).)*(?:\bprintq (?:job|member|printer|site|token)\b|\bcurl\b|[ (]--[a-z]|\boption raw\b).*/;
+/** Matches a server's sentence from the clause on that names a command. Settings of servers stay: no page changes them. */
+const terminalAdvice = /(?:[:;.] |, or )(?:(?![:;.] ).)*(?:\bprintq (?:job|member|printer|site|token)\b|\bcurl\b|[ (]--(?!device-|insecure|ldap|oidc)[a-z]|\boption raw\b).*/;
 
 const withoutCommands = (text) => text.replace(terminalAdvice, ".");
 

@@ -196,6 +196,11 @@ func watchedPrinter(s *node.PrinterStatus) api.WatchedPrinter {
 			p.Jobs = append(p.Jobs, view.JobsAt(d)...)
 		}
 	}
+	for _, d := range s.OwnDevices() {
+		if s.Route.At != "" && len(view.JobsAt(d)) > 0 && queue.Blocking(d.Reason) {
+			p.OwnReason = d.Reason
+		}
+	}
 	return p
 }
 

@@ -154,7 +154,12 @@ func (s *status) reserve() string {
 	return fmt.Sprintf("%d more may fail, and printing goes on", v.Tolerates)
 }
 
-func stoppedLine(p *api.Printer) string { return p.Name + ": " + printers.PrinterWhy(p) }
+func stoppedLine(p *api.Printer) string {
+	if p.RedirectTo != "" && !p.Paused { // the trouble is that of the destination
+		return fmt.Sprintf("%s, redirected to %s: %s", p.Name, p.RedirectTo, printers.PrinterWhy(p))
+	}
+	return p.Name + ": " + printers.PrinterWhy(p)
+}
 
 func doubtLine(j *api.Job) string {
 	return fmt.Sprintf("job %d on %s: %s", j.ID, cmp.Or(j.PrintsAt, j.Printer), jobs.Doubt(j))
