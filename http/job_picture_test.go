@@ -7,8 +7,8 @@ import (
 
 	"printq/http/api"
 	"printq/http/nodetest"
-	"printq/internal/preview/sketch"
 	"printq/printer/document"
+	"printq/printer/preview/sketch"
 	"printq/printer/render/failure"
 )
 

@@ -16,9 +16,9 @@ import (
 	"printq/http/internal/cluster"
 	"printq/http/internal/jobs"
 	"printq/internal/directory/oidc"
-	"printq/internal/preview"
 	"printq/internal/sitehub"
 	"printq/node"
+	"printq/printer/preview"
 	"printq/queue"
 	"printq/queue/queuepb"
 )

@@ -12,7 +12,7 @@ import (
 
 	"printq/http/internal/submit"
 	"printq/http/nodetest"
-	"printq/internal/preview"
+	"printq/printer/preview"
 )
 
 func TestPreviewLeavesNothing(t *testing.T) {

@@ -13,8 +13,8 @@ import (
 
 	"printq/http/api"
 	"printq/http/nodetest"
-	"printq/internal/site/tunnel"
 	"printq/internal/sitehub"
+	"printq/printer/site/tunnel"
 	"printq/queue"
 	"printq/queue/queuepb"
 )

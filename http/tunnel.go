@@ -4,7 +4,7 @@ import (
 	nethttp "net/http"
 
 	"printq/http/internal/wire"
-	"printq/internal/site/tunnel"
+	"printq/printer/site/tunnel"
 )
 
 // Tunnels takes the connections of the agents of sites, as a sitehub.Hub does.

@@ -9,7 +9,7 @@ import (
 	"printq/http/access"
 	"printq/http/api"
 	"printq/http/nodetest"
-	"printq/internal/ticket"
+	"printq/printer/ticket"
 )
 
 func TestPrinterNameInAnotherCase(t *testing.T) {

@@ -25,10 +25,10 @@ type wall struct {
 }
 
 var walls = []wall{
-	{of: "printq/queue", never: []string{"printq"}, allowed: []string{"printq/queue", "printq/queue/evidence", "printq/internal/device/decision", "printq/internal/device/winpath"}},
+	{of: "printq/queue", never: []string{"printq"}, allowed: []string{"printq/queue", "printq/queue/evidence", "printq/internal/decision", "printq/internal/winpath"}},
 	// Without the package time, a decision table cannot read a clock.
-	{of: "printq/queue/evidence", never: []string{"printq", "time"}, allowed: []string{"printq/internal/device/decision"}},
-	{of: "printq/printer/internal/risk", never: []string{"printq", "time"}, allowed: []string{"printq/internal/device/decision"}},
+	{of: "printq/queue/evidence", never: []string{"printq", "time"}, allowed: []string{"printq/internal/decision"}},
+	{of: "printq/printer/internal/risk", never: []string{"printq", "time"}, allowed: []string{"printq/internal/decision"}},
 	{of: "printq/log", never: []string{"printq/queue", "printq/node", "printq/http", "printq/printer"}},
 	{of: "printq/printer", never: []string{"printq/node", "printq/http"}},
 	{of: "printq/node", never: []string{"printq/http", "printq/printer"}},
@@ -36,13 +36,13 @@ var walls = []wall{
 		of: "printq/node/consensus", never: []string{"printq/node", "net", "os/exec"},
 		allowed: []string{"printq/node/consensus", "printq/node/nodepb", "net/url", "net/netip"}, // these two only parse
 	},
-	{of: "printq/printer/render/encode", never: []string{"printq", "net"}, allowed: []string{"printq/printer/render/encode", "printq/printer/render/internal/display", "printq/printer/render/raster", "printq/printer/document", "printq/internal/text/lazy", "printq/printer/internal/z64", "printq/internal/device/language", "printq/internal/device/pjlline", "printq/internal/device/escpos", "printq/internal/device/star", "printq/internal/device/ql"}},
+	{of: "printq/printer/render/encode", never: []string{"printq", "net"}, allowed: []string{"printq/printer/render/encode", "printq/printer/render/internal/display", "printq/printer/render/raster", "printq/printer/document", "printq/internal/text/lazy", "printq/printer/internal/z64", "printq/printer/language", "printq/printer/codec/pjlline", "printq/printer/codec/escpos", "printq/printer/codec/star", "printq/printer/codec/ql"}},
 	{of: "printq/node/peer", never: []string{"printq/node", "printq/queue"}, allowed: []string{"printq/node/peer", "printq/node/consensus", "printq/node/nodepb", "printq/queue"}},
 	{of: "printq/http/client", never: []string{"printq"}, allowed: []string{"printq/http/api", "printq/internal/connect"}},
-	{of: "printq/internal/device/uri", never: []string{"printq"}},
-	{of: "printq/internal/device/language", never: []string{"printq"}},
-	{of: "printq/internal/device/dialect", never: []string{"printq/printer/stream", "printq/internal/check", "printq/internal/device/detect"}},
-	{of: "printq/internal/printersetting", never: []string{"printq/http", "printq/node", "printq/cmd"}},
+	{of: "printq/printer/uri", never: []string{"printq"}},
+	{of: "printq/printer/language", never: []string{"printq"}},
+	{of: "printq/printer/codec/dialect", never: []string{"printq/printer/stream", "printq/printer/check", "printq/printer/detect"}},
+	{of: "printq/printer/printersetting", never: []string{"printq/http", "printq/node", "printq/cmd"}},
 	// A package that imported streamtest would depend on the emulators, and break this wall.
 	{of: "printq", never: []string{"printq/integration", "github.com/anishathalye/porcupine"}, free: []string{"printq/integration", streamFolder + "streamtest"}},
 }
@@ -56,7 +56,7 @@ const (
 const preparePackage = "printq/printer/internal/prepare"
 
 // documentDetails are packages that printer uses only by way of preparePackage.
-var documentDetails = []string{"crypto/aes", "printq/printer/internal/lineprinter", "printq/internal/device/star"}
+var documentDetails = []string{"crypto/aes", "printq/printer/internal/lineprinter", "printq/printer/codec/star"}
 
 // subjects says, for the folders of the JSON API and of the command line, which of their packages each one may import directly.
 var subjects = map[string]map[string][]string{
@@ -119,7 +119,7 @@ func streamCrossings(s source) (found []string) {
 	for _, imported := range s.imports {
 		other, beside := strings.CutPrefix(imported, streamFolder)
 		system := slices.Contains([]string{"syscall", "os/exec"}, imported) || strings.HasPrefix(imported, "golang.org/x/sys/")
-		format := below(imported, []string{"printq/printer/document", "printq/printer/pjl", "printq/printer/zpl", "printq/internal/device/dialect", "printq/internal/device/language"})
+		format := below(imported, []string{"printq/printer/document", "printq/printer/codec/pjl", "printq/printer/codec/zpl", "printq/printer/codec/dialect", "printq/printer/language"})
 		switch {
 		case beside && (name == "compose" || !slices.Contains(lower, other)), system && name != "transport", format && name == "transport":
 			found = append(found, fmt.Sprintf("%s imports %s", s.path, imported))
@@ -200,7 +200,7 @@ func TestImportRules(t *testing.T) {
 		{source{path: preparePackage, imports: []string{"printq/queue"}, deps: []string{"printq/printer/device", "printq/queue/queuepb"}}, 0},
 		{source{path: preparePackage, imports: []string{"printq/queue/queuepb"}}, 1},
 		{source{path: preparePackage, deps: []string{"printq/printer"}}, 1},
-		{source{path: "printq/printer", imports: []string{"printq/internal/device/star"}}, 1},
+		{source{path: "printq/printer", imports: []string{"printq/printer/codec/star"}}, 1},
 		{source{path: "printq/node", deps: []string{"printq/log", "printq/queue"}}, 0},
 		{source{path: "printq/node", deps: []string{"printq/printer"}}, 1},
 		{source{path: "printq/http", deps: []string{"printq/node", "printq/integration/sim"}}, 1},

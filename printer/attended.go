@@ -4,8 +4,8 @@ import (
 	"errors"
 	"time"
 
-	"printq/internal/device/field"
 	"printq/printer/device"
+	"printq/printer/uri/field"
 )
 
 // When a job waits for a label or receipt printer, somebody is usually standing beside it. So such a printer is retried every

@@ -8,10 +8,10 @@ import (
 
 	"printq/integration/emulator"
 	"printq/integration/testsize"
-	"printq/internal/device/escpos"
+	"printq/printer/agent"
+	"printq/printer/codec/escpos"
 	"printq/printer/device"
 	"printq/printer/document"
-	"printq/printer/head"
 	"printq/printer/internal/testrenderer"
 	"printq/printer/reach"
 	"printq/printer/render/rendertest"
@@ -44,12 +44,12 @@ func TestCutAndDrawer(t *testing.T) {
 				}
 				if local := d.(*stream.Device); way == atShop {
 					open := func(string) (device.Stream, error) { return local, nil }
-					agent, err := head.NewServer("", head.Options{Dir: t.TempDir(), Printer: local, URI: uri, Open: open})
+					a, err := agent.NewServer("", agent.Options{Dir: t.TempDir(), Printer: local, URI: uri, Open: open})
 					if err != nil {
 						t.Fatal(err)
 					}
-					t.Cleanup(func() { agent.Close() })
-					d = head.AtSite(head.Site{Name: "shop", Agent: directLine{agent}, URI: uri, Describe: local.Describe})
+					t.Cleanup(func() { a.Close() })
+					d = agent.AtSite(agent.Site{Name: "shop", Agent: directLine{a}, URI: uri, Describe: local.Describe})
 				}
 				l := printAs(t, uri, d, Options{Renderer: testrenderer.Borrow(t), Dir: t.TempDir()})
 				for i, c := range []struct{ options, cuts, drawers string }{

@@ -14,8 +14,8 @@ import (
 
 	"printq/integration/emulator"
 	"printq/integration/testsize"
-	"printq/internal/device/language"
-	"printq/internal/device/pin"
+	"printq/printer/language"
+	"printq/printer/pin"
 	"printq/queue"
 )
 

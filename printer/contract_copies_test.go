@@ -7,8 +7,8 @@ import (
 
 	"printq/integration/emulator"
 	"printq/integration/testsize"
+	"printq/printer/codec/pjl"
 	"printq/printer/document"
-	"printq/printer/pjl"
 	"printq/printer/stream"
 	"printq/queue"
 	"printq/queue/queuepb"

@@ -11,8 +11,8 @@ import (
 
 	"printq/integration/emulator"
 	"printq/integration/testsize"
-	"printq/internal/device/promise"
-	"printq/internal/device/sgd"
+	"printq/printer/codec/sgd"
+	"printq/printer/promise"
 	"printq/queue"
 	"printq/queue/queuepb"
 )

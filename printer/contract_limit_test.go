@@ -7,7 +7,7 @@ import (
 	"testing"
 	"time"
 
-	"printq/printer/head"
+	"printq/printer/agent"
 	"printq/printer/stream"
 )
 
@@ -70,7 +70,7 @@ func TestJobLimitInAgentURI(t *testing.T) {
 	t.Parallel()
 	onWay(t, behindHead, contractPrinters["laser"].model, withPJL, func(x *route) {
 		x.server.Load().Close()
-		s, err := newAgent(head.Options{Dir: x.dir, Printer: stream.New("printer", x.connect, x.options), URI: routeURI + "?jobs=1", Secret: "secret"})
+		s, err := newAgent(agent.Options{Dir: x.dir, Printer: stream.New("printer", x.connect, x.options), URI: routeURI + "?jobs=1", Secret: "secret"})
 		if err != nil {
 			x.t.Fatal(err)
 		}

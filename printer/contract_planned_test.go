@@ -9,7 +9,7 @@ import (
 
 	"printq/integration/emulator"
 	"printq/integration/testsize"
-	"printq/printer/head"
+	"printq/printer/agent"
 	"printq/printer/stream"
 )
 
@@ -49,7 +49,7 @@ func (x *route) restartSender() {
 		x.lead()
 		return
 	}
-	ctx, cancel := context.WithTimeout(x.t.Context(), head.FinishTime)
+	ctx, cancel := context.WithTimeout(x.t.Context(), agent.FinishTime)
 	defer cancel()
 	x.server.Load().Drain(ctx)
 	for x.cut.Store(true); x.claims.Load() > 0; { // as in shift.killAgent

@@ -6,7 +6,7 @@ import (
 	"testing"
 	"time"
 
-	"printq/internal/device/ql"
+	"printq/printer/codec/ql"
 	"printq/printer/document"
 	"printq/queue/queuepb"
 )

@@ -12,8 +12,8 @@ import (
 
 	"printq/integration/emulator"
 	"printq/integration/testsize"
-	"printq/internal/device/ql"
-	"printq/internal/device/snmp"
+	"printq/printer/codec/ql"
+	"printq/printer/codec/snmp"
 	"printq/printer/document"
 	"printq/printer/stream"
 	"printq/queue/queuepb"

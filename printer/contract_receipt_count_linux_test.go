@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"printq/integration/emulator"
-	"printq/internal/device/escpos"
+	"printq/printer/codec/escpos"
 	"printq/queue"
 	"printq/queue/queuepb"
 )

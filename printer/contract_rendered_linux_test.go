@@ -12,8 +12,8 @@ import (
 	"time"
 
 	"printq/integration/emulator"
-	"printq/internal/preview/sketch"
 	"printq/printer/document"
+	"printq/printer/preview/sketch"
 	"printq/printer/render"
 	"printq/printer/render/rendertest"
 	"printq/queue"

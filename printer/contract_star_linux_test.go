@@ -9,8 +9,8 @@ import (
 
 	"printq/integration/emulator"
 	"printq/integration/testsize"
-	"printq/internal/device/language"
 	"printq/printer/document"
+	"printq/printer/language"
 	"printq/printer/stream"
 	"printq/queue/queuepb"
 )

@@ -18,19 +18,19 @@ import (
 	"time"
 
 	"printq/integration/emulator"
-	"printq/internal/device/language"
-	"printq/internal/site/tunnel"
+	"printq/printer/agent"
 	"printq/printer/device"
 	"printq/printer/document"
-	"printq/printer/head"
+	"printq/printer/language"
 	"printq/printer/reach"
 	"printq/printer/render"
+	"printq/printer/site/tunnel"
 	"printq/printer/stream"
 	"printq/queue"
 	"printq/queue/queuepb"
 )
 
-// A defaultPrinter has the URI that printer add proposes for it (see TestEmulators in internal/device/detect).
+// A defaultPrinter has the URI that printer add proposes for it (see TestEmulators in printer/detect).
 // SNMP is off for a loopback address.
 type defaultPrinter struct {
 	name, uri     string
@@ -272,7 +272,7 @@ func (s *station) startLeader() {
 	o.Open = func(string) (device.Device, error) {
 		d, err := own.open(s.printer.uri)
 		if err == nil && s.hasHead() {
-			d = head.AtSite(head.Site{Name: "shop", Agent: s.route, URI: s.printer.uri, Describe: d.(*stream.Device).Describe})
+			d = agent.AtSite(agent.Site{Name: "shop", Agent: s.route, URI: s.printer.uri, Describe: d.(*stream.Device).Describe})
 		}
 		return d, err
 	}
@@ -321,7 +321,7 @@ func (s *station) startHead() {
 // restartAgent stops the agent in an orderly way, and starts it again a few seconds later.
 func (s *station) restartAgent() {
 	if s.hasHead() {
-		ctx, cancel := context.WithTimeout(s.t.Context(), head.FinishTime)
+		ctx, cancel := context.WithTimeout(s.t.Context(), agent.FinishTime)
 		defer cancel()
 		s.server.Load().Drain(ctx)
 		s.cutLine()

@@ -7,14 +7,14 @@ import (
 
 	"google.golang.org/protobuf/proto"
 
-	"printq/internal/device/field"
-	"printq/internal/device/language"
-	"printq/internal/device/profile"
-	"printq/internal/device/uri"
-	"printq/internal/ticket"
 	"printq/printer/device"
 	"printq/printer/document"
+	"printq/printer/language"
+	"printq/printer/profile"
 	"printq/printer/stream"
+	"printq/printer/ticket"
+	"printq/printer/uri"
+	"printq/printer/uri/field"
 	"printq/queue"
 	"printq/queue/queuepb"
 )

@@ -12,16 +12,16 @@ import (
 	"time"
 
 	"printq/integration/emulator"
+	"printq/printer/agent"
 	"printq/printer/device"
 	"printq/printer/document"
-	"printq/printer/head"
 	"printq/printer/stream"
 	"printq/queue"
 	"printq/queue/queuepb"
 )
 
 // A directLine leads to a print head without a network.
-type directLine struct{ *head.Server }
+type directLine struct{ *agent.Server }
 
 func (l directLine) RoundTrip(r *http.Request) (*http.Response, error) {
 	w := httptest.NewRecorder()
@@ -43,12 +43,12 @@ func withBatch(t *testing.T, model emulator.Options, kind, doc string, test func
 	driveZebra(t, model, func(*zebraRig) device.Device { return opened }, func(x *zebraRig) {
 		zebra := stream.New("zebra", x.dial, o)
 		if opened = zebra; strings.Contains(kind, "site") {
-			s, err := head.NewServer("", head.Options{Dir: t.TempDir(), Printer: zebra, URI: uri, Open: func(string) (device.Stream, error) { return zebra, nil }})
+			s, err := agent.NewServer("", agent.Options{Dir: t.TempDir(), Printer: zebra, URI: uri, Open: func(string) (device.Stream, error) { return zebra, nil }})
 			if err != nil {
 				x.t.Fatal(err)
 			}
 			defer s.Close()
-			opened = head.AtSite(head.Site{Name: "shop", Agent: directLine{s}, URI: uri, Describe: zebra.Describe})
+			opened = agent.AtSite(agent.Site{Name: "shop", Agent: directLine{s}, URI: uri, Describe: zebra.Describe})
 		}
 		intake := &queuepb.Intake{Edition: queue.Edition(queue.Version)}
 		_, found, err := document.Read(strings.NewReader(doc), document.Hints{Edition: intake.Edition, Speaks: []string{document.ZPL, document.OctetStream}}, io.ReadAll)

@@ -11,7 +11,7 @@ import (
 
 	"printq/integration/emulator"
 	"printq/integration/testsize"
-	"printq/internal/device/sgd"
+	"printq/printer/codec/sgd"
 	"printq/printer/device"
 	"printq/printer/document"
 	"printq/printer/stream"

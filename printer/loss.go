@@ -5,9 +5,9 @@ import (
 	"slices"
 	"time"
 
-	"printq/internal/ticket"
 	"printq/printer/device"
 	"printq/printer/internal/risk"
+	"printq/printer/ticket"
 	"printq/queue"
 )
 

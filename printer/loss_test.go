@@ -4,9 +4,9 @@ import (
 	"math/rand/v2"
 	"testing"
 
-	"printq/internal/ticket"
 	"printq/printer/device"
 	"printq/printer/internal/risk"
+	"printq/printer/ticket"
 	"printq/queue"
 )
 

@@ -18,10 +18,10 @@ import (
 
 	"printq/integration/emulator"
 	"printq/integration/testsize"
-	"printq/internal/device/language"
-	"printq/internal/ticket"
 	"printq/internal/wait"
 	"printq/printer/document"
+	"printq/printer/language"
+	"printq/printer/ticket"
 	"printq/queue"
 	"printq/queue/queuepb"
 )

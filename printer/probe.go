@@ -10,8 +10,8 @@ import (
 	"net/url"
 	"strings"
 
-	"printq/internal/device/uri"
-	"printq/internal/site/tunnel"
+	"printq/printer/site/tunnel"
+	"printq/printer/uri"
 )
 
 // Probe returns nil if this member could reach the device. It sends the device no data and changes nothing, so any member may call it.

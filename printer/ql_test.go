@@ -9,11 +9,11 @@ import (
 
 	"printq/integration/emulator"
 	"printq/integration/testsize"
-	"printq/internal/device/profile"
+	"printq/printer/agent"
 	"printq/printer/device"
 	"printq/printer/document"
-	"printq/printer/head"
 	"printq/printer/internal/testrenderer"
+	"printq/printer/profile"
 	"printq/printer/reach"
 	"printq/printer/render/rendertest"
 	"printq/printer/stream"
@@ -55,15 +55,15 @@ func networkQL(t *testing.T, way string) (*emulator.JetDirect, *fakeLog) {
 	}
 	switch way {
 	case atShop:
-		d = head.AtSite(head.Site{Name: "shop", Agent: x, URI: uri, Describe: d.(*stream.Device).Describe})
+		d = agent.AtSite(agent.Site{Name: "shop", Agent: x, URI: uri, Describe: d.(*stream.Device).Describe})
 	case behindHead:
-		key, _, err := head.LoadKey(x.dir)
+		key, _, err := agent.LoadKey(x.dir)
 		must("", err)
 		s := httptest.NewUnstartedServer(x.server.Load())
-		s.TLS = head.TLSConfig(key)
+		s.TLS = agent.TLSConfig(key)
 		s.StartTLS()
 		t.Cleanup(s.Close)
-		d, uri = head.New(s.Listener.Addr().String(), "secret", "", reach.Unlimited()), "head://"+s.Listener.Addr().String()
+		d, uri = agent.New(s.Listener.Addr().String(), "secret", "", reach.Unlimited()), "head://"+s.Listener.Addr().String()
 	}
 	return p, printAs(t, uri, d, Options{
 		Renderer: testrenderer.Borrow(t), Dir: t.TempDir(), Poll: 400 * time.Millisecond,

@@ -1,8 +1,8 @@
 package printer
 
 import (
-	"printq/internal/ticket"
 	"printq/printer/document"
+	"printq/printer/ticket"
 	"printq/queue"
 )
 

@@ -16,11 +16,11 @@ import (
 	"time"
 
 	"printq/integration/emulator"
-	"printq/internal/site/tunnel"
+	"printq/printer/agent"
 	"printq/printer/device"
 	"printq/printer/document"
-	"printq/printer/head"
 	"printq/printer/reach"
+	"printq/printer/site/tunnel"
 	"printq/printer/stream"
 	"printq/queue"
 	"printq/queue/queuepb"
@@ -44,7 +44,7 @@ type route struct {
 	spare   *zebraRig // a local printer of the same model, at spareURI
 	options stream.Options
 	dir     string
-	server  atomic.Pointer[head.Server]
+	server  atomic.Pointer[agent.Server]
 	hangsUp atomic.Bool // see idleConn
 	off     atomic.Bool
 	silent  atomic.Bool // it is off, and no router says so
@@ -158,7 +158,7 @@ const routeURI, spareURI = "socket://printer", "socket://spare"
 func (x *route) startAgent() { x.startAgentFor(routeURI, x.newStream("printer", x.connect)) }
 
 func (x *route) startAgentFor(uri string, p device.Stream) {
-	o := head.Options{Dir: x.dir, Printer: p, URI: uri, Secret: "secret"}
+	o := agent.Options{Dir: x.dir, Printer: p, URI: uri, Secret: "secret"}
 	if x.way == atShop {
 		o.Secret, o.Open = "", func(string) (device.Stream, error) { return p, nil }
 	}
@@ -171,10 +171,10 @@ func (x *route) startAgentFor(uri string, p device.Stream) {
 
 // newAgent starts an agent on a directory that may have been used before. No parallel test can fork meanwhile: until its exec, the
 // child would keep the shared lock with which head.db is checked, and the agent's wait for that lock takes no real time here.
-func newAgent(o head.Options) (*head.Server, error) {
+func newAgent(o agent.Options) (*agent.Server, error) {
 	syscall.ForkLock.RLock()
 	defer syscall.ForkLock.RUnlock()
-	return head.NewServer("", o)
+	return agent.NewServer("", o)
 }
 
 // listen returns a rig that is only a listener so far.
@@ -198,7 +198,7 @@ func (l *fakeLog) plugInWith(model emulator.Options, key *emulator.Key) *zebraRi
 
 // serveHead serves HTTPS as printq head does, and returns the device that leads there.
 func (x *route) serveHead() device.Device {
-	key, _, err := head.LoadKey(x.dir)
+	key, _, err := agent.LoadKey(x.dir)
 	if err != nil {
 		x.t.Fatal(err)
 	}
@@ -210,9 +210,9 @@ func (x *route) serveHead() device.Device {
 		defer x.countClaim(r)()
 		x.server.Load().ServeHTTP(w, r)
 	})}
-	go s.Serve(tls.NewListener(port, head.TLSConfig(key)))
+	go s.Serve(tls.NewListener(port, agent.TLSConfig(key)))
 	x.t.Cleanup(func() { s.Close(); time.Sleep(time.Minute) })
-	return head.New("head:8634", "secret", "", reach.Unlimited().At("", func(context.Context, reach.Ports, string, time.Duration) (net.Conn, error) {
+	return agent.New("head:8634", "secret", "", reach.Unlimited().At("", func(context.Context, reach.Ports, string, time.Duration) (net.Conn, error) {
 		here, near := net.Pipe() // the copies are buffers, without which both ends of TLS may wait to write
 		far, there := net.Pipe()
 		go func() { io.Copy(far, near); far.Close() }()
@@ -277,7 +277,7 @@ func (x *route) connectTo(t *testing.T, model emulator.Options, test func(*route
 			opened, x.uri = x.serveHead(), "head://head"
 		case atShop:
 			x.joinShop()
-			opened, x.uri = head.AtSite(head.Site{Name: "shop", Agent: x, URI: routeURI, Describe: p.Describe}), routeURI+"?site=shop"
+			opened, x.uri = agent.AtSite(agent.Site{Name: "shop", Agent: x, URI: routeURI, Describe: p.Describe}), routeURI+"?site=shop"
 		}
 		x.printer("p", x.uri)
 		time.Sleep(time.Minute)

@@ -7,8 +7,8 @@ import (
 	"slices"
 	"time"
 
-	"printq/internal/device/uri"
 	"printq/printer/device"
+	"printq/printer/uri"
 	"printq/queue"
 )
 

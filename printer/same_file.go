@@ -9,8 +9,8 @@ import (
 	"slices"
 	"strings"
 
-	"printq/internal/device/uri"
 	"printq/printer/device"
+	"printq/printer/uri"
 	"printq/queue"
 )
 

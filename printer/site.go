@@ -8,14 +8,14 @@ import (
 	"net/http"
 	"time"
 
-	"printq/internal/device/uri"
-	"printq/internal/site/tunnel"
 	"printq/internal/wait"
+	"printq/printer/agent"
 	"printq/printer/device"
-	"printq/printer/head"
 	"printq/printer/lpd"
 	"printq/printer/reach"
+	"printq/printer/site/tunnel"
 	"printq/printer/stream"
+	"printq/printer/uri"
 	"printq/queue"
 )
 
@@ -29,13 +29,13 @@ type Sites interface {
 	Expect(site string)
 }
 
-// An agent is the http.RoundTripper of one site.
-type agent struct {
+// A siteLine is the http.RoundTripper of one site.
+type siteLine struct {
 	sites Sites // may be nil
 	site  string
 }
 
-func (a agent) RoundTrip(r *http.Request) (*http.Response, error) {
+func (a siteLine) RoundTrip(r *http.Request) (*http.Response, error) {
 	if a.sites == nil {
 		return nil, errors.New("only the members of a cluster reach its sites")
 	}
@@ -44,7 +44,7 @@ func (a agent) RoundTrip(r *http.Request) (*http.Response, error) {
 
 // openAt returns a device at a site. The agent decides whether its address or file is allowed.
 func (x Opener) openAt(site string, s scheme, u uri.URI) (device.Device, error) {
-	at := head.Site{Name: site, Agent: agent{x.Sites, site}, URI: u.String()}
+	at := agent.Site{Name: site, Agent: siteLine{x.Sites, site}, URI: u.String()}
 	switch s.name {
 	case "tray", "head":
 		return nil, fmt.Errorf("a %s cannot be at a site: use socket:, file:, IPP or LPD there", s.name)
@@ -54,19 +54,19 @@ func (x Opener) openAt(site string, s scheme, u uri.URI) (device.Device, error) 
 			return nil, err
 		}
 		at.Describe = d.Describe
-		return head.AtSite(at), nil
+		return agent.AtSite(at), nil
 	}
 	d, err := s.open(u.Address, u.Options, x.Policy.At(site, func(ctx context.Context, from reach.Ports, address string, timeout time.Duration) (net.Conn, error) {
 		job, _ := ctx.Value(jobKey{}).(tunnel.Job)
 		return tunnel.Forward(ctx, at.Agent, tunnel.Forwarding{Address: address, Timeout: timeout, FirstPort: from.First, Ports: from.Count, Job: job})
 	}))
 	if q, ok := d.(*lpd.Queue); ok && err == nil {
-		return siteQueue{q, head.AtSite(at)}, nil
+		return siteQueue{q, agent.AtSite(at)}, nil
 	}
 	return d, err
 }
 
-var _ head.Printer = (*stream.Device)(nil)
+var _ agent.Printer = (*stream.Device)(nil)
 
 // remoteStream checks the URI of a socket or file at a site, and returns a device that can describe it.
 func remoteStream(u uri.URI) (*stream.Device, error) {
@@ -145,7 +145,7 @@ func (o common) place() string {
 // awaitTunnel holds back the first unit of an attempt until the site's agent has answered a ping. A stalled tunnel would buffer the unit
 // where it cannot be canceled, and deliver it when the tunnel recovers.
 func (w *worker) awaitTunnel(ctx context.Context, op *Operation) error {
-	h, ok := w.device.(*head.Device)
+	h, ok := w.device.(*agent.Device)
 	if !ok || !op.Unit.First {
 		return nil
 	}

@@ -12,9 +12,9 @@ import (
 	"testing/synctest"
 	"time"
 
-	"printq/internal/site/tunnel"
 	"printq/printer/device"
 	"printq/printer/reach"
+	"printq/printer/site/tunnel"
 	"printq/queue"
 	"printq/queue/queuepb"
 )

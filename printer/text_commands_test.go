@@ -8,11 +8,11 @@ import (
 	"strings"
 	"testing"
 
-	"printq/internal/ticket"
 	"printq/printer/document"
 	"printq/printer/internal/testrenderer"
 	"printq/printer/reach"
 	"printq/printer/stream"
+	"printq/printer/ticket"
 	"printq/queue"
 	"printq/queue/queuepb"
 )

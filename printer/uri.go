@@ -7,14 +7,14 @@ import (
 	"strconv"
 	"strings"
 
-	"printq/internal/device/uri"
+	"printq/printer/agent"
 	"printq/printer/device"
-	"printq/printer/head"
 	"printq/printer/ipp"
 	"printq/printer/lpd"
 	"printq/printer/reach"
 	"printq/printer/stream"
 	"printq/printer/tray"
+	"printq/printer/uri"
 	"printq/queue"
 )
 
@@ -59,7 +59,7 @@ var schemes = []scheme{
 	{"http", "http://HOST:631/ipp/print", openIPP("http")},
 	{"https", "https://HOST/ipp/print", openIPP("https")},
 	{"lpd", "lpd://HOST/QUEUE", func(a string, o url.Values, p *reach.Policy) (device.Device, error) { return lpd.Parse(a, o, p) }},
-	{"head", "head://HOST:8634", func(a string, o url.Values, p *reach.Policy) (device.Device, error) { return head.Parse(a, o, p) }},
+	{"head", "head://HOST:8634", func(a string, o url.Values, p *reach.Policy) (device.Device, error) { return agent.Parse(a, o, p) }},
 }
 
 func openIPP(scheme string) func(string, url.Values, *reach.Policy) (device.Device, error) {

@@ -3,7 +3,7 @@ package printer
 import (
 	"time"
 
-	"printq/internal/device/language"
+	"printq/printer/language"
 	"printq/queue"
 	"printq/queue/queuepb"
 )

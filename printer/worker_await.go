@@ -5,10 +5,10 @@ import (
 	"context"
 	"time"
 
-	"printq/internal/check"
-	"printq/internal/device/language"
-	"printq/internal/ticket"
 	"printq/internal/wait"
+	"printq/printer/check"
+	"printq/printer/language"
+	"printq/printer/ticket"
 )
 
 // In this file, an operation waits until the log has recorded a fact. The Core proposes those facts in findings.go and cleared.go.

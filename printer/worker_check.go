@@ -4,8 +4,8 @@ import (
 	"context"
 	"io"
 
-	"printq/internal/check"
-	"printq/printer/head"
+	"printq/printer/agent"
+	"printq/printer/check"
 	"printq/printer/internal/unsent"
 	"printq/printer/ipp"
 	"printq/printer/reach"
@@ -47,7 +47,7 @@ func (w *worker) runCheck(ctx context.Context, d *Driver, op *Operation, r *Resu
 		return run(check.Printer{Speaks: device.Languages(), Dial: device.Dial, Supplant: supplant, Uptime: device.Uptime, QLStatus: device.QLStatus})
 	case *ipp.Printer:
 		return run(check.Printer{IPP: device})
-	case *head.Device:
+	case *agent.Device:
 		return device.Check(ctx, op.Token, op.epoch, run)
 	}
 	return check.ErrUnsupported

@@ -4,8 +4,8 @@ import (
 	"context"
 	"time"
 
+	"printq/printer/agent"
 	"printq/printer/device"
-	"printq/printer/head"
 	"printq/queue"
 )
 
@@ -15,7 +15,7 @@ const headGrace = 100 * time.Millisecond
 // untilUnwanted returns the context for a request that may wait for a unit at a print head. The context ends when the unit's job is
 // stopped, so that the next request can tell the head to discard the unit.
 func (w *worker) untilUnwanted(ctx context.Context, op *Operation) (context.Context, func()) {
-	if _, ok := w.device.(*head.Device); !ok || op.discards {
+	if _, ok := w.device.(*agent.Device); !ok || op.discards {
 		return ctx, func() {}
 	}
 	return device.UntilStopped(ctx, op.discard, headGrace)
@@ -24,7 +24,7 @@ func (w *worker) untilUnwanted(ctx context.Context, op *Operation) (context.Cont
 // stopRemoved tries once to stop the unit that a print head is sending, after its device was removed. The log no longer asks the
 // driver to close attempts at a removed device.
 func (l *loop) stopRemoved(w *worker) {
-	h, ok := w.device.(*head.Device)
+	h, ok := w.device.(*agent.Device)
 	if !ok || w.unended == nil || !w.core.leads {
 		return
 	}

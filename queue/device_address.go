@@ -7,7 +7,7 @@ import (
 	"path"
 	"strings"
 
-	"printq/internal/device/winpath"
+	"printq/internal/winpath"
 )
 
 // An address identifies the device that a URI refers to. Its fields normalize the URI to different degrees, so that the method overlaps

@@ -6,7 +6,7 @@ import (
 	"slices"
 	"strings"
 
-	"printq/internal/device/winpath"
+	"printq/internal/winpath"
 	"printq/queue/queuepb"
 )
 

@@ -4,7 +4,7 @@ import (
 	"cmp"
 	"strings"
 
-	"printq/internal/device/winpath"
+	"printq/internal/winpath"
 )
 
 const (

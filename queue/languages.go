@@ -7,7 +7,7 @@ import (
 )
 
 // The state machine's knowledge of printer languages must change only with the cluster version. So this file has its own definitions
-// instead of using internal/device/language. A test compares the two.
+// instead of using printer/language. A test compares the two.
 
 const (
 	formatPDF      = "application/pdf"

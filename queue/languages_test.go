@@ -5,9 +5,9 @@ import (
 	"strings"
 	"testing"
 
-	"printq/internal/device/dialect"
-	"printq/internal/device/language"
-	"printq/internal/device/uri"
+	"printq/printer/codec/dialect"
+	"printq/printer/language"
+	"printq/printer/uri"
 )
 
 func TestLanguagesAgreeWithTheTable(t *testing.T) {

@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"printq/integration/testsize"
-	"printq/internal/device/decision/decisiontest"
+	"printq/internal/decision/decisiontest"
 	"printq/queue/evidence"
 	"printq/queue/queuepb"
 )

@@ -14,7 +14,7 @@ import (
 
 	"printq/cmd/printq/internal/cli"
 	"printq/http/nodetest"
-	"printq/internal/ticket"
+	"printq/printer/ticket"
 	"printq/queue"
 	"printq/queue/queuepb"
 )

@@ -13,7 +13,7 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	"printq/http/api"
-	"printq/internal/printersetting"
+	"printq/printer/printersetting"
 	"printq/queue"
 	"printq/queue/queuepb"
 )

@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"printq/http/internal/jobkey"
-	"printq/internal/ticket"
+	"printq/printer/ticket"
 	"printq/queue"
 	"printq/queue/queuepb"
 )

@@ -7,7 +7,7 @@ import (
 	"testing"
 
 	"printq/http/access"
-	"printq/internal/ticket"
+	"printq/printer/ticket"
 	"printq/queue"
 	"printq/queue/queuepb"
 )

@@ -1,7 +1,7 @@
 package access
 
 import (
-	"printq/internal/ticket"
+	"printq/printer/ticket"
 	"printq/queue/queuepb"
 )
 

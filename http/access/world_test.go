@@ -15,9 +15,9 @@ import (
 	"printq/http/access"
 	"printq/http/ipp"
 	"printq/http/nodetest"
-	"printq/internal/preview/sketch"
 	"printq/node"
 	"printq/printer/document"
+	"printq/printer/preview/sketch"
 	"printq/queue"
 	"printq/queue/queuepb"
 )

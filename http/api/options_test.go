@@ -4,7 +4,7 @@ import (
 	"slices"
 	"testing"
 
-	"printq/internal/ticket"
+	"printq/printer/ticket"
 )
 
 func TestJobOptionsFollowTheTable(t *testing.T) {

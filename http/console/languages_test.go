@@ -7,15 +7,15 @@ import (
 	"strings"
 	"testing"
 
-	"printq/internal/device/language"
-	"printq/internal/device/quirk"
+	"printq/printer/language"
+	"printq/printer/quirk"
 )
 
 var rewrite = flag.Bool("rewrite", false, "rewrite web/printer-languages.js")
 
 func TestPrinterLanguagesAreGenerated(t *testing.T) {
 	const file = "web/printer-languages.js"
-	want := "// Code generated from internal/device/language by go test ./http/console -rewrite. DO NOT EDIT.\n\nexport const languages = [\n"
+	want := "// Code generated from printer/language by go test ./http/console -rewrite. DO NOT EDIT.\n\nexport const languages = [\n"
 	for _, l := range language.Table {
 		size := ""
 		if l.NeedsLabelSize() {

@@ -5,7 +5,7 @@ import (
 	"strings"
 	"testing"
 
-	"printq/internal/device/promise"
+	"printq/printer/promise"
 )
 
 // A print server has the promise keyword of a printer that confirms jobs. The table tells the two apart by the description.

@@ -6,8 +6,8 @@ import (
 	"github.com/OpenPrinting/goipp"
 
 	"printq/http/access"
-	"printq/internal/ticket"
 	"printq/node"
+	"printq/printer/ticket"
 	"printq/queue"
 	"printq/queue/queuepb"
 )

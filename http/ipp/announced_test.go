@@ -8,9 +8,9 @@ import (
 
 	"github.com/OpenPrinting/goipp"
 
-	"printq/internal/device/profile"
-	"printq/internal/ticket"
 	"printq/printer/document"
+	"printq/printer/profile"
+	"printq/printer/ticket"
 	"printq/queue"
 )
 

@@ -7,9 +7,9 @@ import (
 	"github.com/OpenPrinting/goipp"
 
 	"printq/http/internal/intake"
-	"printq/internal/ticket"
 	"printq/node"
 	"printq/printer/document"
+	"printq/printer/ticket"
 	"printq/queue"
 )
 

@@ -7,9 +7,9 @@ import (
 	"github.com/OpenPrinting/goipp"
 
 	"printq/http/internal/intake"
-	"printq/internal/device/language"
-	"printq/internal/ticket"
 	"printq/printer/document"
+	"printq/printer/language"
+	"printq/printer/ticket"
 )
 
 // usualFormats are those of a printer whose language is not known. The ones that clients look for come first, because a

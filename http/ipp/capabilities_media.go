@@ -8,8 +8,8 @@ import (
 	"github.com/OpenPrinting/goipp"
 
 	"printq/http/internal/intake"
-	"printq/internal/ticket"
 	"printq/printer/device"
+	"printq/printer/ticket"
 )
 
 // media is the paper that a printer takes. Its trays and types are in capabilities.template.

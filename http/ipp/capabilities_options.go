@@ -10,7 +10,7 @@ import (
 	"github.com/OpenPrinting/goipp"
 
 	"printq/http/internal/intake"
-	"printq/internal/ticket"
+	"printq/printer/ticket"
 	"printq/queue"
 )
 

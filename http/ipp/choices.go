@@ -5,8 +5,8 @@ import (
 
 	"github.com/OpenPrinting/goipp"
 
-	"printq/internal/ticket"
 	"printq/node"
+	"printq/printer/ticket"
 )
 
 // Choices returns the values of sides and media that print dialogs offer for a printer, the default first. It leaves out media

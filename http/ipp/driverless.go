@@ -6,10 +6,10 @@ import (
 	"github.com/OpenPrinting/goipp"
 
 	"printq/http/internal/intake"
-	"printq/internal/device/language"
 	"printq/internal/text/clip"
-	"printq/internal/ticket"
 	"printq/printer/document"
+	"printq/printer/language"
+	"printq/printer/ticket"
 )
 
 // This file describes a printer's capabilities in the terms of the clients that print without a driver, or look for one: CUPS,

@@ -9,9 +9,9 @@ import (
 	"github.com/OpenPrinting/goipp"
 
 	"printq/internal/text/clip"
-	"printq/internal/ticket"
 	"printq/node"
 	"printq/printer/document"
+	"printq/printer/ticket"
 	"printq/queue"
 )
 

@@ -5,7 +5,7 @@ import (
 
 	"github.com/OpenPrinting/goipp"
 
-	"printq/internal/ticket"
+	"printq/printer/ticket"
 	"printq/queue"
 	"printq/queue/queuepb"
 )

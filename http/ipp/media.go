@@ -7,7 +7,7 @@ import (
 	"strings"
 
 	"printq/internal/text/lazy"
-	"printq/internal/ticket"
+	"printq/printer/ticket"
 
 	"github.com/OpenPrinting/goipp"
 )

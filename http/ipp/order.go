@@ -5,7 +5,7 @@ import (
 
 	"github.com/OpenPrinting/goipp"
 
-	"printq/internal/ticket"
+	"printq/printer/ticket"
 )
 
 // offerOrder offers the options that select and order sheets. printq carries them out without rendering.

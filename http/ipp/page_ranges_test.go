@@ -8,8 +8,8 @@ import (
 	"github.com/OpenPrinting/goipp"
 
 	"printq/http/nodetest"
-	"printq/internal/ticket"
 	"printq/printer/document"
+	"printq/printer/ticket"
 	"printq/queue"
 )
 

@@ -10,9 +10,9 @@ import (
 	"github.com/OpenPrinting/goipp"
 
 	"printq/internal/text/lazy"
-	"printq/internal/ticket"
 	"printq/node"
 	"printq/printer/document"
+	"printq/printer/ticket"
 	"printq/queue"
 )
 

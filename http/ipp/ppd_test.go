@@ -11,7 +11,7 @@ import (
 
 	"github.com/OpenPrinting/goipp"
 
-	"printq/internal/ticket"
+	"printq/printer/ticket"
 )
 
 func (p announced) ppd() string {

@@ -13,8 +13,8 @@ import (
 
 	"printq/http/fetch"
 	"printq/internal/text/clip"
-	"printq/internal/ticket"
 	"printq/node"
+	"printq/printer/ticket"
 	"printq/queue"
 )
 

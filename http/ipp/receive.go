@@ -11,9 +11,9 @@ import (
 
 	"printq/http/internal/intake"
 	"printq/internal/disk/ration"
-	"printq/internal/ticket"
 	"printq/node"
 	"printq/printer/document"
+	"printq/printer/ticket"
 	"printq/queue"
 )
 

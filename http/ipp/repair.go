@@ -9,7 +9,7 @@ import (
 	"github.com/OpenPrinting/goipp"
 	"golang.org/x/text/encoding/charmap"
 
-	"printq/internal/ticket"
+	"printq/printer/ticket"
 )
 
 // Clients are tested against cupsd, which takes much that RFC 8011 lets a server refuse. This file turns such a request into

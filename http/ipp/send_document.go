@@ -14,8 +14,8 @@ import (
 	"printq/http/command"
 	"printq/http/internal/intake"
 	"printq/internal/text/clip"
-	"printq/internal/ticket"
 	"printq/node"
+	"printq/printer/ticket"
 	"printq/queue"
 	"printq/queue/queuepb"
 )

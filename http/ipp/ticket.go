@@ -11,8 +11,8 @@ import (
 	"printq/http/internal/intake"
 	"printq/internal/text/clip"
 	"printq/internal/text/lazy"
-	"printq/internal/ticket"
 	"printq/printer/document"
+	"printq/printer/ticket"
 	"printq/queue"
 )
 

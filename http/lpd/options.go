@@ -8,7 +8,7 @@ import (
 	"strings"
 
 	"printq/http/internal/intake"
-	"printq/internal/ticket"
+	"printq/printer/ticket"
 )
 
 // option reads a line that says how all files are printed. Other lines, such as the fonts of troff, matter only to a banner or

@@ -3,7 +3,7 @@ package raw
 import (
 	"bufio"
 
-	"printq/internal/device/escpos"
+	"printq/printer/codec/escpos"
 )
 
 // escposLength returns the length of the ESC/POS command with which r continues, including its data, in which any bytes may

@@ -10,11 +10,11 @@ import (
 	"time"
 
 	"printq/http/internal/unstored"
-	"printq/internal/device/escpos"
-	"printq/internal/device/language"
-	"printq/internal/device/star"
-	"printq/internal/ticket"
+	"printq/printer/codec/escpos"
+	"printq/printer/codec/star"
 	"printq/printer/document"
+	"printq/printer/language"
+	"printq/printer/ticket"
 	"printq/queue"
 )
 

@@ -10,7 +10,7 @@ import (
 	"strings"
 
 	"printq/http/tcpserver"
-	"printq/internal/device/pjlline"
+	"printq/printer/codec/pjlline"
 )
 
 // PJL commands are lines that begin with @PJL, after the Universal Exit Language sequence (HP, Printer Job Language

@@ -17,10 +17,10 @@ import (
 	"printq/http/tcpserver"
 	"printq/internal/disk/ration"
 	"printq/internal/disk/ration/memlimit"
-	"printq/internal/ticket"
 	"printq/internal/wait/turn"
 	"printq/node"
 	"printq/printer/document"
+	"printq/printer/ticket"
 	"printq/queue"
 )
 

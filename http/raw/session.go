@@ -9,8 +9,8 @@ import (
 	"time"
 
 	"printq/http/internal/unstored"
-	"printq/internal/device/language"
 	"printq/printer/document"
+	"printq/printer/language"
 )
 
 // A session divides what a client sends into questions and jobs.

@@ -12,8 +12,8 @@ import (
 
 	"printq/http/nodetest"
 	"printq/node"
+	"printq/printer/codec/zpl"
 	"printq/printer/document"
-	"printq/printer/zpl"
 	"printq/queue"
 )
 

@@ -13,9 +13,9 @@ import (
 	"time"
 
 	"printq/integration/emulator"
-	"printq/internal/device/detect"
-	"printq/internal/device/uri"
+	"printq/printer/detect"
 	"printq/printer/reach"
+	"printq/printer/uri"
 )
 
 // An engine is a kind of printer with mechanics. The figures are assumed, and not taken from data sheets.

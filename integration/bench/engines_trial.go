@@ -17,7 +17,7 @@ import (
 
 	"printq/http/api"
 	"printq/integration/emulator"
-	"printq/internal/device/uri"
+	"printq/printer/uri"
 )
 
 // stallTime is how long a trial waits for each of its steps, and for each sheet.

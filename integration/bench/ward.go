@@ -20,7 +20,7 @@ import (
 	"printq/http/api"
 	"printq/integration/bench/load"
 	"printq/integration/cups"
-	"printq/internal/device/uri"
+	"printq/printer/uri"
 )
 
 const (

@@ -16,9 +16,9 @@ import (
 	"printq/integration/emulator"
 	"printq/integration/internal/harness"
 	"printq/integration/testsize"
-	"printq/internal/site/agent"
-	"printq/internal/site/tunnel"
 	"printq/printer/reach"
+	"printq/printer/site"
+	"printq/printer/site/tunnel"
 )
 
 // A site is added, connects, gets a printer, loses its connection, is cloned, and is removed.
@@ -27,7 +27,7 @@ func TestConsoleSite(t *testing.T) {
 	ctx, b, h := atConsole(t)
 	device := socketOf(t, emulator.NewJetDirect(emulator.Options{}), "")
 	address := strings.TrimPrefix(device, "socket://")
-	shop := agent.Options{Dir: t.TempDir(), Reach: reach.Options{Nets: []string{address}}, Version: "1.4.0"}
+	shop := site.Options{Dir: t.TempDir(), Reach: reach.Options{Nets: []string{address}}, Version: "1.4.0"}
 
 	b.lists(".nav [href='#/sites']")
 	b.open("#/servers")
@@ -94,13 +94,13 @@ func TestConsoleSite(t *testing.T) {
 }
 
 // joinWithCode enrolls an agent with the command that the dialog shows.
-func (b *browser) joinWithCode(o agent.Options) {
+func (b *browser) joinWithCode(o site.Options) {
 	b.t.Helper()
 	b.reads("Run this at shop-17")
 	b.usableAtAnyWidth("site-code")
 	code, err := tunnel.ParseCode(strings.TrimPrefix(b.texts("dialog code")[0], "sudo printq site join "))
 	if err == nil {
-		err = agent.Join(b.ctx, o, code)
+		err = site.Join(b.ctx, o, code)
 	}
 	if err != nil {
 		b.t.Fatal(err)
@@ -110,9 +110,9 @@ func (b *browser) joinWithCode(o agent.Options) {
 }
 
 // runAgent runs an agent until stop is called, or the test ends.
-func runAgent(ctx context.Context, t *testing.T, o agent.Options) (stop func()) {
+func runAgent(ctx context.Context, t *testing.T, o site.Options) (stop func()) {
 	t.Helper()
-	a, err := agent.New(o)
+	a, err := site.New(o)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -17,8 +17,8 @@ import (
 	"printq/integration/cups"
 	"printq/integration/internal/harness"
 	"printq/integration/testsize"
-	"printq/internal/ticket"
 	"printq/printer/render/rendertest"
+	"printq/printer/ticket"
 	"printq/queue"
 	"printq/queue/queuepb"
 )

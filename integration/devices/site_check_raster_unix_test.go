@@ -16,9 +16,9 @@ import (
 	"printq/integration/internal/harness"
 	"printq/integration/internal/press"
 	"printq/integration/testsize"
-	"printq/internal/device/dialect"
-	"printq/internal/device/language"
-	"printq/internal/device/star"
+	"printq/printer/codec/dialect"
+	"printq/printer/codec/star"
+	"printq/printer/language"
 )
 
 // followPlan answers a whole check at a printer whose sheets are pictures. plan has the numbers that must come out, for each question

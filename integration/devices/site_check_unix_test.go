@@ -17,9 +17,9 @@ import (
 	"printq/integration/emulator"
 	"printq/integration/internal/harness"
 	"printq/integration/internal/press"
-	"printq/internal/site/agent"
-	"printq/internal/site/tunnel"
 	"printq/printer/reach"
+	"printq/printer/site"
+	"printq/printer/site/tunnel"
 )
 
 // A shopLine leads from a site to each member.
@@ -76,15 +76,15 @@ func openShop(ctx context.Context, t *testing.T, c *harness.Cluster) *shopLine {
 	if err := c.Call(ctx, http.MethodPost, "/v1/sites", api.NewSite{Name: "shop", SiteCodeRequest: api.SiteCodeRequest{Addresses: line.addresses}}, &added); err != nil {
 		t.Fatal(err)
 	}
-	o := agent.Options{Dir: t.TempDir(), Reach: reach.Options{Nets: []string{"127.0.0.1"}}}
+	o := site.Options{Dir: t.TempDir(), Reach: reach.Options{Nets: []string{"127.0.0.1"}}}
 	code, err := tunnel.ParseCode(added.Code)
 	if err == nil {
-		err = agent.Join(ctx, o, code)
+		err = site.Join(ctx, o, code)
 	}
 	if err != nil {
 		t.Fatal(err)
 	}
-	a, err := agent.New(o)
+	a, err := site.New(o)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -17,7 +17,7 @@ import (
 	"printq/integration/emulator"
 	"printq/integration/internal/harness"
 	"printq/integration/internal/press"
-	"printq/internal/device/pin"
+	"printq/printer/pin"
 	"printq/printer/selfsigned"
 )
 

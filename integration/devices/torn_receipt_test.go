@@ -12,7 +12,7 @@ import (
 	"printq/integration/emulator"
 	"printq/integration/internal/harness"
 	"printq/integration/internal/press"
-	"printq/internal/device/escpos"
+	"printq/printer/codec/escpos"
 )
 
 // A roll keeps what a receipt printer has received.

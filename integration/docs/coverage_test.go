@@ -68,7 +68,7 @@ func wantInManual(t *testing.T, names []string, least int, pattern string) {
 }
 
 func TestManualHasURIOptions(t *testing.T) {
-	code := source(t, "printer", "internal/device")
+	code := source(t, "printer")
 	names := found(code, `\boptions\.(?:Get|Has)\("([a-z-]+)"\)`, "")
 	for _, list := range found(code, `(?:the options (?:of an IPP printer )?are|a tray has|a print agent has) ([a-z]+(?:, | and )[^"]+)"`, "") {
 		list = regexp.MustCompile(`; for [^;]+? also| and`).ReplaceAllString(list, ",")

@@ -6,7 +6,7 @@ import (
 	"testing"
 
 	"printq/http/api"
-	"printq/printer/pjl"
+	"printq/printer/codec/pjl"
 	"printq/printer/render/rendertest"
 )
 

@@ -13,9 +13,9 @@ import (
 
 	"printq/http/api"
 	"printq/integration/internal/harness"
-	"printq/internal/ticket"
 	"printq/printer/render/encode"
 	"printq/printer/render/rendertest"
+	"printq/printer/ticket"
 )
 
 // wantSamePages checks that the pages are those with the given numbers in all.

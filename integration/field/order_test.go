@@ -18,8 +18,8 @@ import (
 	"printq/http/api"
 	"printq/integration/emulator"
 	"printq/integration/internal/harness"
-	"printq/internal/ticket"
 	"printq/printer/render/rendertest"
+	"printq/printer/ticket"
 )
 
 // dotted returns an A4 PDF whose page n has n squares, which can be counted at any size and angle.

@@ -14,7 +14,7 @@ import (
 
 	"printq/http/api"
 	"printq/integration/internal/harness"
-	"printq/printer/pjl"
+	"printq/printer/codec/pjl"
 )
 
 func TestMain(m *testing.M) { os.Exit(harness.Main(m)) }

@@ -21,8 +21,8 @@ import (
 	"printq/integration/emulator"
 	"printq/integration/internal/harness"
 	"printq/integration/testsize"
-	"printq/internal/ticket"
 	"printq/printer/render/rendertest"
+	"printq/printer/ticket"
 )
 
 // samples has a value of each option that shows on paper.

@@ -11,7 +11,7 @@ import (
 	"testing"
 
 	"printq/integration/internal/harness"
-	"printq/internal/device/pjlline"
+	"printq/printer/codec/pjlline"
 )
 
 // converted returns what a program makes of office/six.pdf. It is given the PDF as its last argument but those in after.

@@ -7,7 +7,7 @@ import (
 	"testing"
 
 	"printq/http/api"
-	"printq/internal/device/pjlline"
+	"printq/printer/codec/pjlline"
 	"printq/printer/render/rendertest"
 )
 

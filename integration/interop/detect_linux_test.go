@@ -16,7 +16,7 @@ import (
 	"printq/integration/emulator"
 	"printq/integration/internal/harness"
 	"printq/integration/outside"
-	"printq/internal/device/detect"
+	"printq/printer/detect"
 	"printq/printer/reach"
 )
 

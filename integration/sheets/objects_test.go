@@ -5,7 +5,7 @@ import (
 	"slices"
 	"testing"
 
-	"printq/internal/preview/listtest"
+	"printq/printer/preview/listtest"
 	"printq/printer/render/rendertest"
 )
 

@@ -5,7 +5,7 @@ import (
 	"slices"
 	"time"
 
-	"printq/internal/ticket"
+	"printq/printer/ticket"
 	"printq/queue"
 	"printq/queue/queuepb"
 )

@@ -3,8 +3,8 @@ package sim
 import (
 	"slices"
 
-	"printq/internal/ticket"
 	"printq/printer"
+	"printq/printer/ticket"
 	"printq/queue"
 	"printq/queue/queuepb"
 )

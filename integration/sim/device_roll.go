@@ -4,10 +4,10 @@ import (
 	"fmt"
 	"time"
 
-	"printq/internal/device/language"
 	"printq/printer"
 	"printq/printer/device"
 	"printq/printer/document"
+	"printq/printer/language"
 )
 
 // A roll is the state of a Brother QL, in a plan with Rolls. Such a device refuses the jobs for other rolls, and prints the rest.

@@ -458,7 +458,7 @@ func productionSources(t *testing.T) map[string]string {
 		t.Fatal(err)
 	}
 	sources := map[string]string{}
-	for _, dir := range []string{"log", "node", "printer", "queue", "internal/device"} {
+	for _, dir := range []string{"log", "node", "printer", "queue", "internal/decision"} {
 		err := filepath.WalkDir(filepath.Join(root, dir), func(path string, _ fs.DirEntry, err error) error {
 			if err != nil || filepath.Ext(path) != ".go" || strings.HasSuffix(path, "_test.go") {
 				return err

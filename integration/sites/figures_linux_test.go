@@ -21,9 +21,9 @@ import (
 	"printq/integration/internal/press"
 	"printq/integration/internal/siteagent"
 	"printq/integration/internal/wine"
-	"printq/internal/site/agent"
-	"printq/internal/site/tunnel"
 	"printq/printer/reach"
+	"printq/printer/site"
+	"printq/printer/site/tunnel"
 )
 
 var receipts = flag.Bool("receipts", false, "runs TestReceiptFigures")
@@ -144,7 +144,7 @@ func TestWindowsAgentFigures(t *testing.T) {
 type fleet struct {
 	*dataCenter
 	addresses []string
-	agents    []*agent.Agent
+	agents    []*site.Agent
 	tills     []*press.Press // of the first sites; the printers of the others are plain files
 }
 
@@ -185,7 +185,7 @@ func (f *fleet) enroll(ctx context.Context, n int) {
 			devices[i] = f.tills[i].URI
 		}
 	}
-	f.agents = make([]*agent.Agent, n)
+	f.agents = make([]*site.Agent, n)
 	var joining sync.WaitGroup
 	const atOnce = 16
 	for first := range atOnce {
@@ -206,7 +206,7 @@ func (f *fleet) enroll(ctx context.Context, n int) {
 func siteName(i int) string { return fmt.Sprint("shop-", i) }
 
 // join adds a site, and a printer of the same name.
-func (f *fleet) join(ctx context.Context, name, device, dir string) (*agent.Agent, error) {
+func (f *fleet) join(ctx context.Context, name, device, dir string) (*site.Agent, error) {
 	var added api.SiteCode
 	if err := f.Call(ctx, http.MethodPost, "/v1/sites", api.NewSite{Name: name, SiteCodeRequest: api.SiteCodeRequest{Addresses: f.addresses}}, &added); err != nil {
 		return nil, err
@@ -215,20 +215,20 @@ func (f *fleet) join(ctx context.Context, name, device, dir string) (*agent.Agen
 	if err != nil {
 		return nil, err
 	}
-	o := agent.Options{Dir: filepath.Join(dir, name), Reach: reach.Options{Nets: []string{"127.0.0.1"}, Paths: []string{dir}}}
-	if err := agent.Join(ctx, o, code); err != nil {
+	o := site.Options{Dir: filepath.Join(dir, name), Reach: reach.Options{Nets: []string{"127.0.0.1"}, Paths: []string{dir}}}
+	if err := site.Join(ctx, o, code); err != nil {
 		return nil, err
 	}
 	if err := f.Call(ctx, http.MethodPut, "/v1/printers/"+name, api.PrinterSettings{Device: siteagent.AtSite(device, name)}, nil); err != nil {
 		return nil, err
 	}
-	return agent.New(o)
+	return site.New(o)
 }
 
 // awaitTunnels waits until each agent has a tunnel to each member.
 func (f *fleet) awaitTunnels(ctx context.Context) {
 	harness.Until(ctx, f.T, "all agents have all tunnels", func() bool {
-		return !slices.ContainsFunc(f.agents, func(a *agent.Agent) bool { return a.Status().Connected < len(f.Members) })
+		return !slices.ContainsFunc(f.agents, func(a *site.Agent) bool { return a.Status().Connected < len(f.Members) })
 	})
 }
 
@@ -247,7 +247,7 @@ func (f *fleet) measureRestart(ctx context.Context) {
 	m := f.Others(f.Leader(ctx))[0]
 	f.Kill(m)
 	harness.Until(ctx, f.T, "all agents have noticed", func() bool {
-		return !slices.ContainsFunc(f.agents, func(a *agent.Agent) bool { return a.Status().Connected == len(f.Members) })
+		return !slices.ContainsFunc(f.agents, func(a *site.Agent) bool { return a.Status().Connected == len(f.Members) })
 	})
 	began := time.Now()
 	f.Start(m)

@@ -11,7 +11,7 @@ import (
 
 	"printq/integration/emulator"
 	"printq/integration/internal/harness"
-	"printq/internal/device/escpos"
+	"printq/printer/codec/escpos"
 	"printq/printer/device"
 	formats "printq/printer/document"
 )

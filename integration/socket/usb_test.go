@@ -9,10 +9,10 @@ import (
 	"time"
 
 	"printq/integration/emulator"
-	"printq/internal/device/winport"
 	"printq/printer/device"
 	formats "printq/printer/document"
 	"printq/printer/stream"
+	"printq/printer/stream/winport"
 )
 
 // overUSB is like inVirtualTime, with the connection that USB printers have on Windows.

@@ -8,8 +8,8 @@ import (
 
 	"printq/integration/emulator"
 	"printq/integration/paper"
-	"printq/internal/device/escpos"
-	"printq/internal/device/star"
+	"printq/printer/codec/escpos"
+	"printq/printer/codec/star"
 )
 
 // A view is a sheet in a form that a person can read.

@@ -20,13 +20,13 @@ func TestPackages(t *testing.T) {
 	t.Parallel()
 	for _, c := range []struct{ dir, run, skip string }{
 		{dir: "printer", run: "^TestContract///^site$"},                                                            // test/scenario/printer/way
-		{dir: "printer/head", skip: "^TestCheckIsCutOff$"},                                                         // Wine 8.0 can report a reset as the end of the data
+		{dir: "printer/agent", skip: "^TestCheckIsCutOff$"},                                                        // Wine 8.0 can report a reset as the end of the data
 		{dir: "printer/stream/internal/transport", run: "^Test(Windows|TLS)[A-Z]", skip: "^TestTLSNoticesAReset$"}, // likewise
 		{dir: "internal/connect/sockerr"},
-		{dir: "internal/device/winport"},
+		{dir: "printer/stream/winport"},
 		{dir: "internal/disk/durable", run: "^TestWindows[A-Z]"},
 		{dir: "cmd/printq/internal/winservice"},
-		{dir: "internal/site/agent"},
+		{dir: "printer/site"},
 	} {
 		t.Run(c.dir, func(t *testing.T) {
 			t.Parallel()

@@ -21,7 +21,7 @@ import (
 	"printq/integration/internal/harness"
 	"printq/integration/internal/siteagent"
 	"printq/integration/internal/wine"
-	"printq/internal/device/escpos"
+	"printq/printer/codec/escpos"
 )
 
 // A checkout is a cluster with a site whose printer is on a serial line.

@@ -8,8 +8,8 @@ import (
 	"strings"
 	"time"
 
-	"printq/internal/device/supply"
 	"printq/printer/device"
+	"printq/printer/supply"
 	"printq/queue"
 	"printq/queue/queuepb"
 )

@@ -9,8 +9,8 @@ import (
 	"slices"
 	"time"
 
-	"printq/internal/site/tunnel"
 	"printq/internal/wait"
+	"printq/printer/site/tunnel"
 	"printq/queue"
 	"printq/queue/queuepb"
 )

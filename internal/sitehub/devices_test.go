@@ -14,11 +14,11 @@ import (
 	"testing"
 	"time"
 
-	"printq/internal/site/tunnel"
 	"printq/printer"
 	"printq/printer/device"
 	"printq/printer/document"
 	"printq/printer/reach"
+	"printq/printer/site/tunnel"
 	"printq/queue"
 )
 

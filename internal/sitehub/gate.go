@@ -6,8 +6,8 @@ import (
 	"sync"
 	"time"
 
-	"printq/internal/site/tunnel"
 	"printq/internal/wait"
+	"printq/printer/site/tunnel"
 )
 
 const (

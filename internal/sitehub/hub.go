@@ -22,10 +22,10 @@ import (
 	"sync"
 	"time"
 
-	"printq/internal/site/tunnel"
 	"printq/internal/wait"
 	"printq/node"
 	"printq/node/authority"
+	"printq/printer/site/tunnel"
 	"printq/queue"
 	"printq/queue/queuepb"
 )

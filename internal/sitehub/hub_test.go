@@ -8,9 +8,9 @@ import (
 	"testing"
 	"time"
 
-	"printq/internal/site/agent"
-	"printq/internal/site/tunnel"
 	"printq/node/authority"
+	"printq/printer/site"
+	"printq/printer/site/tunnel"
 	"printq/queue/queuepb"
 )
 
@@ -26,7 +26,7 @@ func TestTunnelToEveryMemberThroughOne(t *testing.T) {
 
 	c.addMember()
 	c.awaitTunnels("shop", true)
-	await(t, "the status", func() bool { return a.Status() == agent.Status{Site: "shop", Connected: 4, Members: 4} })
+	await(t, "the status", func() bool { return a.Status() == site.Status{Site: "shop", Connected: 4, Members: 4} })
 	stop()
 	c.awaitTunnels("shop", false)
 	if now := c.Applied().Index; now != index {
@@ -44,14 +44,14 @@ func TestAgentKnowsNoPresentMember(t *testing.T) {
 	c.mu.Unlock()
 	o.Addresses = []string{c.servers[1].URL}
 	a, _ := c.run(o)
-	await(t, "the tunnel", func() bool { return a.Status() == agent.Status{Site: "shop", Connected: 1, Members: 1} })
+	await(t, "the tunnel", func() bool { return a.Status() == site.Status{Site: "shop", Connected: 1, Members: 1} })
 }
 
 func TestCodes(t *testing.T) {
 	c := newCluster(t, 1)
-	used, first := c.invite("shop", time.Hour), agent.Options{Dir: t.TempDir()}
+	used, first := c.invite("shop", time.Hour), site.Options{Dir: t.TempDir()}
 	for range 2 { // as after a lost answer
-		if err := agent.Join(t.Context(), first, used); err != nil {
+		if err := site.Join(t.Context(), first, used); err != nil {
 			t.Fatal(err)
 		}
 	}
@@ -62,11 +62,11 @@ func TestCodes(t *testing.T) {
 
 	index := c.Applied().Index
 	for want, code := range map[string]tunnel.Code{"works only once": used, "expired": expired, "does not know the code": replaced} {
-		o := agent.Options{Dir: t.TempDir()}
-		if err := agent.Join(t.Context(), o, code); !errors.As(err, new(tunnel.Refusal)) || !strings.Contains(err.Error(), want) {
+		o := site.Options{Dir: t.TempDir()}
+		if err := site.Join(t.Context(), o, code); !errors.As(err, new(tunnel.Refusal)) || !strings.Contains(err.Error(), want) {
 			t.Errorf("got %v, want %q", err, want)
 		}
-		if _, err := agent.New(o); !errors.Is(err, agent.ErrNotJoined) {
+		if _, err := site.New(o); !errors.Is(err, site.ErrNotJoined) {
 			t.Errorf("after %q: %v", want, err)
 		}
 	}
@@ -74,7 +74,7 @@ func TestCodes(t *testing.T) {
 		t.Errorf("bad codes wrote %d entries", now-index)
 	}
 
-	if err := agent.Join(t.Context(), first, expired); err == nil {
+	if err := site.Join(t.Context(), first, expired); err == nil {
 		t.Fatal("joined with an expired code")
 	}
 	c.run(first) // it is still the shop
@@ -125,7 +125,7 @@ func TestCloneStopsItsSite(t *testing.T) {
 	if c.site("shop").Cloned != 0 {
 		t.Fatal("a restart was taken for a clone")
 	}
-	if second, _ := agent.New(o); !strings.Contains(second.Run(t.Context()).Error(), "another agent runs there") {
+	if second, _ := site.New(o); !strings.Contains(second.Run(t.Context()).Error(), "another agent runs there") {
 		t.Error("two agents ran in one directory")
 	}
 
@@ -134,7 +134,7 @@ func TestCloneStopsItsSite(t *testing.T) {
 	c.awaitTunnels("shop", false)
 
 	stop()
-	if err := agent.Join(t.Context(), o, c.invite("shop", time.Hour)); err != nil {
+	if err := site.Join(t.Context(), o, c.invite("shop", time.Hour)); err != nil {
 		t.Fatal(err)
 	}
 	c.run(o)

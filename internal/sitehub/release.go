@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"time"
 
-	"printq/internal/site/tunnel"
+	"printq/printer/site/tunnel"
 	"printq/queue"
 )
 

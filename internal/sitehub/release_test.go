@@ -5,8 +5,8 @@ import (
 	"testing"
 	"time"
 
-	"printq/internal/site/agent"
-	"printq/internal/site/tunnel"
+	"printq/printer/site"
+	"printq/printer/site/tunnel"
 )
 
 func TestIsTooOld(t *testing.T) {
@@ -50,12 +50,12 @@ func TestOldAgentIsRefusedUntilItIsUpgraded(t *testing.T) {
 
 func TestOldAgentUsesUpNoCode(t *testing.T) {
 	c := newCluster(t, 1)
-	o, code := agent.Options{Dir: t.TempDir(), Version: "0.15.0"}, c.invite("shop", time.Hour)
-	if err := agent.Join(t.Context(), o, code); err == nil || !strings.Contains(err.Error(), "upgrade printq") {
+	o, code := site.Options{Dir: t.TempDir(), Version: "0.15.0"}, c.invite("shop", time.Hour)
+	if err := site.Join(t.Context(), o, code); err == nil || !strings.Contains(err.Error(), "upgrade printq") {
 		t.Fatalf("an old agent joins: %v", err)
 	}
 	o.Dir, o.Version = t.TempDir(), "0.16.0"
-	if err := agent.Join(t.Context(), o, code); err != nil {
+	if err := site.Join(t.Context(), o, code); err != nil {
 		t.Errorf("after the upgrade: %v", err)
 	}
 }

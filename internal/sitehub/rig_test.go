@@ -11,11 +11,11 @@ import (
 	"time"
 
 	"printq/http/nodetest"
-	"printq/internal/site/agent"
-	"printq/internal/site/tunnel"
 	"printq/node"
 	"printq/node/authority"
 	"printq/printer/reach"
+	"printq/printer/site"
+	"printq/printer/site/tunnel"
 	"printq/queue"
 	"printq/queue/queuepb"
 )
@@ -130,18 +130,18 @@ func (c *cluster) invite(name string, lifetime time.Duration) tunnel.Code {
 }
 
 // join returns the options of a new agent, which may reach loopback.
-func (c *cluster) join(name string) agent.Options {
+func (c *cluster) join(name string) site.Options {
 	c.t.Helper()
-	o := agent.Options{Dir: c.t.TempDir(), Version: "v-" + name, Reach: reach.Options{Nets: []string{"127.0.0.1"}}}
-	if err := agent.Join(c.t.Context(), o, c.invite(name, time.Hour)); err != nil {
+	o := site.Options{Dir: c.t.TempDir(), Version: "v-" + name, Reach: reach.Options{Nets: []string{"127.0.0.1"}}}
+	if err := site.Join(c.t.Context(), o, c.invite(name, time.Hour)); err != nil {
 		c.t.Fatal(err)
 	}
 	return o
 }
 
-func (c *cluster) run(o agent.Options) (a *agent.Agent, stop func()) {
+func (c *cluster) run(o site.Options) (a *site.Agent, stop func()) {
 	c.t.Helper()
-	a, err := agent.New(o)
+	a, err := site.New(o)
 	if err != nil {
 		c.t.Fatal(err)
 	}

@@ -9,8 +9,8 @@ import (
 	"time"
 
 	"printq/internal/connect"
-	"printq/internal/site/tunnel"
 	"printq/node/authority"
+	"printq/printer/site/tunnel"
 	"printq/queue"
 )
 

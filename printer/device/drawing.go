@@ -4,8 +4,8 @@ import (
 	"cmp"
 	"strconv"
 
-	"printq/internal/ticket"
 	"printq/printer/render/encode"
+	"printq/printer/ticket"
 )
 
 // MaxColorDPI is the highest resolution at which sheets in color fit in a renderer's memory.

@@ -3,7 +3,7 @@ package device
 import (
 	"testing"
 
-	"printq/internal/device/decision/decisiontest"
+	"printq/internal/decision/decisiontest"
 )
 
 func TestFlightIsCertainOnlyIfTheCountAddsUp(t *testing.T) {

@@ -3,9 +3,9 @@ package device
 import (
 	"image"
 
-	"printq/internal/device/language"
-	"printq/internal/device/ql"
-	"printq/internal/ticket"
+	"printq/printer/codec/ql"
+	"printq/printer/language"
+	"printq/printer/ticket"
 )
 
 // Widths, in hundredths of a millimeter.

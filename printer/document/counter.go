@@ -3,9 +3,9 @@ package document
 import (
 	"io"
 
-	"printq/internal/device/language"
-	"printq/internal/device/ql"
 	"printq/internal/text/lazy"
+	"printq/printer/codec/ql"
+	"printq/printer/language"
 )
 
 // MaxUnits is the largest number of units that a document is cut into; a document with more is a single unit.

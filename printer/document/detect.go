@@ -8,9 +8,9 @@ import (
 	"strings"
 	"unicode/utf8"
 
-	"printq/internal/device/language"
-	"printq/internal/device/ql"
 	"printq/internal/text/lazy"
+	"printq/printer/codec/ql"
+	"printq/printer/language"
 )
 
 // cpcl is the language of Zebra's mobile printers. It is recognized only so that it is not printed as text.

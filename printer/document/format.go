@@ -4,7 +4,7 @@ import (
 	"cmp"
 	"strings"
 
-	"printq/internal/device/language"
+	"printq/printer/language"
 )
 
 // The formats that this package knows.

@@ -3,7 +3,7 @@ package document
 import (
 	"bytes"
 
-	"printq/internal/device/language"
+	"printq/printer/language"
 )
 
 // maxPadding limits the zeros that complete binary data. Few label printers have more memory for a download.

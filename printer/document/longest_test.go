@@ -5,7 +5,7 @@ import (
 	"strings"
 	"testing"
 
-	"printq/internal/device/language"
+	"printq/printer/language"
 )
 
 func TestLongestCommand(t *testing.T) {

@@ -7,7 +7,7 @@ import (
 	"testing"
 	"testing/iotest"
 
-	"printq/internal/device/pjlline"
+	"printq/printer/codec/pjlline"
 )
 
 // xl returns a session of PCL XL with a page for each number of copies. Its values and data are full of the operator EndPage.

@@ -5,9 +5,9 @@ import (
 	"io"
 	"strings"
 
-	"printq/internal/device/escpos"
-	"printq/internal/device/star"
 	"printq/internal/text/lazy"
+	"printq/printer/codec/escpos"
+	"printq/printer/codec/star"
 )
 
 const (

@@ -8,7 +8,7 @@ import (
 	"math"
 	"slices"
 
-	"printq/internal/device/escpos"
+	"printq/printer/codec/escpos"
 )
 
 // A Run is consecutive units that each make the same number of pieces. A piece is what a person counts: a label or a receipt.

@@ -4,8 +4,8 @@ import (
 	"bytes"
 	"slices"
 
-	"printq/internal/device/pjlline"
 	"printq/internal/text/lazy"
+	"printq/printer/codec/pjlline"
 )
 
 // A preamble is what some drivers put before their PJL, for the printers of one maker. Any other printer takes it for text, and so

@@ -6,7 +6,7 @@ import (
 	"strings"
 	"testing"
 
-	"printq/internal/device/pjlline"
+	"printq/printer/codec/pjlline"
 )
 
 const (

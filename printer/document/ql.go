@@ -1,8 +1,8 @@
 package document
 
 import (
-	"printq/internal/device/language"
-	"printq/internal/device/ql"
+	"printq/printer/codec/ql"
+	"printq/printer/language"
 )
 
 // A qlScanner finds the labels of a document for a Brother QL. Its spans lack the modes that earlier labels have set.

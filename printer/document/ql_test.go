@@ -6,7 +6,7 @@ import (
 	"strings"
 	"testing"
 
-	"printq/internal/device/language"
+	"printq/printer/language"
 )
 
 func TestQLDocuments(t *testing.T) {

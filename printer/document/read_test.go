@@ -15,7 +15,7 @@ import (
 	"testing/iotest"
 
 	"printq/integration/field"
-	"printq/internal/device/pjlline"
+	"printq/printer/codec/pjlline"
 )
 
 const aLabel = "^XA^FO9,9^FDa^FS^XZ"

@@ -3,9 +3,9 @@ package document
 import (
 	"bytes"
 
-	"printq/internal/device/escpos"
-	"printq/internal/device/language"
-	"printq/internal/device/star"
+	"printq/printer/codec/escpos"
+	"printq/printer/codec/star"
+	"printq/printer/language"
 )
 
 // starEdition is the first edition that counts receipts in Star's languages.

@@ -5,8 +5,8 @@ import (
 	"slices"
 	"unicode/utf8"
 
-	"printq/internal/device/escpos"
 	"printq/internal/text/lazy"
+	"printq/printer/codec/escpos"
 )
 
 // A document that begins with text may contain what a customer has typed, so its later commands are not trusted.

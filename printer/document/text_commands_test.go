@@ -4,7 +4,7 @@ import (
 	"regexp"
 	"testing"
 
-	"printq/internal/device/language"
+	"printq/printer/language"
 )
 
 func TestBeginningDecidesFormat(t *testing.T) {

@@ -7,8 +7,8 @@ import (
 	"slices"
 	"strings"
 
-	"printq/internal/device/pjlline"
 	"printq/internal/text/lazy"
+	"printq/printer/codec/pjlline"
 )
 
 const (

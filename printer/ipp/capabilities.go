@@ -11,11 +11,11 @@ import (
 
 	"github.com/OpenPrinting/goipp"
 
-	"printq/internal/device/promise"
 	"printq/internal/text/clip"
-	"printq/internal/ticket"
 	"printq/printer/device"
 	"printq/printer/document"
+	"printq/printer/promise"
+	"printq/printer/ticket"
 	"printq/queue"
 )
 

@@ -15,10 +15,10 @@ import (
 
 	"github.com/OpenPrinting/goipp"
 
-	"printq/internal/device/pin"
-	"printq/internal/device/uri"
 	"printq/printer/device"
+	"printq/printer/pin"
 	"printq/printer/reach"
+	"printq/printer/uri"
 )
 
 // usualPaths are where printers answer, the standard path first (PWG 5100.14).

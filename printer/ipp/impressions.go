@@ -6,9 +6,9 @@ import (
 	"slices"
 	"strings"
 
-	"printq/internal/ticket"
 	"printq/printer/device"
 	"printq/printer/document"
+	"printq/printer/ticket"
 )
 
 // job-impressions-completed counts printed sides of sheets, in all copies. Printers differ in how they count the blank

@@ -6,8 +6,8 @@ import (
 
 	"github.com/OpenPrinting/goipp"
 
-	"printq/internal/ticket"
 	"printq/printer/device"
+	"printq/printer/ticket"
 )
 
 // pagesPerSet tells a printer where to finish the copies in one document (PWG 5100.1).

@@ -7,7 +7,7 @@ import (
 	"github.com/OpenPrinting/goipp"
 
 	"printq/internal/text/clip"
-	"printq/internal/ticket"
+	"printq/printer/ticket"
 )
 
 // mediaMembers are the options that can only be members of media-col (PWG 5100.7 §6.3).

@@ -3,9 +3,9 @@ package ipp
 import (
 	"strings"
 
-	"printq/internal/ticket"
 	"printq/printer/document"
 	"printq/printer/internal/setting"
+	"printq/printer/ticket"
 )
 
 // pageLanguages returns the page description languages that printq would write for the printer, the best first. No attribute

@@ -9,9 +9,9 @@ import (
 	"net"
 	"time"
 
-	"printq/internal/device/pin"
 	"printq/internal/notify/expiry"
 	"printq/internal/text/typed"
+	"printq/printer/pin"
 	"printq/printer/reach"
 )
 

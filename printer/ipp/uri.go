@@ -9,9 +9,9 @@ import (
 	"strconv"
 	"strings"
 
-	"printq/internal/device/pin"
-	"printq/internal/device/uri"
 	"printq/printer/internal/setting"
+	"printq/printer/pin"
+	"printq/printer/uri"
 )
 
 // An Address is a parsed device URI.

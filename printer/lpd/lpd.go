@@ -23,13 +23,13 @@ import (
 	"strings"
 	"time"
 
-	"printq/internal/device/quirk"
-	"printq/internal/device/snmp"
-	"printq/internal/device/uri"
+	"printq/printer/codec/snmp"
 	"printq/printer/device"
 	"printq/printer/document"
+	"printq/printer/quirk"
 	"printq/printer/reach"
 	"printq/printer/stream"
+	"printq/printer/uri"
 	"printq/queue"
 )
 

@@ -17,7 +17,7 @@ import (
 	"time"
 
 	"printq/integration/emulator"
-	"printq/internal/device/snmp"
+	"printq/printer/codec/snmp"
 	"printq/printer/device"
 	"printq/printer/reach"
 )

@@ -21,10 +21,10 @@ import (
 	"sync"
 	"time"
 
-	"printq/internal/preview/sketch"
 	"printq/internal/wait"
 	"printq/printer"
 	"printq/printer/document"
+	"printq/printer/preview/sketch"
 	"printq/printer/render"
 )
 

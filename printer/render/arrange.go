@@ -5,8 +5,8 @@ import (
 	"math"
 	"strings"
 
-	"printq/internal/device/language"
-	"printq/internal/device/ql"
+	"printq/printer/codec/ql"
+	"printq/printer/language"
 )
 
 // An arrangement says where pages go on one side of a sheet, in dots. The side is drawn upright, as people read it, and then

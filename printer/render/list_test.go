@@ -10,8 +10,8 @@ import (
 	"testing"
 
 	"printq/integration/testsize"
-	"printq/internal/preview/listtest"
 	"printq/printer/document"
+	"printq/printer/preview/listtest"
 	"printq/printer/render/internal/display"
 	"printq/printer/render/rendertest"
 )

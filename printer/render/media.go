@@ -6,9 +6,9 @@ import (
 	"math"
 	"slices"
 
-	"printq/internal/device/language"
-	"printq/internal/device/ql"
-	"printq/internal/device/quirk"
+	"printq/printer/codec/ql"
+	"printq/printer/language"
+	"printq/printer/quirk"
 	"printq/printer/render/internal/barcode"
 )
 

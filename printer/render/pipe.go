@@ -8,7 +8,7 @@ import (
 	"io"
 	"time"
 
-	"printq/internal/preview/sketch"
+	"printq/printer/preview/sketch"
 	"printq/printer/render/failure"
 	"printq/printer/render/text"
 )

@@ -11,8 +11,8 @@ import (
 	"math"
 	"unicode/utf8"
 
-	"printq/internal/preview/sketch"
 	"printq/printer/document"
+	"printq/printer/preview/sketch"
 	"printq/printer/render/failure"
 	"printq/printer/render/internal/zpldraw"
 	"printq/printer/render/text"

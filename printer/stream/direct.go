@@ -6,7 +6,7 @@ import (
 	"slices"
 	"time"
 
-	"printq/internal/device/dialect"
+	"printq/printer/codec/dialect"
 )
 
 // This file is for a caller that holds the device and talks to the printer itself.

@@ -4,8 +4,8 @@ import (
 	"strings"
 	"testing"
 
-	"printq/internal/device/dialect"
-	"printq/internal/device/escpos"
+	"printq/printer/codec/dialect"
+	"printq/printer/codec/escpos"
 	"printq/printer/device"
 	. "printq/printer/stream/internal/streamtest"
 )

@@ -1,6 +1,6 @@
 package evidence
 
-import "printq/internal/device/decision"
+import "printq/internal/decision"
 
 // table decides what a counter proves. The first row that matches wins, so each group of rows can rely on those above it.
 // docs/internals/what-came-out.md is generated from it, and explains how to add a row.

@@ -5,7 +5,7 @@ import (
 	"fmt"
 	"testing"
 
-	"printq/internal/device/decision/decisiontest"
+	"printq/internal/decision/decisiontest"
 )
 
 var write = flag.Bool("write", false, "rewrite the table in docs/internals/what-came-out.md")

@@ -3,7 +3,7 @@ package evidence
 import (
 	"strconv"
 
-	"printq/internal/device/decision"
+	"printq/internal/decision"
 )
 
 // This file defines the conditions and outcomes in which the table is written.

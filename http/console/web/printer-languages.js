@@ -1,4 +1,4 @@
-// Code generated from internal/device/language by go test ./http/console -rewrite. DO NOT EDIT.
+// Code generated from printer/language by go test ./http/console -rewrite. DO NOT EDIT.
 
 export const languages = [
   { keyword: "pcl", title: "PCL", hint: "most office printers", format: "application/vnd.hp-pcl", paper: "sheets" },

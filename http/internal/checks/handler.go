@@ -8,9 +8,9 @@ import (
 
 	"printq/http/access"
 	"printq/http/api"
+	"printq/http/checksession"
 	"printq/http/internal/call"
 	"printq/http/internal/view"
-	"printq/internal/device/checksession"
 	"printq/internal/text/typed"
 	"printq/node"
 	"printq/queue"

@@ -6,10 +6,10 @@ import (
 
 	"printq/http/api"
 	"printq/http/internal/call"
-	"printq/internal/check"
-	"printq/internal/device/profile"
-	"printq/internal/device/uri"
 	"printq/node"
+	"printq/printer/check"
+	"printq/printer/profile"
+	"printq/printer/uri"
 	"printq/queue"
 	"printq/queue/queuepb"
 )

@@ -4,7 +4,7 @@ import (
 	"bytes"
 	"slices"
 
-	"printq/internal/ticket"
+	"printq/printer/ticket"
 	"printq/queue"
 	"printq/queue/queuepb"
 )

@@ -4,8 +4,8 @@ import (
 	"cmp"
 	"slices"
 
-	"printq/internal/ticket"
 	"printq/printer/document"
+	"printq/printer/ticket"
 	"printq/queue"
 )
 

@@ -6,7 +6,7 @@ import (
 	"slices"
 	"strings"
 
-	"printq/internal/ticket"
+	"printq/printer/ticket"
 )
 
 // Allowed reports whether the printer's limits allow a value of an option, and returns it as they spell it.

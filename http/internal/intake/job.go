@@ -7,9 +7,9 @@ import (
 	"strings"
 	"unicode/utf8"
 
-	"printq/internal/device/language"
-	"printq/internal/ticket"
 	"printq/printer/document"
+	"printq/printer/language"
+	"printq/printer/ticket"
 	"printq/queue"
 )
 

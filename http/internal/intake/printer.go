@@ -9,12 +9,12 @@ import (
 	"slices"
 	"strings"
 
-	"printq/internal/device/profile"
-	"printq/internal/device/uri"
-	"printq/internal/ticket"
 	"printq/node"
 	"printq/printer/device"
 	"printq/printer/document"
+	"printq/printer/profile"
+	"printq/printer/ticket"
+	"printq/printer/uri"
 	"printq/queue"
 )
 

@@ -8,10 +8,10 @@ import (
 	"slices"
 	"strings"
 
-	"printq/internal/ticket"
 	"printq/node"
 	"printq/printer/document"
 	"printq/printer/document/recode"
+	"printq/printer/ticket"
 	"printq/queue"
 )
 

@@ -3,7 +3,7 @@ package intake
 import (
 	"slices"
 
-	"printq/internal/ticket"
+	"printq/printer/ticket"
 )
 
 // cuts has the value of the option cut for the values of finishings: none, trim, trim-after-pages and trim-after-copies.

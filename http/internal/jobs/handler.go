@@ -8,10 +8,10 @@ import (
 	"printq/http/internal/call"
 	"printq/http/internal/history"
 	"printq/internal/disk/ration/memlimit"
-	"printq/internal/preview/sketch"
 	"printq/internal/usage"
 	"printq/node"
 	"printq/printer/document"
+	"printq/printer/preview/sketch"
 	"printq/queue"
 	"printq/queue/queuepb"
 )

@@ -12,10 +12,10 @@ import (
 	"printq/http/access"
 	"printq/http/api"
 	"printq/http/internal/call"
-	"printq/internal/preview"
-	"printq/internal/preview/sketch"
 	"printq/node"
 	"printq/printer/document"
+	"printq/printer/preview"
+	"printq/printer/preview/sketch"
 	"printq/printer/render/failure"
 	"printq/queue"
 )

@@ -5,9 +5,9 @@ import (
 	"context"
 	"image"
 
-	"printq/internal/device/profile"
-	"printq/internal/preview/sketch"
 	"printq/node"
+	"printq/printer/preview/sketch"
+	"printq/printer/profile"
 	"printq/printer/render/failure"
 )
 

@@ -12,10 +12,10 @@ import (
 
 	"printq/http/api"
 	"printq/http/internal/call"
-	devicefield "printq/internal/device/field"
-	"printq/internal/device/uri"
-	"printq/internal/printersetting"
-	"printq/internal/ticket"
+	"printq/printer/printersetting"
+	"printq/printer/ticket"
+	"printq/printer/uri"
+	devicefield "printq/printer/uri/field"
 	"printq/queue"
 	"printq/queue/queuepb"
 )

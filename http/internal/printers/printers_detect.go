@@ -10,7 +10,7 @@ import (
 	"printq/http/access"
 	"printq/http/api"
 	"printq/http/internal/call"
-	"printq/internal/device/hostaddr"
+	"printq/printer/hostaddr"
 	"printq/queue"
 )
 

@@ -6,9 +6,9 @@ import (
 	"time"
 
 	"printq/http/api"
-	"printq/internal/device/uri"
-	"printq/internal/device/winpath"
 	"printq/internal/sitehub"
+	"printq/internal/winpath"
+	"printq/printer/uri"
 	"printq/queue"
 )
 

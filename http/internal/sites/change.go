@@ -7,7 +7,7 @@ import (
 
 	"printq/http/api"
 	"printq/http/internal/call"
-	"printq/internal/site/tunnel"
+	"printq/printer/site/tunnel"
 	"printq/queue"
 	"printq/queue/queuepb"
 )

@@ -14,9 +14,9 @@ import (
 	"printq/http/access"
 	"printq/http/api"
 	"printq/http/internal/view"
-	"printq/internal/ticket"
 	"printq/node"
 	"printq/node/consensus"
+	"printq/printer/ticket"
 	"printq/queue"
 )
 

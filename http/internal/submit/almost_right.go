@@ -15,11 +15,11 @@ import (
 
 	"printq/http/internal/call"
 	"printq/http/internal/intake"
-	"printq/internal/device/escpos"
 	"printq/internal/text/lazy"
-	"printq/internal/ticket"
 	"printq/node"
+	"printq/printer/codec/escpos"
 	"printq/printer/document"
+	"printq/printer/ticket"
 )
 
 // A request that is almost right is told the cure.

@@ -10,8 +10,8 @@ import (
 	"printq/http/internal/call"
 	"printq/http/internal/intake"
 	"printq/http/internal/jobs"
-	"printq/internal/preview"
 	"printq/node"
+	"printq/printer/preview"
 	"printq/queue"
 )
 

@@ -13,8 +13,8 @@ import (
 	"printq/http/api"
 	"printq/http/internal/call"
 	"printq/http/internal/intake"
-	"printq/internal/ticket"
 	"printq/node"
+	"printq/printer/ticket"
 	"printq/queue"
 )
 

@@ -12,9 +12,9 @@ import (
 
 	"printq/http/api"
 	"printq/http/internal/call"
-	"printq/internal/preview"
 	"printq/internal/wait"
 	"printq/node"
+	"printq/printer/preview"
 	"printq/queue"
 )
 

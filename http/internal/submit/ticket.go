@@ -13,10 +13,10 @@ import (
 	"printq/http/internal/call"
 	"printq/http/internal/intake"
 	"printq/http/internal/jobs"
-	"printq/internal/printersetting"
-	"printq/internal/ticket"
 	"printq/node"
 	"printq/printer/document"
+	"printq/printer/printersetting"
+	"printq/printer/ticket"
 	"printq/queue"
 	"printq/queue/queuepb"
 )

@@ -5,9 +5,9 @@ import (
 	"time"
 
 	"printq/http/api"
-	"printq/internal/device/supply"
 	"printq/node"
 	"printq/printer/device"
+	"printq/printer/supply"
 	"printq/queue"
 )
 

@@ -3,7 +3,7 @@ package view
 import (
 	"slices"
 
-	"printq/internal/device/language"
+	"printq/printer/language"
 	"printq/queue"
 )
 

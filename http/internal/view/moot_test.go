@@ -4,8 +4,8 @@ import (
 	"maps"
 	"testing"
 
-	"printq/internal/ticket"
 	"printq/node"
+	"printq/printer/ticket"
 	"printq/queue"
 )
 

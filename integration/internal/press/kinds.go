@@ -12,8 +12,8 @@ import (
 
 	"printq/integration/emulator"
 	"printq/integration/internal/harness"
-	"printq/internal/device/field"
-	"printq/internal/device/uri"
+	"printq/printer/uri"
+	"printq/printer/uri/field"
 )
 
 // accidentsOf are those of a printer whose buffers may be lost, or those of one where nobody would know.

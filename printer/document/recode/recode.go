@@ -10,10 +10,10 @@ import (
 	"slices"
 	"unicode/utf8"
 
-	"printq/internal/device/escpos"
-	"printq/internal/device/language"
 	"printq/internal/text/charset"
+	"printq/printer/codec/escpos"
 	"printq/printer/document"
+	"printq/printer/language"
 	"printq/queue"
 )
 

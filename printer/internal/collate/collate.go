@@ -11,11 +11,11 @@ import (
 	"io"
 	"strings"
 
-	"printq/internal/device/language"
-	"printq/internal/ticket"
 	"printq/printer/device"
 	"printq/printer/document"
+	"printq/printer/language"
 	"printq/printer/render/raster"
+	"printq/printer/ticket"
 )
 
 // Needed reports whether the driver has to make the copies of a format. Except for rasters, they simply follow each other.

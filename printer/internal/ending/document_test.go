@@ -5,7 +5,7 @@ import (
 	"strings"
 	"testing"
 
-	"printq/internal/device/escpos"
+	"printq/printer/codec/escpos"
 	"printq/printer/document"
 )
 

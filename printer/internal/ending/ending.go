@@ -5,10 +5,10 @@ package ending
 import (
 	"io"
 
-	"printq/internal/device/escpos"
-	"printq/internal/device/language"
-	"printq/internal/device/star"
+	"printq/printer/codec/escpos"
+	"printq/printer/codec/star"
 	"printq/printer/document"
+	"printq/printer/language"
 )
 
 const (

@@ -10,7 +10,7 @@ import (
 	"testing"
 	"testing/iotest"
 
-	"printq/internal/device/decision/decisiontest"
+	"printq/internal/decision/decisiontest"
 	"printq/printer/internal/z64"
 )
 

@@ -1,6 +1,6 @@
 package labelrun
 
-import "printq/internal/device/decision"
+import "printq/internal/decision"
 
 // facts describe a unit that makes one label.
 type facts struct {

@@ -6,8 +6,8 @@ import (
 	"slices"
 	"strings"
 
-	"printq/internal/ticket"
 	"printq/printer/document"
+	"printq/printer/ticket"
 	"printq/queue"
 )
 

@@ -4,9 +4,9 @@ import (
 	"fmt"
 	"testing"
 
-	"printq/internal/device/language"
 	"printq/printer/device"
 	"printq/printer/document"
+	"printq/printer/language"
 	"printq/queue"
 )
 

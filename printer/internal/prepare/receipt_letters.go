@@ -12,11 +12,11 @@ import (
 	"golang.org/x/text/unicode/norm"
 	"golang.org/x/text/width"
 
-	"printq/internal/device/escpos"
-	"printq/internal/ticket"
+	"printq/printer/codec/escpos"
 	"printq/printer/document"
 	"printq/printer/render"
 	"printq/printer/render/text"
+	"printq/printer/ticket"
 	"printq/queue"
 )
 

@@ -4,8 +4,8 @@ import (
 	"fmt"
 	"slices"
 
-	"printq/internal/ticket"
 	"printq/printer/document"
+	"printq/printer/ticket"
 	"printq/queue"
 )
 

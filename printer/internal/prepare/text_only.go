@@ -5,11 +5,11 @@ import (
 	"context"
 	"io"
 
-	"printq/internal/device/language"
 	"printq/internal/text/lazy"
-	"printq/internal/ticket"
 	"printq/printer/device"
 	"printq/printer/document"
+	"printq/printer/language"
+	"printq/printer/ticket"
 	"printq/queue"
 )
 

@@ -1,6 +1,6 @@
 package risk
 
-import "printq/internal/device/decision"
+import "printq/internal/decision"
 
 // A Printer is a kind of printer, by what it tells about its paper.
 type Printer uint8

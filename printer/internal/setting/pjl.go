@@ -1,8 +1,8 @@
 package setting
 
 import (
-	"printq/internal/ticket"
-	"printq/printer/pjl"
+	"printq/printer/codec/pjl"
+	"printq/printer/ticket"
 )
 
 // variables are PJL's environment variables, with the values that they get for those of a job option (HP, PJL Technical

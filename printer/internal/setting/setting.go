@@ -6,10 +6,10 @@ import (
 	"slices"
 	"strconv"
 
-	"printq/internal/ticket"
 	"printq/printer/device"
 	"printq/printer/document"
 	"printq/printer/render/encode"
+	"printq/printer/ticket"
 )
 
 // A Printer is what decides which commands a printer gets.

@@ -8,8 +8,8 @@ import (
 	"maps"
 	"slices"
 
-	known "printq/internal/device/language"
 	"printq/printer/document"
+	known "printq/printer/language"
 )
 
 // A Setup says how the pages of a document are printed.

@@ -7,8 +7,8 @@ import (
 	"image/color"
 	"testing"
 
-	"printq/internal/device/language"
 	"printq/printer/document"
+	"printq/printer/language"
 	"printq/printer/render/encode"
 )
 

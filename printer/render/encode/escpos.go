@@ -5,7 +5,7 @@ import (
 	"bytes"
 	"slices"
 
-	"printq/internal/device/escpos"
+	"printq/printer/codec/escpos"
 )
 
 // escPOS writes ESC/POS, the language of receipt printers (Epson, ESC/POS Command Reference). The paper comes from a roll, and a

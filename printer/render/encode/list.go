@@ -9,7 +9,7 @@ import (
 	"iter"
 	"slices"
 
-	known "printq/internal/device/language"
+	known "printq/printer/language"
 	"printq/printer/render/internal/display"
 )
 

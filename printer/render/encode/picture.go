@@ -6,7 +6,7 @@ import (
 	"image"
 	"slices"
 
-	known "printq/internal/device/language"
+	known "printq/printer/language"
 )
 
 // A picture provides an image line by line.

@@ -7,7 +7,7 @@ import (
 	"fmt"
 	"io"
 
-	known "printq/internal/device/language"
+	known "printq/printer/language"
 )
 
 // postScript writes PostScript level 2, because some printers that claim level 3 fail on it. It avoids CCITTFaxDecode and bind for the

@@ -5,7 +5,7 @@ import (
 	"image"
 	"slices"
 
-	"printq/internal/device/ql"
+	"printq/printer/codec/ql"
 )
 
 // brotherQL writes the raster language of Brother's QL printers. A picture is centered on the roll, and cropped to the printable area.

@@ -18,10 +18,10 @@ import (
 	"github.com/makiuchi-d/gozxing/qrcode"
 
 	"printq/integration/emulator"
-	"printq/internal/device/language"
-	"printq/internal/device/ql"
+	"printq/printer/codec/ql"
 	"printq/printer/device"
 	"printq/printer/internal/testrenderer"
+	"printq/printer/language"
 	"printq/printer/render"
 	"printq/printer/render/encode"
 	"printq/printer/render/rendertest"

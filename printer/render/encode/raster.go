@@ -7,7 +7,7 @@ import (
 	"strconv"
 	"strings"
 
-	known "printq/internal/device/language"
+	known "printq/printer/language"
 	"printq/printer/render/raster"
 )
 

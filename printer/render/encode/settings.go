@@ -4,8 +4,8 @@ import (
 	"fmt"
 	"math"
 
-	known "printq/internal/device/language"
 	"printq/printer/document"
+	known "printq/printer/language"
 )
 
 // Roll reports whether the language is one of label or receipt printers.

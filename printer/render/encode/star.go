@@ -3,7 +3,7 @@ package encode
 import (
 	"bufio"
 
-	"printq/internal/device/star"
+	"printq/printer/codec/star"
 )
 
 // starReceipt writes one of Star's two languages. Each page leaves raster mode, so that a status query can follow it.

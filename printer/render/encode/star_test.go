@@ -17,9 +17,9 @@ import (
 	"printq/integration/emulator"
 	"printq/integration/paper"
 	"printq/integration/testsize"
-	"printq/internal/device/escpos"
-	"printq/internal/device/language"
-	"printq/internal/device/star"
+	"printq/printer/codec/escpos"
+	"printq/printer/codec/star"
+	"printq/printer/language"
 	"printq/printer/render/encode"
 )
 

@@ -8,9 +8,9 @@ import (
 	"printq/http/api"
 	"printq/http/client"
 	"printq/internal/connect"
-	"printq/internal/site/agent"
-	"printq/internal/site/tunnel"
 	"printq/node"
+	"printq/printer/site"
+	"printq/printer/site/tunnel"
 )
 
 // The exit codes. Scripts rely on them; printq --help lists them.
@@ -69,13 +69,13 @@ func ExitCode(err error) int {
 		return ExitPerson
 	case errors.Is(err, client.ErrUnknown):
 		return ExitUnknown
-	case errors.Is(err, client.ErrNoServer), errors.Is(err, agent.ErrUnreachable):
+	case errors.Is(err, client.ErrNoServer), errors.Is(err, site.ErrUnreachable):
 		return ExitNoQuorum
 	case errors.As(err, &stranger), errors.Is(err, node.ErrRemoved), errors.Is(err, node.ErrWiped), errors.Is(err, node.ErrRolledBack):
 		return ExitRefused
 	case errors.Is(err, node.ErrNotEmpty), errors.Is(err, node.ErrOthersRun):
 		return ExitRefused
-	case errors.As(err, new(tunnel.Refusal)), errors.Is(err, tunnel.ErrOtherCluster), errors.Is(err, agent.ErrNotJoined):
+	case errors.As(err, new(tunnel.Refusal)), errors.Is(err, tunnel.ErrOtherCluster), errors.Is(err, site.ErrNotJoined):
 		return ExitRefused
 	case errors.As(err, &problem):
 		return problemCode(problem)

@@ -7,7 +7,7 @@ import (
 	"strings"
 
 	"printq/http/api"
-	"printq/internal/ticket"
+	"printq/printer/ticket"
 )
 
 // ParseOptions parses the values of --option or --default.

@@ -19,7 +19,7 @@ import (
 	"printq/cmd/printq/internal/tail"
 	"printq/http/api"
 	"printq/http/client"
-	"printq/internal/device/uri"
+	"printq/printer/uri"
 )
 
 // ErrViolation means that printq lost, doubled, mixed or altered a page.

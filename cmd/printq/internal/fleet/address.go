@@ -9,9 +9,9 @@ import (
 	"strings"
 
 	"printq/http/api"
-	"printq/internal/device/hostaddr"
-	"printq/internal/printersetting"
 	"printq/internal/text/lazy"
+	"printq/printer/hostaddr"
+	"printq/printer/printersetting"
 	"printq/queue"
 )
 

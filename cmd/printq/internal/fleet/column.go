@@ -5,8 +5,8 @@ import (
 	"strings"
 	"unicode"
 
-	"printq/internal/printersetting"
 	"printq/internal/text/clip"
+	"printq/printer/printersetting"
 )
 
 // The names of columns that have rules of their own.

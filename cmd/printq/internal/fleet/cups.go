@@ -6,9 +6,9 @@ import (
 	"strconv"
 	"strings"
 
-	"printq/internal/device/uri"
-	"printq/internal/printersetting"
-	"printq/internal/ticket"
+	"printq/printer/printersetting"
+	"printq/printer/ticket"
+	"printq/printer/uri"
 )
 
 // A cupsQueue is a section of printers.conf or classes.conf (printers.conf(5)) as it is read.

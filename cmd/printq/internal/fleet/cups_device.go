@@ -6,8 +6,8 @@ import (
 	"fmt"
 	"strings"
 
-	"printq/internal/device/uri"
 	"printq/internal/text/lazy"
+	"printq/printer/uri"
 )
 
 // otherBackends says what to do instead, for the backends of CUPS whose URIs name no address that a member can use.

@@ -5,11 +5,11 @@ import (
 	"strconv"
 	"strings"
 
-	"printq/internal/device/language"
-	"printq/internal/device/quirk"
 	"printq/internal/text/lazy"
-	"printq/internal/ticket"
+	"printq/printer/language"
+	"printq/printer/quirk"
 	"printq/printer/render/encode"
+	"printq/printer/ticket"
 )
 
 // The values of cupsModelNumber that matter here (filter/rastertolabel.c of CUPS, and the PPD files of its sample drivers).

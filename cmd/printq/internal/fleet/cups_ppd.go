@@ -11,7 +11,7 @@ import (
 
 	"printq/internal/text/lazy"
 	"printq/internal/text/typed"
-	"printq/internal/ticket"
+	"printq/printer/ticket"
 )
 
 // A ppd is what a PPD file says about a queue. lpadmin writes a default over the driver's own, so the file does not tell which

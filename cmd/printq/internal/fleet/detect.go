@@ -8,10 +8,10 @@ import (
 	"strings"
 
 	"printq/http/api"
-	"printq/internal/device/language"
-	"printq/internal/device/promise"
-	"printq/internal/device/quirk"
-	"printq/internal/device/uri"
+	"printq/printer/language"
+	"printq/printer/promise"
+	"printq/printer/quirk"
+	"printq/printer/uri"
 	"printq/queue"
 )
 

@@ -9,12 +9,12 @@ import (
 	"strings"
 
 	"printq/http/api"
-	"printq/internal/device/field"
-	"printq/internal/device/language"
-	"printq/internal/device/uri"
-	"printq/internal/printersetting"
 	"printq/internal/text/lazy"
 	"printq/printer"
+	"printq/printer/language"
+	"printq/printer/printersetting"
+	"printq/printer/uri"
+	"printq/printer/uri/field"
 )
 
 // DeviceSettings names the flags and columns that change a part of a device URI. The kind comes first, because it can reset the others.

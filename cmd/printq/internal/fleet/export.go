@@ -4,8 +4,8 @@ import (
 	"io"
 
 	"printq/http/api"
-	"printq/internal/printersetting"
 	"printq/internal/text/spreadsheet"
+	"printq/printer/printersetting"
 )
 
 // Export writes printers as CSV that [List.Read] reads back.

@@ -5,10 +5,10 @@ import (
 	"strings"
 
 	"printq/http/api"
-	"printq/internal/device/language"
-	"printq/internal/device/quirk"
-	"printq/internal/device/uri"
 	"printq/internal/text/lazy"
+	"printq/printer/language"
+	"printq/printer/quirk"
+	"printq/printer/uri"
 )
 
 var (

@@ -7,7 +7,7 @@ import (
 	"strings"
 
 	"printq/http/api"
-	"printq/internal/printersetting"
+	"printq/printer/printersetting"
 )
 
 // Exclude completes a patch that sets only one of devices and alias_of: a printer has one or the other.

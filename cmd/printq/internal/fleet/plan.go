@@ -7,7 +7,7 @@ import (
 	"strings"
 
 	"printq/http/api"
-	"printq/internal/printersetting"
+	"printq/printer/printersetting"
 )
 
 // A Step is what is to be done to one printer.

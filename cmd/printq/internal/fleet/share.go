@@ -7,9 +7,9 @@ import (
 	"strings"
 
 	"printq/http/api"
-	"printq/internal/device/language"
-	"printq/internal/device/uri"
-	"printq/internal/printersetting"
+	"printq/printer/language"
+	"printq/printer/printersetting"
+	"printq/printer/uri"
 	"printq/queue"
 )
 

@@ -8,10 +8,10 @@ import (
 	"unicode"
 
 	"printq/http/api"
-	"printq/internal/device/uri"
-	"printq/internal/device/winpath"
-	"printq/internal/printersetting"
 	"printq/internal/text/typed"
+	"printq/internal/winpath"
+	"printq/printer/printersetting"
+	"printq/printer/uri"
 	"printq/queue"
 )
 

@@ -4,7 +4,7 @@ import (
 	"cmp"
 
 	"printq/http/api"
-	"printq/internal/printersetting"
+	"printq/printer/printersetting"
 )
 
 // aliasRow returns the row of a further name for a printer, with all its settings.

@@ -6,12 +6,12 @@ import (
 	"slices"
 	"strings"
 
-	"printq/internal/device/field"
-	"printq/internal/device/language"
-	"printq/internal/device/quirk"
-	"printq/internal/device/uri"
 	"printq/internal/text/clip"
 	"printq/internal/text/lazy"
+	"printq/printer/language"
+	"printq/printer/quirk"
+	"printq/printer/uri"
+	"printq/printer/uri/field"
 )
 
 // This file reads what Get-Printer | Export-Csv writes on a Windows print server. It is CSV with the column PortName.

@@ -8,10 +8,10 @@ import (
 	"strings"
 	"sync/atomic"
 
-	"printq/internal/device/uri"
 	"printq/printer"
 	"printq/printer/device"
 	"printq/printer/tray"
+	"printq/printer/uri"
 )
 
 // deviceOpener opens trays that get some requests twice, as a network may deliver them. With the tag printq_repeats the

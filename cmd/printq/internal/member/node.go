@@ -11,13 +11,13 @@ import (
 
 	"printq/cmd/printq/internal/proxy"
 	"printq/cmd/printq/internal/sharedaddr"
-	"printq/internal/device/checksession"
-	"printq/internal/device/detect"
+	"printq/http/checksession"
 	"printq/internal/sitehub"
 	"printq/internal/wait"
 	"printq/node"
 	"printq/node/peer"
 	"printq/printer"
+	"printq/printer/detect"
 	"printq/queue"
 	"printq/queue/queuepb"
 )

@@ -8,11 +8,11 @@ import (
 	"time"
 
 	"printq/cmd/printq/internal/renderer"
-	"printq/internal/preview"
 	"printq/internal/wait"
 	"printq/node"
 	"printq/printer"
 	"printq/printer/picture"
+	"printq/printer/preview"
 )
 
 // maxPictures is how much disk space pictures of pages may take, in bytes.

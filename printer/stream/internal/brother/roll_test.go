@@ -4,7 +4,7 @@ import (
 	"strings"
 	"testing"
 
-	"printq/internal/device/ql"
+	"printq/printer/codec/ql"
 )
 
 func TestAdviceOnTheRedRoll(t *testing.T) {

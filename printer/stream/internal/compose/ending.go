@@ -4,10 +4,10 @@ import (
 	"cmp"
 	"slices"
 
-	"printq/internal/device/dialect"
-	"printq/internal/device/language"
+	"printq/printer/codec/dialect"
 	"printq/printer/document"
 	"printq/printer/internal/ending"
+	"printq/printer/language"
 	"printq/queue"
 )
 

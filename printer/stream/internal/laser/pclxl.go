@@ -5,9 +5,9 @@ import (
 	"encoding/binary"
 	"strconv"
 
+	"printq/printer/codec/pjl"
 	"printq/printer/device"
 	"printq/printer/internal/setting"
-	"printq/printer/pjl"
 )
 
 // renderedXL is the header that package encode writes, up to the resolution. A print agent recognizes a rendered unit by it. Pages with

@@ -7,10 +7,10 @@ import (
 	"math"
 	"time"
 
-	"printq/internal/device/dialect"
-	"printq/internal/device/escpos"
-	"printq/internal/device/star"
 	"printq/internal/wait"
+	"printq/printer/codec/dialect"
+	"printq/printer/codec/escpos"
+	"printq/printer/codec/star"
 	"printq/printer/device"
 	"printq/printer/stream/internal/send"
 	"printq/printer/stream/internal/transport"

@@ -9,9 +9,9 @@ import (
 	"time"
 
 	"printq/integration/emulator"
-	"printq/internal/device/escpos"
-	"printq/internal/device/language"
+	"printq/printer/codec/escpos"
 	"printq/printer/device"
+	"printq/printer/language"
 	"printq/printer/stream"
 	. "printq/printer/stream/internal/streamtest"
 	"printq/queue"

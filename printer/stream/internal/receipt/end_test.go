@@ -10,7 +10,7 @@ import (
 	"time"
 
 	"printq/integration/emulator"
-	"printq/internal/device/escpos"
+	"printq/printer/codec/escpos"
 	"printq/printer/device"
 	"printq/printer/document"
 	"printq/printer/stream"

@@ -5,8 +5,8 @@ import (
 	"strings"
 	"time"
 
-	"printq/internal/device/dialect"
-	"printq/internal/device/escpos"
+	"printq/printer/codec/dialect"
+	"printq/printer/codec/escpos"
 	"printq/printer/internal/risk"
 	"printq/printer/stream/internal/send"
 	"printq/printer/stream/internal/transport"

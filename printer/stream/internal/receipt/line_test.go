@@ -7,7 +7,7 @@ import (
 	"testing/synctest"
 	"time"
 
-	"printq/internal/device/escpos"
+	"printq/printer/codec/escpos"
 	"printq/printer/device"
 	"printq/printer/internal/risk"
 	"printq/printer/stream"

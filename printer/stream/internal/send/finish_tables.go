@@ -1,6 +1,6 @@
 package send
 
-import "printq/internal/device/decision"
+import "printq/internal/decision"
 
 // facts describe a window that has ended.
 type facts struct {

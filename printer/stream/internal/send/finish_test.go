@@ -18,7 +18,7 @@ import (
 	"testing/synctest"
 	"time"
 
-	"printq/internal/device/decision/decisiontest"
+	"printq/internal/decision/decisiontest"
 	"printq/internal/wait"
 	"printq/printer/device"
 	"printq/printer/internal/setting"

@@ -12,12 +12,12 @@ import (
 	"testing/synctest"
 	"time"
 
+	"printq/printer/codec/zpl"
 	"printq/printer/device"
 	"printq/printer/internal/motion"
 	"printq/printer/stream"
 	. "printq/printer/stream/internal/streamtest"
 	"printq/printer/stream/internal/transport"
-	"printq/printer/zpl"
 )
 
 // insideImage returns a device whose printer answers only after it has read the missing bytes. It also returns the number still missing.

@@ -11,9 +11,9 @@ import (
 	"testing"
 	"testing/synctest"
 
+	"printq/printer/codec/zpl"
 	"printq/printer/device"
 	"printq/printer/stream"
-	"printq/printer/zpl"
 	"printq/queue"
 )
 

@@ -10,8 +10,8 @@ import (
 	"testing/synctest"
 	"time"
 
-	"printq/internal/device/dialect"
-	"printq/internal/device/escpos"
+	"printq/printer/codec/dialect"
+	"printq/printer/codec/escpos"
 	"printq/printer/device"
 	"printq/printer/document"
 	"printq/printer/stream"

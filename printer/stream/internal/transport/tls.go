@@ -14,9 +14,9 @@ import (
 	"time"
 
 	"printq/internal/connect/sockerr"
-	"printq/internal/device/pin"
 	"printq/internal/wait"
 	"printq/printer/device"
+	"printq/printer/pin"
 	"printq/queue"
 )
 

@@ -14,8 +14,8 @@ import (
 	"time"
 
 	"printq/integration/emulator"
-	"printq/internal/device/pin"
 	"printq/printer/device"
+	"printq/printer/pin"
 	"printq/printer/reach"
 )
 

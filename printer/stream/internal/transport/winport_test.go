@@ -11,14 +11,14 @@ import (
 	"time"
 
 	"printq/integration/emulator"
-	"printq/internal/device/dialect"
-	"printq/internal/device/winport"
+	"printq/printer/codec/dialect"
 	"printq/printer/device"
 	"printq/printer/document"
 	"printq/printer/reach"
 	"printq/printer/stream"
 	. "printq/printer/stream/internal/streamtest"
 	"printq/printer/stream/internal/transport"
+	"printq/printer/stream/winport"
 	"printq/queue"
 )
 

@@ -11,13 +11,13 @@ import (
 	"testing/synctest"
 	"time"
 
-	"printq/internal/device/winport"
 	"printq/printer/device"
 	"printq/printer/document"
 	"printq/printer/internal/risk"
 	"printq/printer/stream"
 	. "printq/printer/stream/internal/streamtest"
 	"printq/printer/stream/internal/transport"
+	"printq/printer/stream/winport"
 )
 
 func TestOnlyASerialLineWaitsBetweenLabels(t *testing.T) {

@@ -7,7 +7,7 @@ import (
 	"testing/synctest"
 	"time"
 
-	"printq/internal/device/dialect"
+	"printq/printer/codec/dialect"
 	"printq/printer/document"
 	"printq/printer/stream/internal/send"
 	. "printq/printer/stream/internal/streamtest"

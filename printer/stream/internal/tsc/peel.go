@@ -1,6 +1,6 @@
 package tsc
 
-import "printq/internal/device/dialect"
+import "printq/printer/codec/dialect"
 
 // In peel-off mode, the printer stops after each label until somebody takes that label. The status does not say how many labels are left,
 // so printq counts the stops. If it misses one, the window ends only when the last label has been taken.

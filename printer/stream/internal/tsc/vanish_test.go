@@ -7,8 +7,8 @@ import (
 	"testing/synctest"
 	"time"
 
-	"printq/internal/device/dialect"
 	"printq/internal/wait"
+	"printq/printer/codec/dialect"
 	"printq/printer/device"
 	"printq/printer/document"
 	"printq/printer/internal/setting"

@@ -7,18 +7,18 @@ import (
 	"io"
 	"time"
 
-	"printq/internal/device/dialect"
-	"printq/internal/device/promise"
-	"printq/internal/device/sgd"
 	"printq/internal/wait"
+	"printq/printer/codec/dialect"
+	"printq/printer/codec/sgd"
+	"printq/printer/codec/zpl"
 	"printq/printer/device"
 	"printq/printer/internal/risk"
 	"printq/printer/internal/setting"
 	"printq/printer/internal/witness"
+	"printq/printer/promise"
 	"printq/printer/stream/internal/labels"
 	"printq/printer/stream/internal/send"
 	"printq/printer/stream/internal/transport"
-	"printq/printer/zpl"
 	"printq/queue"
 )
 

@@ -3,9 +3,9 @@ package zebra
 import (
 	"time"
 
+	"printq/printer/codec/zpl"
 	"printq/printer/device"
 	"printq/printer/stream/internal/send"
-	"printq/printer/zpl"
 )
 
 // A partialFormat is the beginning of a label whose connection broke. The next label would merge with it.

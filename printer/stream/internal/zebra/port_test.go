@@ -5,11 +5,11 @@ import (
 	"testing"
 	"time"
 
+	"printq/printer/codec/zpl"
 	"printq/printer/device"
 	"printq/printer/internal/risk"
 	"printq/printer/stream"
 	. "printq/printer/stream/internal/streamtest"
-	"printq/printer/zpl"
 )
 
 func TestPowerFailureDuringATransferToAPort(t *testing.T) {

@@ -9,13 +9,13 @@ import (
 	"os"
 	"time"
 
-	"printq/internal/device/field"
+	"printq/printer/codec/zpl"
 	"printq/printer/device"
 	"printq/printer/internal/motion"
 	"printq/printer/stream/internal/labels"
 	"printq/printer/stream/internal/send"
 	"printq/printer/stream/internal/transport"
-	"printq/printer/zpl"
+	"printq/printer/uri/field"
 	"printq/queue"
 )
 

@@ -5,8 +5,8 @@ import (
 	"testing/synctest"
 	"time"
 
+	"printq/printer/codec/zpl"
 	"printq/printer/stream/internal/labels"
-	"printq/printer/zpl"
 )
 
 // A printer that pauses finishes its current label. If it has none, a format can only go by the Cancel key.

@@ -4,7 +4,7 @@ import (
 	"context"
 	"strconv"
 
-	"printq/internal/device/sgd"
+	"printq/printer/codec/sgd"
 	"printq/printer/device"
 	"printq/printer/internal/setting"
 	"printq/printer/stream/internal/send"

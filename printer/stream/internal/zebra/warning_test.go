@@ -7,11 +7,11 @@ import (
 	"testing"
 	"time"
 
+	"printq/printer/codec/zpl"
 	"printq/printer/device"
 	"printq/printer/stream/internal/send"
 	. "printq/printer/stream/internal/streamtest"
 	"printq/printer/stream/internal/zebra"
-	"printq/printer/zpl"
 	"printq/queue"
 )
 

@@ -8,9 +8,9 @@ import (
 	"testing"
 	"time"
 
+	"printq/printer/codec/zpl"
 	"printq/printer/device"
 	. "printq/printer/stream/internal/streamtest"
-	"printq/printer/zpl"
 )
 
 // A label is sent when the printer would print it, and is out when the printer has nothing left to print.

@@ -20,8 +20,8 @@ import (
 	"printq/cmd/printq/internal/member"
 	"printq/internal/text/typed"
 	"printq/printer"
+	"printq/printer/agent"
 	"printq/printer/device"
-	"printq/printer/head"
 )
 
 // headFlags are the flags of printq head.
@@ -104,7 +104,7 @@ func (f *headFlags) run(ctx context.Context, stderr io.Writer) error {
 		return err
 	}
 	warnOfRoot(logger, f.data)
-	certificate, identity, err := head.LoadKey(f.data)
+	certificate, identity, err := agent.LoadKey(f.data)
 	if err != nil {
 		return err
 	}
@@ -112,7 +112,7 @@ func (f *headFlags) run(ctx context.Context, stderr io.Writer) error {
 	if err != nil {
 		return err
 	}
-	server, err := head.NewServer(identity, head.Options{Dir: f.data, Printer: stream, URI: f.device, Secret: secret, Version: f.version})
+	server, err := agent.NewServer(identity, agent.Options{Dir: f.data, Printer: stream, URI: f.device, Secret: secret, Version: f.version})
 	if err != nil {
 		return err
 	}
@@ -121,18 +121,18 @@ func (f *headFlags) run(ctx context.Context, stderr io.Writer) error {
 }
 
 // drainHead gives the printer time for the pages that it has, even after ctx has ended.
-func drainHead(ctx context.Context, server *head.Server) {
-	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), head.FinishTime)
+func drainHead(ctx context.Context, server *agent.Server) {
+	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), agent.FinishTime)
 	defer cancel()
 	server.Drain(ctx)
 }
 
-func (f *headFlags) serve(ctx context.Context, server *head.Server, c tls.Certificate, logger *slog.Logger, identity string) error {
+func (f *headFlags) serve(ctx context.Context, server *agent.Server, c tls.Certificate, logger *slog.Logger, identity string) error {
 	l, err := net.Listen("tcp", f.listen)
 	if err != nil {
 		return fmt.Errorf("listen on %s: %w: choose another address with --listen", f.listen, err)
 	}
-	h := &http.Server{Handler: server, TLSConfig: head.TLSConfig(c), ReadHeaderTimeout: 10 * time.Second, IdleTimeout: 2 * time.Minute, MaxHeaderBytes: 64 << 10}
+	h := &http.Server{Handler: server, TLSConfig: agent.TLSConfig(c), ReadHeaderTimeout: 10 * time.Second, IdleTimeout: 2 * time.Minute, MaxHeaderBytes: 64 << 10}
 	h.ErrorLog = slog.NewLogLogger(logger.Handler(), slog.LevelInfo)
 	logger.Info("print head", "version", f.version, "listen", l.Addr(), "device", f.device, "data", f.data, "identity", identity)
 	done := make(chan error, 1)
@@ -143,7 +143,7 @@ func (f *headFlags) serve(ctx context.Context, server *head.Server, c tls.Certif
 	})()
 	select {
 	case <-ctx.Done():
-		logger.Info("stopping: the current page has 5 s to finish", "extra_while_printing", head.FinishTime)
+		logger.Info("stopping: the current page has 5 s to finish", "extra_while_printing", agent.FinishTime)
 		drainHead(ctx, server)
 	case <-server.Failed():
 		err = server.Err()
@@ -168,7 +168,7 @@ func (f *headFlags) secret(identity string) (string, error) {
 	}
 	raw, err := os.ReadFile(path)
 	if errors.Is(err, os.ErrNotExist) && f.secretFile == "" {
-		raw = []byte(head.NewSecret(identity))
+		raw = []byte(agent.NewSecret(identity))
 		err = os.WriteFile(path, raw, 0o600)
 	}
 	secret := typed.Word(raw)

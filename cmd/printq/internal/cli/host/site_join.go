@@ -15,10 +15,10 @@ import (
 
 	"printq/cmd/printq/internal/cli"
 	"printq/cmd/printq/internal/config"
-	"printq/internal/site/agent"
-	"printq/internal/site/tunnel"
 	"printq/internal/text/typed"
 	"printq/internal/wait"
+	"printq/printer/site"
+	"printq/printer/site/tunnel"
 )
 
 // A siteJoin makes this host the agent of a site. A code works once, so it makes every check that it can before it uses the code.
@@ -105,17 +105,17 @@ func (j *siteJoin) readCode(ctx context.Context, text string) (err error) {
 // hasCode is false for an upgrade.
 func (j *siteJoin) hasCode() bool { return j.code.Site != "" }
 
-func (j *siteJoin) enroll(ctx context.Context, o agent.Options) error {
-	switch site := agent.SiteIn(o.Dir); {
-	case !j.hasCode() && site == "":
+func (j *siteJoin) enroll(ctx context.Context, o site.Options) error {
+	switch name := site.NameIn(o.Dir); {
+	case !j.hasCode() && name == "":
 		return cli.Usage("this computer has not joined a site, so it needs a code: run %s site join CODE", programName)
 	case !j.hasCode():
 		return nil
-	case site != "" && site != j.code.Site && !j.replace:
-		return cli.Usage("this computer is the agent of site %s, and the code is for %s: check the code, or add --replace, after which nothing prints at %[1]s", site, j.code.Site)
+	case name != "" && name != j.code.Site && !j.replace:
+		return cli.Usage("this computer is the agent of site %s, and the code is for %s: check the code, or add --replace, after which nothing prints at %[1]s", name, j.code.Site)
 	}
 	o.Version = j.Version
-	return agent.Join(ctx, o, j.code)
+	return site.Join(ctx, o, j.code)
 }
 
 // joinInDir enrolls for an agent that the user will run.
@@ -199,7 +199,7 @@ func (j *siteJoin) joinAsService(ctx context.Context) error {
 		return err
 	}
 	if !j.hasCode() {
-		_, err := fmt.Fprintf(j.Stdout, "The agent of site %s now runs printq %s, and is connected.\n", cli.Printable(agent.SiteIn(o.Dir)), j.Version)
+		_, err := fmt.Fprintf(j.Stdout, "The agent of site %s now runs printq %s, and is connected.\n", cli.Printable(site.NameIn(o.Dir)), j.Version)
 		return err
 	}
 	_, err = fmt.Fprintf(j.Stdout, "It is connected, and connects again whenever it starts. Leave it switched on.\n\n"+
@@ -209,14 +209,14 @@ func (j *siteJoin) joinAsService(ctx context.Context) error {
 }
 
 // plan returns the new text of the service's configuration file, and the options that the service will take from it.
-func (j *siteJoin) plan(site *cli.Installation) (text []byte, o agent.Options, err error) {
-	file, err := serviceConfig(site)
+func (j *siteJoin) plan(at *cli.Installation) (text []byte, o site.Options, err error) {
+	file, err := serviceConfig(at)
 	if err != nil {
 		return nil, o, err
 	}
 	values := j.flags.networkSettings()
 	if file.Value("data") == nil {
-		values["data"] = site.Data
+		values["data"] = at.Data
 	}
 	if j.hasCode() && j.flags.Proxy == "" && file.Value("proxy") == nil {
 		if proxy := environmentProxy(j.code.Addresses[0]); proxy != nil {

@@ -13,8 +13,8 @@ import (
 	"github.com/spf13/cobra"
 
 	"printq/cmd/printq/internal/cli"
-	"printq/internal/device/usbname"
-	"printq/internal/device/winport"
+	"printq/printer/stream/winport"
+	"printq/printer/usbname"
 )
 
 var portColumns = []cli.Column[winport.Port]{

@@ -9,13 +9,13 @@ import (
 	"github.com/spf13/pflag"
 
 	"printq/cmd/printq/internal/cli"
-	"printq/internal/site/agent"
 	"printq/printer/reach"
+	"printq/printer/site"
 )
 
 // siteFlags are the flags of printq site run. Most of them are the agent's options, which check completes.
 type siteFlags struct {
-	agent.Options
+	site.Options
 	deviceSecrets string
 	log           loggingFlags
 	// report is set in a Windows service, and publishes the status until ctx ends.
@@ -23,7 +23,7 @@ type siteFlags struct {
 }
 
 func SiteRunCmd(a *cli.App) *cobra.Command {
-	f := &siteFlags{Options: agent.Options{Version: a.Version}}
+	f := &siteFlags{Options: site.Options{Version: a.Version}}
 	c := &cobra.Command{
 		Use: "run --data DIR", Short: "Run a site's agent",
 		Long: `Run a site's agent until SIGTERM or Ctrl-C. Enroll the computer with printq site join first. Unless
@@ -86,7 +86,7 @@ func (f *siteFlags) checkNetwork() (err error) {
 		if path == "" {
 			return cli.Usage("--device-path is empty: name a file or directory, such as /dev/usb")
 		}
-		if f.Reach.Paths[i], err = agent.AbsPath(path); err != nil {
+		if f.Reach.Paths[i], err = site.AbsPath(path); err != nil {
 			return fmt.Errorf("--device-path: %w", err)
 		}
 	}
@@ -102,7 +102,7 @@ func (f *siteFlags) run(ctx context.Context, stderr io.Writer) error {
 	}
 	warnOfReaders(f.Logger, f.deviceSecrets)
 	warnOfRoot(f.Logger, f.Dir)
-	a, err := agent.New(f.Options)
+	a, err := site.New(f.Options)
 	if err != nil {
 		return err
 	}
@@ -126,7 +126,7 @@ func (f *siteFlags) run(ctx context.Context, stderr io.Writer) error {
 // connected begins the status line of an agent that has a tunnel. printq site join waits for it.
 const connected = "connected"
 
-func statusLine(s agent.Status) string {
+func statusLine(s site.Status) string {
 	line := "not connected as site " + s.Site
 	if s.Connected > 0 {
 		line = fmt.Sprintf("%s to %d of %d members as site %s", connected, s.Connected, s.Members, s.Site)

@@ -15,7 +15,7 @@ import (
 
 	"printq/cmd/printq/internal/account"
 	"printq/cmd/printq/internal/cli"
-	"printq/internal/site/agent"
+	"printq/printer/site"
 )
 
 const (
@@ -51,7 +51,7 @@ func (j *siteJoin) service(ctx context.Context) (_ *siteService, err error) {
 }
 
 // save calls enroll, and replaces the settings if that succeeds.
-func (s *siteService) save(_ context.Context, settings []byte, o agent.Options, enroll func() error) error {
+func (s *siteService) save(_ context.Context, settings []byte, o site.Options, enroll func() error) error {
 	if strings.Contains(o.Proxy, "@") {
 		if err := hideFromOthers(s.files.Config); err != nil {
 			return err

@@ -18,7 +18,7 @@ import (
 	"printq/cmd/printq/internal/cli"
 	"printq/cmd/printq/internal/winservice"
 	"printq/internal/disk/durable"
-	"printq/internal/site/agent"
+	"printq/printer/site"
 )
 
 const (
@@ -68,7 +68,7 @@ func (f *siteFlags) addServiceFlag(c *cobra.Command) {
 			c.SetContext(ctx)
 			c.SetErr(log)
 			return run(c, args)
-		}, agent.ErrNotJoined)
+		}, site.ErrNotJoined)
 	}
 }
 
@@ -104,7 +104,7 @@ func (s *siteService) protectChosen(dir string, access winservice.Access) error 
 	if err != nil {
 		return err
 	}
-	if entries, _ := os.ReadDir(dir); len(entries) > 0 && !agent.HasUsed(dir) {
+	if entries, _ := os.ReadDir(dir); len(entries) > 0 && !site.HasUsed(dir) {
 		return cli.Usage("%s contains other files, and would be closed to other users: name a new or empty folder", dir)
 	}
 	if parent := filepath.Dir(dir); parent != filepath.Dir(parent) { // its owner could replace the directory
@@ -116,7 +116,7 @@ func (s *siteService) protectChosen(dir string, access winservice.Access) error 
 }
 
 // save calls enroll, and replaces the settings if that succeeds.
-func (s *siteService) save(ctx context.Context, settings []byte, o agent.Options, enroll func() error) error {
+func (s *siteService) save(ctx context.Context, settings []byte, o site.Options, enroll func() error) error {
 	if o.Dir != s.Dir {
 		if err := s.protectChosen(o.Dir, winservice.ServiceWrites); err != nil {
 			return err

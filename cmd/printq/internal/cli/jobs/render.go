@@ -12,8 +12,8 @@ import (
 	"printq/cmd/printq/internal/cli"
 	"printq/cmd/printq/internal/renderer"
 	"printq/http/api"
-	"printq/internal/ticket"
 	"printq/printer/render"
+	"printq/printer/ticket"
 )
 
 // renderFlags are the flags of printq render.

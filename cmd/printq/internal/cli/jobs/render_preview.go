@@ -15,9 +15,9 @@ import (
 	"printq/cmd/printq/internal/cli"
 	"printq/http/api"
 	"printq/http/client"
-	"printq/internal/device/language"
-	"printq/internal/preview"
-	"printq/internal/preview/sketch"
+	"printq/printer/language"
+	"printq/printer/preview"
+	"printq/printer/preview/sketch"
 )
 
 // previewAt asks a server what a printer would make of a document.

@@ -13,7 +13,7 @@ import (
 	"printq/cmd/printq/internal/cli"
 	"printq/http/api"
 	"printq/http/client"
-	"printq/internal/ticket"
+	"printq/printer/ticket"
 )
 
 // submitFlags are the flags of printq submit.

@@ -16,10 +16,10 @@ import (
 	"printq/cmd/printq/internal/fleet"
 	"printq/http/api"
 	"printq/http/client"
-	"printq/internal/device/language"
-	"printq/internal/device/promise"
-	"printq/internal/device/uri"
-	"printq/internal/printersetting"
+	"printq/printer/language"
+	"printq/printer/printersetting"
+	"printq/printer/promise"
+	"printq/printer/uri"
 )
 
 // addFlags are those of printq printer add, apart from the settings.

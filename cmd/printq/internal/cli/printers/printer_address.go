@@ -11,10 +11,10 @@ import (
 	"printq/cmd/printq/internal/cli"
 	"printq/http/api"
 	"printq/http/client"
-	"printq/internal/device/field"
-	"printq/internal/device/hostaddr"
-	"printq/internal/device/language"
-	"printq/internal/device/uri"
+	"printq/printer/hostaddr"
+	"printq/printer/language"
+	"printq/printer/uri"
+	"printq/printer/uri/field"
 	"printq/queue"
 )
 

@@ -7,8 +7,8 @@ import (
 	"testing"
 
 	"printq/http/api"
-	"printq/internal/check"
-	"printq/internal/device/promise"
+	"printq/printer/check"
+	"printq/printer/promise"
 )
 
 func TestCountAdvice(t *testing.T) {
@@ -55,7 +55,7 @@ func TestCheckReportAboutReceiptCounter(t *testing.T) {
 		{"escpos-counts", "socket://a?status=escpos&count=on", "nothing to change", advice},
 		{"star", "socket://a?status=star", "is confirmed instead", "cannot be asked"},
 	} {
-		data, err := os.ReadFile("../../../../../internal/check/testdata/emulator-" + c.record + ".json")
+		data, err := os.ReadFile("../../../../../printer/check/testdata/emulator-" + c.record + ".json")
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -8,7 +8,7 @@ import (
 	"printq/cmd/printq/internal/fleet"
 	"printq/http/api"
 	"printq/http/client"
-	"printq/internal/printersetting"
+	"printq/printer/printersetting"
 )
 
 // A change is a printer as a command has left it, with the names of the settings that the command has set.

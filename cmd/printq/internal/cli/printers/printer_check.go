@@ -15,8 +15,8 @@ import (
 	"printq/cmd/printq/internal/cli"
 	"printq/http/api"
 	"printq/http/client"
-	"printq/internal/check"
-	"printq/internal/device/uri"
+	"printq/printer/check"
+	"printq/printer/uri"
 )
 
 func newPrinterCheckCmd(a *cli.App) *cobra.Command {

@@ -13,8 +13,8 @@ import (
 
 	"printq/cmd/printq/internal/cli"
 	"printq/http/api"
-	"printq/internal/check"
-	"printq/internal/device/promise"
+	"printq/printer/check"
+	"printq/printer/promise"
 )
 
 // A checkReport is the result of printer check.

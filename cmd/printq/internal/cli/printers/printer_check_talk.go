@@ -14,10 +14,10 @@ import (
 
 	"printq/cmd/printq/internal/cli"
 	"printq/http/api"
+	"printq/http/checksession"
 	"printq/http/client"
-	"printq/internal/check"
-	"printq/internal/device/checksession"
 	"printq/internal/text/typed"
+	"printq/printer/check"
 )
 
 const (

@@ -8,7 +8,7 @@ import (
 
 	"printq/cmd/printq/internal/cli"
 	"printq/http/api"
-	"printq/internal/device/language"
+	"printq/printer/language"
 )
 
 // conditionFacts prints what polling has found at a device.

@@ -14,7 +14,7 @@ import (
 	"printq/cmd/printq/internal/fleet"
 	"printq/http/api"
 	"printq/http/client"
-	"printq/internal/printersetting"
+	"printq/printer/printersetting"
 	"printq/queue"
 )
 

@@ -12,8 +12,8 @@ import (
 	"printq/cmd/printq/internal/cli"
 	"printq/http/api"
 	"printq/http/ipp"
-	"printq/internal/printersetting"
 	"printq/printer"
+	"printq/printer/printersetting"
 )
 
 // flagPatch returns the settings that the flags of printer set or printer edit name. In edit, an empty value resets a setting, and

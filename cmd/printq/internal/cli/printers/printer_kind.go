@@ -11,11 +11,11 @@ import (
 	"printq/cmd/printq/internal/cli"
 	"printq/cmd/printq/internal/fleet"
 	"printq/http/api"
-	"printq/internal/device/field"
-	"printq/internal/device/language"
-	"printq/internal/device/quirk"
-	"printq/internal/device/uri"
-	"printq/internal/ticket"
+	"printq/printer/language"
+	"printq/printer/quirk"
+	"printq/printer/ticket"
+	"printq/printer/uri"
+	"printq/printer/uri/field"
 )
 
 func kindHelp() string {

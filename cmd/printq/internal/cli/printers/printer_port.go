@@ -15,11 +15,11 @@ import (
 	"printq/cmd/printq/internal/config"
 	"printq/http/api"
 	"printq/http/client"
-	"printq/internal/device/field"
-	"printq/internal/device/uri"
-	"printq/internal/device/usbname"
 	"printq/printer"
 	"printq/printer/reach"
+	"printq/printer/uri"
+	"printq/printer/uri/field"
+	"printq/printer/usbname"
 )
 
 // portPath matches the path of a USB, parallel or serial port, with optional URI options. The path needs no quoting in a shell.

@@ -13,7 +13,7 @@ import (
 	"printq/cmd/printq/internal/fleet"
 	"printq/http/api"
 	"printq/http/client"
-	"printq/internal/printersetting"
+	"printq/printer/printersetting"
 )
 
 // deviceURIs is a paragraph of help texts.

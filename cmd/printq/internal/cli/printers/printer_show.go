@@ -13,9 +13,9 @@ import (
 	"printq/cmd/printq/internal/cli"
 	"printq/http/api"
 	"printq/http/client"
-	"printq/internal/device/promise"
-	"printq/internal/device/uri"
-	"printq/internal/printersetting"
+	"printq/printer/printersetting"
+	"printq/printer/promise"
+	"printq/printer/uri"
 	"printq/queue"
 )
 

@@ -6,8 +6,8 @@ import (
 	"time"
 
 	"printq/http/api"
-	"printq/internal/check"
-	"printq/internal/device/promise"
+	"printq/printer/check"
+	"printq/printer/promise"
 )
 
 func TestShowHasLinesThatScriptsRead(t *testing.T) {

@@ -14,8 +14,8 @@ import (
 	"printq/cmd/printq/internal/fleet"
 	"printq/http/api"
 	"printq/http/client"
-	"printq/internal/device/uri"
-	"printq/internal/device/winpath"
+	"printq/internal/winpath"
+	"printq/printer/uri"
 	"printq/queue"
 )
 
