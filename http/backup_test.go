@@ -14,7 +14,7 @@ import (
 
 	"printq/http/api"
 	"printq/http/nodetest"
-	"printq/internal/disk/backup"
+	"printq/node/backup"
 )
 
 type snapshotFunc func(io.Writer) error

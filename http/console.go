@@ -6,7 +6,7 @@ import (
 	"strings"
 
 	"printq/http/console"
-	"printq/http/internal/call"
+	"printq/http/rest/call"
 )
 
 // root sends browsers to the console, and tells other clients where the API is.

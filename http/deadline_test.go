@@ -8,8 +8,8 @@ import (
 	"time"
 
 	"printq/http/api"
-	"printq/http/internal/call"
 	"printq/http/nodetest"
+	"printq/http/rest/call"
 	"printq/node"
 	"printq/queue/queuepb"
 )

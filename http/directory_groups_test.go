@@ -5,8 +5,8 @@ import (
 	"testing"
 
 	"printq/http/access"
-	"printq/internal/directory/ldap"
-	"printq/internal/directory/ldap/ldaptest"
+	"printq/http/access/ldap"
+	"printq/http/access/ldap/ldaptest"
 )
 
 func TestProviderGroupsAreNotMissing(t *testing.T) {

@@ -11,7 +11,7 @@ import (
 	"strings"
 	"sync"
 
-	"printq/http/internal/call"
+	"printq/http/rest/call"
 	"printq/internal/connect"
 )
 

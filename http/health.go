@@ -8,7 +8,7 @@ import (
 
 	"printq/http/access"
 	"printq/http/api"
-	"printq/http/internal/call"
+	"printq/http/rest/call"
 	"printq/node"
 )
 

@@ -10,7 +10,7 @@ import (
 	"strconv"
 	"strings"
 
-	"printq/http/internal/call"
+	"printq/http/rest/call"
 )
 
 // icon draws a printer of any size up to 512 pixels, as printer-PIXELS.png, for IPP's printer-icons (PWG 5100.13

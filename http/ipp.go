@@ -5,8 +5,8 @@ import (
 	nethttp "net/http"
 	"strings"
 
-	"printq/http/internal/call"
-	"printq/http/internal/wire"
+	"printq/http/rest/call"
+	"printq/http/wire"
 	"printq/internal/wait/turn"
 )
 

@@ -11,7 +11,7 @@ import (
 
 	"printq/http/api"
 	"printq/http/nodetest"
-	"printq/internal/usage"
+	"printq/node/audit/usage"
 	"printq/queue/queuepb"
 )
 

@@ -12,7 +12,7 @@ import (
 
 	"printq/http/api"
 	"printq/http/nodetest"
-	"printq/internal/disk/ration/memlimit"
+	"printq/internal/memlimit"
 	"printq/node"
 	"printq/queue"
 	"printq/queue/queuepb"

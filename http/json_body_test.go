@@ -12,8 +12,8 @@ import (
 	"testing"
 
 	"printq/http/api"
-	"printq/http/internal/printers"
 	"printq/http/nodetest"
+	"printq/http/rest/printers"
 )
 
 // commas returns n elements between commas. An element may have a verb for its number.

@@ -12,8 +12,8 @@ import (
 	"time"
 
 	"printq/http/admission"
-	"printq/http/internal/submit"
 	"printq/http/nodetest"
+	"printq/http/rest/submit"
 )
 
 // TestSlowBodies: requests whose documents do not arrive keep nobody else from printing and reading.

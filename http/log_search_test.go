@@ -16,7 +16,7 @@ import (
 
 	"printq/http/api"
 	"printq/http/nodetest"
-	"printq/internal/audit/logline"
+	"printq/node/audit/logline"
 	"printq/queue"
 	"printq/queue/queuepb"
 )

@@ -9,7 +9,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus/collectors"
 	"github.com/prometheus/client_golang/prometheus/promhttp"
 
-	"printq/http/internal/call"
+	"printq/http/rest/call"
 )
 
 // metrics are those of the server itself. A nodeCollector adds those of the node.

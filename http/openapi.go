@@ -4,7 +4,7 @@ import (
 	_ "embed"
 	nethttp "net/http"
 
-	"printq/http/internal/call"
+	"printq/http/rest/call"
 )
 
 // openapiJSON describes the API as OpenAPI 3.1. Tests compare it with the routes and with real responses.

@@ -10,7 +10,7 @@ import (
 
 	"printq/http/access"
 	"printq/http/api"
-	"printq/http/internal/call"
+	"printq/http/rest/call"
 )
 
 // A page goes on at another member when its own has died. That is another origin for the browser, which then asks

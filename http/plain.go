@@ -7,8 +7,8 @@ import (
 	"strings"
 
 	"printq/http/access"
-	"printq/http/internal/call"
-	"printq/http/internal/wire"
+	"printq/http/rest/call"
+	"printq/http/wire"
 	"printq/node"
 )
 

@@ -4,7 +4,7 @@ import (
 	"fmt"
 	nethttp "net/http"
 
-	"printq/http/internal/call"
+	"printq/http/rest/call"
 )
 
 // ppd answers with a printer's PPD. libcups asks for it at the printer's URI, and GTK below /printers. It depends on what

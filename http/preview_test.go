@@ -10,8 +10,8 @@ import (
 	"testing"
 	"testing/synctest"
 
-	"printq/http/internal/submit"
 	"printq/http/nodetest"
+	"printq/http/rest/submit"
 	"printq/printer/preview"
 )
 

@@ -5,8 +5,8 @@ import (
 	"testing"
 
 	"printq/http/api"
-	"printq/http/internal/call"
 	"printq/http/nodetest"
+	"printq/http/rest/call"
 	"printq/queue"
 )
 

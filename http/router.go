@@ -8,7 +8,7 @@ import (
 
 	"github.com/gorilla/mux"
 
-	"printq/http/internal/call"
+	"printq/http/rest/call"
 )
 
 // A router finds the handler of a request with gorilla/mux. Released versions treat escapes, unclean paths and requests

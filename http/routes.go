@@ -9,8 +9,8 @@ import (
 	"github.com/gorilla/mux"
 
 	"printq/http/access"
-	"printq/http/internal/call"
-	"printq/http/internal/stream"
+	"printq/http/rest/call"
+	"printq/http/rest/stream"
 )
 
 // routes returns the whole API: the routes of each subject, and those of the server itself.

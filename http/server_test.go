@@ -15,8 +15,8 @@ import (
 
 	"printq/http/access"
 	"printq/http/api"
-	"printq/http/internal/stream"
 	"printq/http/nodetest"
+	"printq/http/rest/stream"
 	"printq/node"
 	"printq/queue"
 	"printq/queue/queuepb"

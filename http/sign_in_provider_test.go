@@ -12,12 +12,12 @@ import (
 	"time"
 
 	"printq/http/access"
+	"printq/http/access/oidc"
+	"printq/http/access/oidc/oidctest"
 	"printq/http/api"
-	"printq/http/internal/call"
-	"printq/http/internal/people"
 	"printq/http/nodetest"
-	"printq/internal/directory/oidc"
-	"printq/internal/directory/oidc/oidctest"
+	"printq/http/rest/call"
+	"printq/http/rest/people"
 	"printq/queue/queuepb"
 )
 

@@ -12,9 +12,9 @@ import (
 
 	"printq/http/access"
 	"printq/http/api"
-	"printq/http/internal/call"
-	"printq/http/internal/stream"
 	"printq/http/nodetest"
+	"printq/http/rest/call"
+	"printq/http/rest/stream"
 	"printq/node"
 	"printq/queue"
 )

@@ -5,7 +5,7 @@ import (
 
 	"github.com/prometheus/client_golang/prometheus"
 
-	"printq/http/internal/view"
+	"printq/http/rest/view"
 )
 
 // siteMetrics exports what the records of sites say, the same on every member. A cluster may have thousands, so a site has a series of

@@ -13,7 +13,7 @@ import (
 
 	"printq/http/api"
 	"printq/http/nodetest"
-	"printq/internal/sitehub"
+	"printq/http/sitehub"
 	"printq/printer/site/tunnel"
 	"printq/queue"
 	"printq/queue/queuepb"

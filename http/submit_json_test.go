@@ -7,8 +7,8 @@ import (
 	"testing"
 
 	"printq/http/api"
-	"printq/http/internal/submit"
 	"printq/http/nodetest"
+	"printq/http/rest/submit"
 )
 
 func TestSubmitJSON(t *testing.T) {

@@ -16,8 +16,8 @@ import (
 	"time"
 
 	"printq/http/api"
-	"printq/http/internal/submit"
 	"printq/http/nodetest"
+	"printq/http/rest/submit"
 	"printq/node"
 	"printq/queue"
 	"printq/queue/queuepb"

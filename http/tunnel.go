@@ -3,7 +3,7 @@ package http
 import (
 	nethttp "net/http"
 
-	"printq/http/internal/wire"
+	"printq/http/wire"
 	"printq/printer/site/tunnel"
 )
 

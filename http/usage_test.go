@@ -14,8 +14,8 @@ import (
 	"printq/http/access"
 	"printq/http/api"
 	"printq/http/nodetest"
-	"printq/internal/usage"
 	"printq/node"
+	"printq/node/audit/usage"
 	"printq/queue"
 	"printq/queue/queuepb"
 )

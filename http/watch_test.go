@@ -12,8 +12,8 @@ import (
 
 	"printq/http/access"
 	"printq/http/api"
-	"printq/http/internal/stream"
 	"printq/http/nodetest"
+	"printq/http/rest/stream"
 	"printq/queue/queuepb"
 )
 

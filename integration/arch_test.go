@@ -48,7 +48,7 @@ var walls = []wall{
 }
 
 const (
-	apiFolder    = "printq/http/internal/"
+	apiFolder    = "printq/http/rest/"
 	cliFolder    = "printq/cmd/printq/internal/"
 	streamFolder = "printq/printer/stream/internal/"
 )

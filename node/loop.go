@@ -7,7 +7,7 @@ import (
 	"sync"
 	"time"
 
-	"printq/internal/disk/ration/memlimit"
+	"printq/internal/memlimit"
 	"printq/internal/wait"
 	"printq/node/consensus"
 )

@@ -8,8 +8,8 @@ import (
 	"strconv"
 	"time"
 
-	"printq/internal/disk/ration/memlimit"
 	"printq/internal/disk/space"
+	"printq/internal/memlimit"
 	"printq/internal/wait"
 )
 

@@ -19,7 +19,7 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	"printq/internal/disk/boltfile"
-	"printq/internal/disk/ration/memlimit"
+	"printq/internal/memlimit"
 	"printq/log"
 	"printq/node/consensus"
 	"printq/queue"

@@ -10,7 +10,7 @@ import (
 
 	"go.etcd.io/bbolt"
 
-	"printq/internal/usage"
+	"printq/node/audit/usage"
 	"printq/queue"
 )
 

@@ -9,8 +9,8 @@ import (
 	"io"
 	"time"
 
-	"printq/internal/disk/ration"
-	"printq/internal/disk/ration/memlimit"
+	"printq/internal/memlimit"
+	"printq/node/ration"
 	"printq/queue"
 	"printq/queue/queuepb"
 )

@@ -10,7 +10,7 @@ import (
 
 	bolterrors "go.etcd.io/bbolt/errors"
 
-	"printq/internal/usage"
+	"printq/node/audit/usage"
 	"printq/node/consensus"
 	"printq/queue"
 )

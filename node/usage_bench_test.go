@@ -9,8 +9,8 @@ import (
 	"testing"
 	"time"
 
-	"printq/internal/usage"
 	"printq/internal/wait"
+	"printq/node/audit/usage"
 	"printq/queue"
 )
 

@@ -14,7 +14,7 @@ import (
 	"go.etcd.io/bbolt"
 	"go.etcd.io/raft/v3/raftpb"
 
-	"printq/internal/usage"
+	"printq/node/audit/usage"
 	"printq/node/consensus"
 	"printq/queue"
 	"printq/queue/queuepb"

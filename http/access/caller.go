@@ -8,7 +8,7 @@ import (
 	"strings"
 	"time"
 
-	"printq/http/internal/jobkey"
+	"printq/http/jobkey"
 	"printq/printer/ticket"
 	"printq/queue"
 	"printq/queue/queuepb"

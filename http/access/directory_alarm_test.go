@@ -6,7 +6,7 @@ import (
 	"testing/synctest"
 	"time"
 
-	"printq/internal/directory"
+	"printq/http/access/directory"
 )
 
 // The alarm follows the directory, though nobody signs in.

@@ -6,8 +6,8 @@ import (
 	"strings"
 	"testing"
 
+	"printq/http/access/directory"
 	"printq/http/api"
-	"printq/internal/directory"
 )
 
 // warnings returns those of a check, which must find no fault.

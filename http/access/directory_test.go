@@ -7,7 +7,7 @@ import (
 	"strings"
 	"sync"
 
-	"printq/internal/directory"
+	"printq/http/access/directory"
 )
 
 // A fakeDirectory counts what it is asked, and can fail or hang on request.

@@ -6,8 +6,8 @@ import (
 	"time"
 
 	"printq/http/access"
+	"printq/http/access/directory"
 	"printq/http/nodetest"
-	"printq/internal/directory"
 	"printq/queue"
 )
 

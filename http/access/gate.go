@@ -13,7 +13,7 @@ import (
 	"sync/atomic"
 	"time"
 
-	"printq/internal/directory"
+	"printq/http/access/directory"
 	"printq/node"
 	"printq/node/authority"
 	"printq/queue"

@@ -13,7 +13,7 @@ import (
 	"golang.org/x/text/encoding/charmap"
 	"golang.org/x/text/unicode/norm"
 
-	"printq/internal/directory"
+	"printq/http/access/directory"
 	"printq/internal/text/typed"
 	"printq/queue"
 )

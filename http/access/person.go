@@ -11,7 +11,7 @@ import (
 	"golang.org/x/text/unicode/norm"
 	"google.golang.org/protobuf/proto"
 
-	"printq/internal/directory"
+	"printq/http/access/directory"
 	"printq/internal/text/clip"
 	"printq/queue"
 	"printq/queue/queuepb"

@@ -13,8 +13,8 @@ import (
 	"time"
 
 	"printq/http/access"
+	"printq/http/access/directory"
 	"printq/http/api"
-	"printq/internal/directory"
 	"printq/node"
 	"printq/printer/document"
 	"printq/queue/queuepb"

@@ -6,7 +6,7 @@ import (
 
 	"google.golang.org/protobuf/proto"
 
-	"printq/internal/directory"
+	"printq/http/access/directory"
 	"printq/internal/wait"
 	"printq/queue"
 )

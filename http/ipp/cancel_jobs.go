@@ -10,7 +10,7 @@ import (
 
 	"printq/http/access"
 	"printq/http/command"
-	"printq/http/internal/unstored"
+	"printq/http/unstored"
 	"printq/node"
 	"printq/queue"
 	"printq/queue/queuepb"

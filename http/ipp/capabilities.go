@@ -6,7 +6,7 @@ import (
 
 	"github.com/OpenPrinting/goipp"
 
-	"printq/http/internal/intake"
+	"printq/http/intake"
 	"printq/node"
 	"printq/printer/document"
 	"printq/printer/ticket"

@@ -7,7 +7,7 @@ import (
 
 	"github.com/OpenPrinting/goipp"
 
-	"printq/http/internal/intake"
+	"printq/http/intake"
 	"printq/printer/document"
 )
 

@@ -5,8 +5,8 @@ import (
 	"errors"
 	nethttp "net/http"
 
-	"printq/http/internal/intake"
-	httpwire "printq/http/internal/wire"
+	"printq/http/intake"
+	httpwire "printq/http/wire"
 	"printq/node"
 )
 

@@ -12,7 +12,7 @@ import (
 
 	"github.com/OpenPrinting/goipp"
 
-	httpwire "printq/http/internal/wire"
+	httpwire "printq/http/wire"
 )
 
 // An idleConnection carries one request, and stays open.

@@ -5,7 +5,7 @@ import (
 
 	"github.com/OpenPrinting/goipp"
 
-	"printq/http/internal/intake"
+	"printq/http/intake"
 	"printq/internal/text/clip"
 	"printq/printer/document"
 	"printq/printer/language"

@@ -15,9 +15,9 @@ import (
 	"github.com/OpenPrinting/goipp"
 
 	"printq/http/admission"
-	"printq/http/internal/wire"
 	"printq/http/ipp"
 	"printq/http/nodetest"
+	"printq/http/wire"
 	"printq/node"
 )
 

@@ -10,8 +10,8 @@ import (
 	"github.com/OpenPrinting/goipp"
 
 	"printq/http/access"
-	"printq/http/internal/intake"
-	"printq/internal/disk/ration/memlimit"
+	"printq/http/intake"
+	"printq/internal/memlimit"
 	"printq/node"
 	"printq/queue"
 )

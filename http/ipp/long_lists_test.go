@@ -9,7 +9,7 @@ import (
 
 	"github.com/OpenPrinting/goipp"
 
-	"printq/internal/disk/ration/memlimit"
+	"printq/internal/memlimit"
 	"printq/node"
 	"printq/queue"
 	"printq/queue/queuepb"

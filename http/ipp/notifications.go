@@ -12,8 +12,8 @@ import (
 
 	"github.com/OpenPrinting/goipp"
 
-	"printq/internal/notify/stops"
 	"printq/node"
+	"printq/node/audit/stops"
 	"printq/queue"
 )
 

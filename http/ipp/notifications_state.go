@@ -4,8 +4,8 @@ import (
 	"cmp"
 	"slices"
 
-	"printq/internal/notify/stops"
 	"printq/node"
+	"printq/node/audit/stops"
 	"printq/queue"
 )
 

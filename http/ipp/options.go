@@ -8,7 +8,7 @@ import (
 
 	"github.com/OpenPrinting/goipp"
 
-	"printq/http/internal/intake"
+	"printq/http/intake"
 	"printq/printer/ticket"
 	"printq/queue/queuepb"
 )

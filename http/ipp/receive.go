@@ -9,9 +9,9 @@ import (
 
 	"github.com/OpenPrinting/goipp"
 
-	"printq/http/internal/intake"
-	"printq/internal/disk/ration"
+	"printq/http/intake"
 	"printq/node"
+	"printq/node/ration"
 	"printq/printer/document"
 	"printq/printer/ticket"
 	"printq/queue"

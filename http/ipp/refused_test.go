@@ -7,8 +7,8 @@ import (
 
 	"github.com/OpenPrinting/goipp"
 
-	httpwire "printq/http/internal/wire"
 	"printq/http/nodetest"
+	httpwire "printq/http/wire"
 	"printq/node"
 )
 

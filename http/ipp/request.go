@@ -11,8 +11,8 @@ import (
 	"github.com/OpenPrinting/goipp"
 
 	"printq/http/access"
-	"printq/http/internal/intake"
-	"printq/internal/disk/ration/memlimit"
+	"printq/http/intake"
+	"printq/internal/memlimit"
 	"printq/internal/text/redact"
 	"printq/queue/queuepb"
 )

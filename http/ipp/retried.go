@@ -7,7 +7,7 @@ import (
 	"github.com/OpenPrinting/goipp"
 	"google.golang.org/protobuf/proto"
 
-	httpwire "printq/http/internal/wire"
+	httpwire "printq/http/wire"
 	"printq/node"
 	"printq/queue/queuepb"
 )

@@ -12,7 +12,7 @@ import (
 
 	"printq/http/access"
 	"printq/http/command"
-	"printq/http/internal/intake"
+	"printq/http/intake"
 	"printq/internal/text/clip"
 	"printq/node"
 	"printq/printer/ticket"

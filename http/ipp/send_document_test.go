@@ -10,8 +10,8 @@ import (
 
 	"github.com/OpenPrinting/goipp"
 
-	"printq/http/internal/intake"
-	httpwire "printq/http/internal/wire"
+	"printq/http/intake"
+	httpwire "printq/http/wire"
 	"printq/node"
 	"printq/queue"
 )

@@ -9,8 +9,8 @@ import (
 	"sync"
 	"time"
 
-	"printq/http/internal/unstored"
-	httpwire "printq/http/internal/wire"
+	"printq/http/unstored"
+	httpwire "printq/http/wire"
 	"printq/internal/wait"
 	"printq/node"
 )

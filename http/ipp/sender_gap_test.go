@@ -9,7 +9,7 @@ import (
 	"testing/synctest"
 	"time"
 
-	httpwire "printq/http/internal/wire"
+	httpwire "printq/http/wire"
 )
 
 // A member may be stopped inside a read. A slow but steady upload is no such pause.

@@ -9,7 +9,7 @@ import (
 	"testing"
 	"time"
 
-	httpwire "printq/http/internal/wire"
+	httpwire "printq/http/wire"
 )
 
 // A member reads a request late, and the client's close arrives right after that.

@@ -13,8 +13,8 @@ import (
 
 	"github.com/OpenPrinting/goipp"
 
-	httpwire "printq/http/internal/wire"
 	"printq/http/nodetest"
+	httpwire "printq/http/wire"
 	"printq/internal/wait"
 	"printq/node"
 	"printq/queue/queuepb"

@@ -9,7 +9,7 @@ import (
 	"github.com/OpenPrinting/goipp"
 
 	"printq/http/access"
-	"printq/http/internal/intake"
+	"printq/http/intake"
 	"printq/node"
 	"printq/queue"
 )

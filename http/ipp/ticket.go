@@ -8,7 +8,7 @@ import (
 
 	"github.com/OpenPrinting/goipp"
 
-	"printq/http/internal/intake"
+	"printq/http/intake"
 	"printq/internal/text/clip"
 	"printq/internal/text/lazy"
 	"printq/printer/document"

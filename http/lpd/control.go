@@ -5,7 +5,7 @@ import (
 	"slices"
 	"strings"
 
-	"printq/http/internal/intake"
+	"printq/http/intake"
 	"printq/http/tcpserver"
 	"printq/queue"
 )

@@ -48,8 +48,8 @@ import (
 
 	"printq/http/access"
 	"printq/http/admission"
-	"printq/http/internal/unstored"
 	"printq/http/tcpserver"
+	"printq/http/unstored"
 	"printq/node"
 )
 

@@ -5,9 +5,9 @@ import (
 	"errors"
 	"io"
 
-	"printq/http/internal/unstored"
-	"printq/http/internal/wire"
 	"printq/http/tcpserver"
+	"printq/http/unstored"
+	"printq/http/wire"
 	"printq/internal/wait"
 )
 

@@ -12,10 +12,10 @@ import (
 	"testing"
 	"time"
 
-	"printq/http/internal/unstored"
 	"printq/http/lpd"
 	"printq/http/nodetest"
 	"printq/http/tcpserver/tcpservertest"
+	"printq/http/unstored"
 	"printq/internal/wait"
 	"printq/node"
 	"printq/queue/queuepb"

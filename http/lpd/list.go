@@ -11,9 +11,9 @@ import (
 	"unicode"
 
 	"printq/http/access"
-	"printq/http/internal/intake"
+	"printq/http/intake"
 	"printq/http/tcpserver"
-	"printq/internal/disk/ration/memlimit"
+	"printq/internal/memlimit"
 	"printq/internal/text/clip"
 	"printq/internal/text/redact"
 	"printq/node"

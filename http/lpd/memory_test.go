@@ -5,10 +5,10 @@ import (
 	"testing"
 	"time"
 
-	"printq/http/internal/unstored"
 	"printq/http/lpd"
 	"printq/http/tcpserver/tcpservertest"
-	"printq/internal/disk/ration/memlimit"
+	"printq/http/unstored"
+	"printq/internal/memlimit"
 )
 
 func TestLowMemoryRefusesBeforeTheData(t *testing.T) {

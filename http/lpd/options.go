@@ -7,7 +7,7 @@ import (
 	"slices"
 	"strings"
 
-	"printq/http/internal/intake"
+	"printq/http/intake"
 	"printq/printer/ticket"
 )
 

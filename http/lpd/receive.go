@@ -9,13 +9,13 @@ import (
 	"sync"
 	"time"
 
-	"printq/http/internal/unstored"
-	"printq/http/internal/wire"
 	"printq/http/tcpserver"
-	"printq/internal/disk/ration"
-	"printq/internal/disk/ration/memlimit"
+	"printq/http/unstored"
+	"printq/http/wire"
+	"printq/internal/memlimit"
 	"printq/internal/wait/turn"
 	"printq/node"
+	"printq/node/ration"
 	"printq/printer/document"
 	"printq/queue/queuepb"
 )

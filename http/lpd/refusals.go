@@ -7,7 +7,7 @@ import (
 	"sync"
 	"time"
 
-	"printq/http/internal/intake"
+	"printq/http/intake"
 )
 
 // maxRefusals is the number of refused jobs that are remembered.

@@ -7,7 +7,7 @@ import (
 
 	"google.golang.org/protobuf/proto"
 
-	"printq/http/internal/intake"
+	"printq/http/intake"
 	"printq/node"
 	"printq/queue"
 	"printq/queue/queuepb"

@@ -9,10 +9,10 @@ import (
 	"sync/atomic"
 	"time"
 
-	"printq/http/internal/unstored"
-	"printq/http/internal/wire"
 	"printq/http/tcpserver"
-	"printq/internal/disk/ration/memlimit"
+	"printq/http/unstored"
+	"printq/http/wire"
+	"printq/internal/memlimit"
 	"printq/internal/wait/turn"
 	"printq/queue"
 )

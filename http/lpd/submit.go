@@ -10,10 +10,10 @@ import (
 	"time"
 
 	"printq/http/access"
-	"printq/http/internal/intake"
-	"printq/http/internal/jobkey"
-	"printq/http/internal/wire"
+	"printq/http/intake"
+	"printq/http/jobkey"
 	"printq/http/tcpserver"
+	"printq/http/wire"
 	"printq/node"
 	"printq/queue"
 	"printq/queue/queuepb"

@@ -3,7 +3,7 @@ package nodetest
 import (
 	"context"
 
-	"printq/internal/usage"
+	"printq/node/audit/usage"
 )
 
 // Usage calls visit for the lines of type usage in a range, and returns the gaps of the log.

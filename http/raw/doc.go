@@ -46,8 +46,8 @@ import (
 
 	"printq/http/access"
 	"printq/http/admission"
-	"printq/http/internal/unstored"
 	"printq/http/tcpserver"
+	"printq/http/unstored"
 	"printq/node"
 	"printq/queue/queuepb"
 )

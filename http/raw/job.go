@@ -9,7 +9,7 @@ import (
 	"strings"
 	"time"
 
-	"printq/http/internal/unstored"
+	"printq/http/unstored"
 	"printq/printer/codec/escpos"
 	"printq/printer/codec/star"
 	"printq/printer/document"

@@ -13,13 +13,13 @@ import (
 
 	"golang.org/x/sys/unix"
 
-	"printq/http/internal/unstored"
 	"printq/http/raw"
 	"printq/http/tcpserver/tcpservertest"
+	"printq/http/unstored"
 	"printq/integration/testsize"
-	"printq/internal/disk/ration"
-	"printq/internal/disk/ration/memlimit"
+	"printq/internal/memlimit"
 	"printq/node"
+	"printq/node/ration"
 	"printq/queue/queuepb"
 )
 

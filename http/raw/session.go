@@ -8,7 +8,7 @@ import (
 	"strings"
 	"time"
 
-	"printq/http/internal/unstored"
+	"printq/http/unstored"
 	"printq/printer/document"
 	"printq/printer/language"
 )

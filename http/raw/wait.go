@@ -6,10 +6,10 @@ import (
 	"fmt"
 	"time"
 
-	"printq/http/internal/unstored"
-	"printq/internal/disk/ration"
-	"printq/internal/disk/ration/memlimit"
+	"printq/http/unstored"
+	"printq/internal/memlimit"
 	"printq/node"
+	"printq/node/ration"
 	"printq/queue/queuepb"
 )
 

@@ -4,8 +4,8 @@ import (
 	"context"
 
 	"printq/http/access"
-	"printq/internal/disk/ration"
 	"printq/node"
+	"printq/node/ration"
 	"printq/queue"
 	"printq/queue/queuepb"
 )

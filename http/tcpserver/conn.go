@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"printq/http/admission"
-	"printq/internal/disk/ration/memlimit"
+	"printq/internal/memlimit"
 	"printq/internal/wait/turn"
 )
 

@@ -3,7 +3,7 @@ package tcpserver
 import (
 	"context"
 
-	"printq/internal/disk/ration/memlimit"
+	"printq/internal/memlimit"
 )
 
 const (

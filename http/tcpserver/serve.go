@@ -10,7 +10,7 @@ import (
 	"time"
 
 	"printq/http/admission"
-	"printq/internal/disk/ration/memlimit"
+	"printq/internal/memlimit"
 	"printq/internal/wait"
 	"printq/internal/wait/turn"
 )

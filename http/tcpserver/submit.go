@@ -8,7 +8,7 @@ import (
 	"io"
 	"time"
 
-	"printq/http/internal/intake"
+	"printq/http/intake"
 	"printq/node"
 	"printq/printer/document"
 	"printq/queue/queuepb"

@@ -18,10 +18,10 @@ import (
 
 	"github.com/OpenPrinting/goipp"
 
+	"printq/http/access/ldap/ldaptest"
 	"printq/http/api"
 	"printq/integration/internal/harness"
 	"printq/integration/testsize"
-	"printq/internal/directory/ldap/ldaptest"
 )
 
 var freeze = flag.String("freeze", "", "let the release with this `name` write testdata/NAME.zip")

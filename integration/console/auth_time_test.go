@@ -12,9 +12,9 @@ import (
 	"testing"
 	"time"
 
+	"printq/http/access/directory"
+	"printq/http/access/oidc"
 	"printq/integration/internal/harness"
-	"printq/internal/directory"
-	"printq/internal/directory/oidc"
 )
 
 // Zoë has left her session at the provider, and the next user gets there with a request that lacks some parameters.

@@ -11,10 +11,10 @@ import (
 
 	"github.com/chromedp/chromedp"
 
+	"printq/http/access/ldap/ldaptest"
 	"printq/http/api"
 	"printq/integration/emulator"
 	"printq/integration/internal/harness"
-	"printq/internal/directory/ldap/ldaptest"
 )
 
 // misplaced lists the lines of the page that are not laid out in the order in which they are written. Words in Hebrew or Arabic must

@@ -12,9 +12,9 @@ import (
 	"github.com/chromedp/chromedp"
 	"github.com/chromedp/chromedp/kb"
 
+	"printq/http/access/ldap/ldaptest"
 	"printq/http/api"
 	"printq/integration/internal/harness"
-	"printq/internal/directory/ldap/ldaptest"
 )
 
 // An administrator gives roles to groups and blocks somebody, on a phone and without a pointer.

@@ -12,8 +12,8 @@ import (
 	"sync"
 	"testing"
 
+	"printq/http/access/ldap/ldaptest"
 	"printq/integration/internal/harness"
-	"printq/internal/directory/ldap/ldaptest"
 )
 
 // A provider is npm's oidc-provider; testdata/provider.cjs has its accounts. It is at 127.0.0.1 and the console at localhost, so

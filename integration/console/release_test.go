@@ -19,10 +19,10 @@ import (
 	"github.com/chromedp/cdproto/page"
 	"github.com/chromedp/chromedp"
 
+	"printq/http/access/ldap/ldaptest"
 	"printq/http/api"
 	"printq/integration/emulator"
 	"printq/integration/internal/harness"
-	"printq/internal/directory/ldap/ldaptest"
 	"printq/queue"
 )
 

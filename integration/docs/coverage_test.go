@@ -84,7 +84,7 @@ func TestManualHasWarningCodes(t *testing.T) {
 		found(code, `(?m)\b(?:[wW]arning[A-Z]\w*|Ignored|Unsupported|Overridden) += "([a-z]+-[a-z-]+)"$`, ""),
 		found(code, `"((?:cancel|hold|move)-too-late|content-(?:scaled|cut-off)|media-too-wide)"`, ""),
 		found(code, `(?:\bContent \+ |\btextWarning\([^,(]+, )"([a-z-]+)"`, "content-"),
-		found(source(t, "http/internal/printers"), `\twarn\("([a-z-]+)"`, ""),
+		found(source(t, "http/rest/printers"), `\twarn\("([a-z-]+)"`, ""),
 		found(code, `(?:\bFlaw \+ |\bt\.warn\()"([a-z-]+)"`, "document-"),
 	), 42, "`NAME`")
 }

@@ -12,7 +12,7 @@ import (
 	"strings"
 	"testing"
 
-	"printq/internal/audit/logline"
+	"printq/node/audit/logline"
 )
 
 var rewrite = flag.Bool("rewrite", false, "rewrite the fields in the reference of log lines")

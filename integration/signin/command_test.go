@@ -10,9 +10,9 @@ import (
 	"testing"
 	"time"
 
+	"printq/http/access/ldap/ldaptest"
 	"printq/http/api"
 	"printq/integration/internal/harness"
-	"printq/internal/directory/ldap/ldaptest"
 )
 
 // A desk is a computer at which people use the command line.

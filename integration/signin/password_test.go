@@ -11,9 +11,9 @@ import (
 	"strings"
 	"testing"
 
+	"printq/http/access/ldap/ldaptest"
 	"printq/http/api"
 	"printq/integration/internal/harness"
-	"printq/internal/directory/ldap/ldaptest"
 )
 
 func TestDocumentsBelongToTheAccount(t *testing.T) {

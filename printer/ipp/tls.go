@@ -9,7 +9,7 @@ import (
 	"net"
 	"time"
 
-	"printq/internal/notify/expiry"
+	"printq/internal/expiry"
 	"printq/internal/text/typed"
 	"printq/printer/pin"
 	"printq/printer/reach"

@@ -22,7 +22,7 @@ import (
 	"strings"
 	"sync"
 
-	"printq/internal/notify/expiry"
+	"printq/internal/expiry"
 )
 
 // ErrForbidden means that the flags of this member do not let it use a device. The wrapping error says which flag would.

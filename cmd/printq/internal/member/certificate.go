@@ -11,7 +11,7 @@ import (
 	"sync/atomic"
 	"time"
 
-	"printq/internal/notify/expiry"
+	"printq/internal/expiry"
 	"printq/internal/wait"
 	"printq/node/authority"
 )

@@ -10,10 +10,10 @@ import (
 	"printq/cmd/printq/internal/proxy"
 	"printq/http"
 	"printq/http/access"
+	"printq/http/access/ldap"
 	"printq/http/fetch"
 	"printq/http/raw"
-	"printq/internal/directory/ldap"
-	"printq/internal/notify/expiry"
+	"printq/internal/expiry"
 	"printq/node"
 )
 

@@ -3,8 +3,8 @@ package member
 import (
 	"reflect"
 
-	"printq/internal/directory"
-	"printq/internal/directory/ldap"
+	"printq/http/access/directory"
+	"printq/http/access/ldap"
 )
 
 // newDirectory returns the directory that checks people's passwords, or nil if none of its settings is given. It does not

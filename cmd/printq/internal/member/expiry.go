@@ -13,7 +13,7 @@ import (
 
 	"github.com/prometheus/client_golang/prometheus"
 
-	"printq/internal/notify/expiry"
+	"printq/internal/expiry"
 	"printq/internal/wait"
 )
 

@@ -5,7 +5,7 @@ import (
 	"testing"
 	"time"
 
-	"printq/internal/notify/expiry"
+	"printq/internal/expiry"
 )
 
 // A cluster test cannot wait for this alarm, because only a token that lasts longer than a day raises it.

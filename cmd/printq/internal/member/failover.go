@@ -13,10 +13,10 @@ import (
 	"golang.org/x/sync/errgroup"
 
 	"printq/http/tcpserver"
-	"printq/internal/disk/ration"
 	"printq/internal/wait"
 	"printq/node"
 	"printq/node/consensus"
+	"printq/node/ration"
 )
 
 const (

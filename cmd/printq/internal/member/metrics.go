@@ -5,7 +5,7 @@ import (
 
 	"github.com/prometheus/client_golang/prometheus"
 
-	"printq/internal/sitehub"
+	"printq/http/sitehub"
 	"printq/printer"
 )
 

@@ -12,7 +12,7 @@ import (
 	"printq/cmd/printq/internal/proxy"
 	"printq/cmd/printq/internal/sharedaddr"
 	"printq/http/checksession"
-	"printq/internal/sitehub"
+	"printq/http/sitehub"
 	"printq/internal/wait"
 	"printq/node"
 	"printq/node/peer"

@@ -8,8 +8,8 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 
 	"printq/http"
+	"printq/http/notify"
 	"printq/internal/connect"
-	"printq/internal/notify"
 	"printq/printer/reach"
 )
 

@@ -13,9 +13,9 @@ import (
 	"strings"
 
 	"printq/http"
-	"printq/internal/directory"
-	"printq/internal/directory/ldap"
-	"printq/internal/directory/oidc"
+	"printq/http/access/directory"
+	"printq/http/access/ldap"
+	"printq/http/access/oidc"
 	"printq/internal/text/typed"
 )
 

@@ -17,7 +17,7 @@ import (
 
 	"printq/http/raw"
 	"printq/internal/disk/durable"
-	"printq/internal/disk/ration"
+	"printq/node/ration"
 )
 
 // A rawRecord keeps a file with the senders of raw jobs that are not stored: those under way, and those that were refused. Raw senders

@@ -13,8 +13,8 @@ import (
 	"time"
 
 	"printq/http/raw"
-	"printq/internal/disk/ration"
 	"printq/node"
+	"printq/node/ration"
 )
 
 var lossDetails = regexp.MustCompile(` \([^)]* print[^)]*\)|\. If a job.*`)

@@ -9,7 +9,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 
 	"printq/http/raw"
-	"printq/internal/disk/ration/memlimit"
+	"printq/internal/memlimit"
 )
 
 // rawRefusals returns the raw jobs that this member has refused, by printer. A printer may have several ports.

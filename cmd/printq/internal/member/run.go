@@ -5,7 +5,7 @@ import (
 	"errors"
 
 	"printq/cmd/printq/internal/systemd"
-	"printq/internal/disk/ration/memlimit"
+	"printq/internal/memlimit"
 )
 
 // Run runs the member until ctx ends or a part of it fails. The parts stop in the order in which they need each other:

@@ -7,7 +7,7 @@ import (
 	"os"
 	"path/filepath"
 
-	"printq/internal/disk/ration/memlimit"
+	"printq/internal/memlimit"
 	"printq/printer/render"
 )
 

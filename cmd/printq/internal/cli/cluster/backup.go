@@ -20,8 +20,8 @@ import (
 	"printq/cmd/printq/internal/cli"
 	"printq/http/api"
 	"printq/http/client"
-	"printq/internal/disk/backup"
 	"printq/internal/text/typed"
+	"printq/node/backup"
 )
 
 func BackupCmd(a *cli.App) *cobra.Command {

@@ -13,10 +13,10 @@ import (
 	"github.com/spf13/cobra"
 
 	"printq/cmd/printq/internal/cli"
-	"printq/internal/disk/backup"
 	"printq/internal/disk/durable"
 	"printq/internal/disk/space"
 	"printq/internal/wait"
+	"printq/node/backup"
 )
 
 // replaceBackup puts what write writes in the place of a file, by one rename after a sync.

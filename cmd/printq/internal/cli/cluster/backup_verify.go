@@ -8,8 +8,8 @@ import (
 	"github.com/spf13/cobra"
 
 	"printq/cmd/printq/internal/cli"
-	"printq/internal/disk/backup"
 	"printq/node"
+	"printq/node/backup"
 )
 
 // A verifiedBackup is the answer of printq backup verify.

@@ -20,9 +20,9 @@ import (
 	"printq/cmd/printq/internal/tail"
 	"printq/http/api"
 	"printq/http/client"
-	"printq/internal/audit/logline"
 	"printq/internal/connect"
 	"printq/internal/text/spreadsheet"
+	"printq/node/audit/logline"
 )
 
 // logFlags are the flags of printq log.

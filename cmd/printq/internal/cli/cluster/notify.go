@@ -13,7 +13,7 @@ import (
 	"printq/cmd/printq/internal/cli"
 	"printq/http/api"
 	"printq/http/client"
-	"printq/internal/notify"
+	"printq/http/notify"
 )
 
 const targetsPath = "/v1/targets"

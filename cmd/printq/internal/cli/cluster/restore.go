@@ -12,9 +12,9 @@ import (
 
 	"printq/cmd/printq/internal/account"
 	"printq/cmd/printq/internal/cli"
-	"printq/internal/disk/backup"
 	"printq/node"
 	"printq/node/authority"
+	"printq/node/backup"
 	"printq/node/peer"
 	"printq/queue"
 )

@@ -12,9 +12,9 @@ import (
 	"printq/cmd/printq/internal/cli"
 	"printq/cmd/printq/internal/config"
 	"printq/http/access"
-	"printq/internal/directory"
-	"printq/internal/directory/oidc"
-	"printq/internal/directory/oidc/oidctest"
+	"printq/http/access/directory"
+	"printq/http/access/oidc"
+	"printq/http/access/oidc/oidctest"
 )
 
 // A domain is an Active Directory that has only Zoë.

@@ -14,7 +14,7 @@ import (
 	"printq/cmd/printq/internal/cli"
 	"printq/http/api"
 	"printq/http/client"
-	"printq/internal/audit/period"
+	"printq/node/audit/period"
 	"printq/queue"
 )
 

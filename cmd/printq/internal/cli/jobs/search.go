@@ -12,7 +12,7 @@ import (
 	"printq/cmd/printq/internal/cli"
 	"printq/http/api"
 	"printq/http/client"
-	"printq/internal/audit/period"
+	"printq/node/audit/period"
 )
 
 // PeriodFlags are --since and --until of the commands that search jobs and the log.

@@ -15,9 +15,9 @@ import (
 	"github.com/spf13/cobra"
 
 	"printq/cmd/printq/internal/cli"
+	"printq/http/access/directory"
 	"printq/http/api"
 	"printq/http/client"
-	"printq/internal/directory"
 )
 
 func PersonCmd(a *cli.App) *cobra.Command {

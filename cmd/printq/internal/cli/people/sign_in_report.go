@@ -10,8 +10,8 @@ import (
 
 	"printq/cmd/printq/internal/cli"
 	"printq/http/access"
+	"printq/http/access/ldap"
 	"printq/http/api"
-	"printq/internal/directory/ldap"
 )
 
 // printChecks prints what the members have found: once for all that say the same.

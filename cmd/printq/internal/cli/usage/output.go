@@ -9,8 +9,8 @@ import (
 
 	"printq/cmd/printq/internal/cli"
 	"printq/http/api"
-	"printq/internal/usage"
-	"printq/internal/usage/usagecsv"
+	"printq/http/usagecsv"
+	"printq/node/audit/usage"
 )
 
 func write(a *cli.App, format string, u *api.Usage) error {

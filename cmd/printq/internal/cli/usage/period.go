@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"printq/cmd/printq/internal/cli"
-	"printq/internal/audit/period"
+	"printq/node/audit/period"
 )
 
 // period returns the period of the flags. The server chooses an end that is open.

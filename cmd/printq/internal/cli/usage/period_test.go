@@ -4,7 +4,7 @@ import (
 	"testing"
 	"time"
 
-	"printq/internal/audit/period"
+	"printq/node/audit/period"
 )
 
 func TestMonths(t *testing.T) {
