@@ -13,11 +13,11 @@ import (
 	"printq/http/access"
 	"printq/http/access/oidc"
 	"printq/http/admission"
-	"printq/http/api"
 	"printq/http/rest/cluster"
 	"printq/http/rest/jobs"
 	"printq/http/sitehub"
 	"printq/node"
+	"printq/printer/detect"
 	"printq/printer/preview"
 	"printq/queue"
 	"printq/queue/queuepb"
@@ -33,9 +33,9 @@ type Options struct {
 	// CheckDevice validates the URI of a device when a printer is set (see printer.Opener). Default: no check.
 	CheckDevice func(uri string) error
 	// Detect finds out what printer is at an address. Default: requests for that are answered with 404.
-	Detect func(ctx context.Context, address string) (api.Detection, error)
+	Detect func(ctx context.Context, address string) (detect.Result, error)
 	// DetectAtSite does the same in the network of a site, with the same default.
-	DetectAtSite func(ctx context.Context, site, address string) (api.Detection, error)
+	DetectAtSite func(ctx context.Context, site, address string) (detect.Result, error)
 	// SiteConnections returns the leader's tunnels by site. Default: the API does not say whether a site is connected.
 	SiteConnections func(context.Context) (map[string]sitehub.Connection, error)
 

@@ -8,6 +8,7 @@ import (
 	"printq/http/access"
 	"printq/http/api"
 	"printq/http/nodetest"
+	"printq/printer/detect"
 	"printq/queue/queuepb"
 )
 
@@ -26,9 +27,9 @@ func TestDetectRights(t *testing.T) {
 	}
 	s := newServer(t, n, func(o *Options) {
 		o.Access = gate
-		o.Detect = func(_ context.Context, address string) (api.Detection, error) {
+		o.Detect = func(_ context.Context, address string) (detect.Result, error) {
 			asked++
-			return api.Detection{InUse: true, UsedBy: address}, nil
+			return detect.Result{InUse: true, UsedBy: address}, nil
 		}
 	})
 	admin, ward := bearerWith(n, "root", "admin"), bearerWith(n, "ward", "admin:ward-*")
@@ -95,13 +96,13 @@ func TestMistypedDevices(t *testing.T) {
 
 // The address of a site never goes to the function that dials from the cluster.
 func TestDetectAtSite(t *testing.T) {
-	local := func(context.Context, string) (api.Detection, error) {
+	local := func(context.Context, string) (detect.Result, error) {
 		t.Error("a member has examined the address")
-		return api.Detection{}, nil
+		return detect.Result{}, nil
 	}
 	s := newServer(t, nodetest.New(), func(o *Options) {
-		o.Detect, o.DetectAtSite = local, func(_ context.Context, site, address string) (api.Detection, error) {
-			return api.Detection{Summary: address + " at " + site}, nil
+		o.Detect, o.DetectAtSite = local, func(_ context.Context, site, address string) (detect.Result, error) {
+			return detect.Result{Summary: address + " at " + site}, nil
 		}
 	})
 	if w := ask(s, "POST", "/v1/printers:detect", `{"address":"lobby","site":"shop"}`); w.Code != 200 || !strings.Contains(w.Body.String(), "lobby at shop") {

@@ -28,3 +28,17 @@ func (n *Node) PrinterSettings() ([]PrinterStatus, error) {
 	}
 	return c.printers, nil
 }
+
+// DevicesAt returns the URIs of the devices at a site, or with "" at none, each with the name of its printer.
+func (n *Node) DevicesAt(site string) (map[string]string, error) {
+	printers, err := n.PrinterSettings()
+	devices := map[string]string{}
+	for _, p := range printers {
+		for _, uri := range p.Printer.GetSettings().GetDevices() { // its own, not those of an alias's base
+			if queue.SiteOf(uri) == site {
+				devices[uri] = p.Name
+			}
+		}
+	}
+	return devices, err
+}

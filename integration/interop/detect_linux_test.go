@@ -21,7 +21,7 @@ import (
 )
 
 // detectAt examines a loopback address that has only the given ports.
-func detectAt(ctx context.Context, t *testing.T, address string, ports detect.Ports) api.Detection {
+func detectAt(ctx context.Context, t *testing.T, address string, ports detect.Ports) detect.Result {
 	t.Helper()
 	d := detect.Detector{Policy: reach.Unlimited(), Ports: ports}
 	found, err := d.Detect(ctx, address, nil)
@@ -31,13 +31,13 @@ func detectAt(ctx context.Context, t *testing.T, address string, ports detect.Po
 	return found
 }
 
-func detectIPP(ctx context.Context, t *testing.T, hostPort string) api.Detection {
+func detectIPP(ctx context.Context, t *testing.T, hostPort string) detect.Result {
 	t.Helper()
 	at := netip.MustParseAddrPort(hostPort)
 	return detectAt(ctx, t, at.Addr().String(), detect.Ports{IPP: at.Port()})
 }
 
-func wantDetected(t *testing.T, d api.Detection, want string) {
+func wantDetected(t *testing.T, d detect.Result, want string) {
 	t.Helper()
 	if got := fmt.Sprint(d.Device, " ", d.Promise, " ", d.Model, " ", d.Languages, " ", d.DPI, " ", d.Media); got != want {
 		t.Errorf("\n got %s\nwant %s\n%+v", got, want, d)
@@ -184,7 +184,7 @@ func TestDetectInCluster(t *testing.T) {
 	c := harness.StartCluster(ctx, t)
 	leader := c.Leader(ctx)
 	follower := c.Others(leader)[0]
-	ask := func(address string) (d api.Detection) {
+	ask := func(address string) (d detect.Result) {
 		t.Helper()
 		if err := follower.Call(ctx, "POST", "/v1/printers:detect", api.Detect{Address: address}, &d); err != nil {
 			t.Fatal(err)

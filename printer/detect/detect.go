@@ -24,7 +24,6 @@ import (
 	"strings"
 	"time"
 
-	"printq/http/api"
 	"printq/printer/hostaddr"
 	"printq/printer/reach"
 	"printq/queue"
@@ -65,22 +64,22 @@ func (r refusal) Unwrap() error { return queue.ErrInvalid }
 
 // Detect examines HOST or HOST:PORT. The error is a queue.ErrInvalid if the address is mistyped or out of reach. A host that is off, or
 // has no printer, is no error. devices has the URIs of the cluster's devices in this network, each with the name of its printer.
-func (d *Detector) Detect(ctx context.Context, address string, devices map[string]string) (api.Detection, error) {
-	return d.examine(ctx, address, devices, func(s *survey) (api.Detection, error) {
+func (d *Detector) Detect(ctx context.Context, address string, devices map[string]string) (Result, error) {
+	return d.examine(ctx, address, devices, func(s *survey) (Result, error) {
 		s.describe(ctx)
 		s.run(ctx)
 		if s.forbidden != nil && !s.contacted {
-			return api.Detection{}, refusal(s.forbidden.Error())
+			return Result{}, refusal(s.forbidden.Error())
 		}
 		return s.conclude(), nil
 	})
 }
 
 // examine calls ask if the address may be contacted.
-func (d *Detector) examine(ctx context.Context, address string, devices map[string]string, ask func(*survey) (api.Detection, error)) (api.Detection, error) {
+func (d *Detector) examine(ctx context.Context, address string, devices map[string]string, ask func(*survey) (Result, error)) (Result, error) {
 	host, port, err := hostaddr.Parse(address)
 	if err != nil {
-		return api.Detection{}, refusal(err.Error())
+		return Result{}, refusal(err.Error())
 	}
 	s := &survey{policy: d.Policy, atSite: d.AtSite, address: strings.TrimSpace(address), host: host, ports: d.Ports.only(port), named: port != 0}
 	ips, err := d.lookup(ctx, host)
@@ -89,7 +88,7 @@ func (d *Detector) examine(ctx context.Context, address string, devices map[stri
 		return s.result(false, fmt.Sprintf("The name %s was not found: check its spelling, or give the IP address.", host)), nil
 	}
 	if err := s.checkAddresses(ips); err != nil {
-		return api.Detection{}, refusal(err.Error())
+		return Result{}, refusal(err.Error())
 	}
 	if printer := d.owner(ctx, devices, host, ips, port); printer != "" {
 		result := s.result(true, "A printer of this cluster has this device already, so it was not contacted.")

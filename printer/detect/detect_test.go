@@ -13,7 +13,6 @@ import (
 	"testing/synctest"
 
 	"printq/integration/emulator"
-	"printq/node"
 	"printq/queue"
 )
 
@@ -131,7 +130,7 @@ func TestLimit(t *testing.T) {
 		var refused atomic.Int64
 		for range 600 {
 			all.Go(func() {
-				if _, err := s.Detect(ctx, "printer.invalid"); errors.Is(err, node.ErrFull) {
+				if _, err := s.Detect(ctx, "printer.invalid"); errors.Is(err, ErrBusy) {
 					refused.Add(1)
 				}
 			})

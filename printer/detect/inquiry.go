@@ -10,7 +10,6 @@ import (
 	"strconv"
 	"strings"
 
-	"printq/http/api"
 	"printq/internal/connect/sockerr"
 	"printq/printer/device"
 	"printq/printer/hostaddr"
@@ -60,8 +59,8 @@ func (s *Service) Inquire(ctx context.Context, q profile.Inquiry) (profile.Findi
 }
 
 // findingOf picks the candidate for the device's own protocol.
-func findingOf(d api.Detection, q profile.Inquiry) profile.Finding {
-	i := slices.IndexFunc(d.Candidates, func(c api.Candidate) bool { return uri.Scheme(c.Device) == uri.Scheme(q.URI) })
+func findingOf(d Result, q profile.Inquiry) profile.Finding {
+	i := slices.IndexFunc(d.Candidates, func(c Candidate) bool { return uri.Scheme(c.Device) == uri.Scheme(q.URI) })
 	if i < 0 {
 		return profile.Finding{}
 	}
@@ -86,7 +85,7 @@ func addressOf(device string) string {
 func (d *Detector) inquire(ctx context.Context, q profile.Inquiry) answer {
 	var name string
 	var unchanged bool
-	a := answerOf(d.examine(ctx, addressOf(q.URI), nil, func(s *survey) (result api.Detection, _ error) {
+	a := answerOf(d.examine(ctx, addressOf(q.URI), nil, func(s *survey) (result Result, _ error) {
 		s.restrict(q, d.Ports)
 		result, unchanged = s.answer(ctx, q)
 		name = strings.TrimSpace(s.name)
@@ -119,7 +118,7 @@ func (s survey) isNamed(ctx context.Context, name string) bool {
 }
 
 // answer examines a device of the cluster, unless its name ends the inquiry.
-func (s *survey) answer(ctx context.Context, q profile.Inquiry) (_ api.Detection, unchanged bool) {
+func (s *survey) answer(ctx context.Context, q profile.Inquiry) (_ Result, unchanged bool) {
 	if s.isNamed(ctx, q.Name) {
 		s.name = q.Name
 		return s.result(false, ""), true
@@ -127,7 +126,7 @@ func (s *survey) answer(ctx context.Context, q profile.Inquiry) (_ api.Detection
 	// A printer that is turned on while describe waits would seem to have neither IPP nor SNMP. So the port has to answer first.
 	conn, err := s.dial(ctx, portOf(q.URI))
 	closed := sockerr.Refused(err)
-	off := func() api.Detection { return s.result(false, fmt.Sprintf("%s: %v", uri.Base(q.URI), err)) }
+	off := func() Result { return s.result(false, fmt.Sprintf("%s: %v", uri.Base(q.URI), err)) }
 	switch {
 	case err == nil && portOf(q.URI) == s.ports.Raw: // some printers refuse a connection that follows another one closely
 		s.opened = conn
@@ -198,7 +197,7 @@ func (s *survey) assume(learned string) {
 }
 
 // shorten sets Candidate.ShortDevice where Inquire would find the other options again: in the best candidate of each protocol.
-func shorten(d *api.Detection) {
+func shorten(d *Result) {
 	seen := map[string]bool{}
 	for i := range d.Candidates {
 		c := &d.Candidates[i]

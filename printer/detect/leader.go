@@ -6,8 +6,6 @@ import (
 	"fmt"
 	"time"
 
-	"printq/http/api"
-	"printq/node"
 	"printq/printer/device"
 	"printq/printer/reach"
 	"printq/queue"
@@ -20,27 +18,30 @@ const (
 	maxWait    = 20 * time.Second
 )
 
+// ErrBusy means that a detection has waited too long for its turn.
+var ErrBusy = fmt.Errorf("this member is examining %d addresses already: try again later", maxRunning)
+
 // A Node is what this package uses of the member's node.
 type Node interface {
 	Answer(subject string, answer func(ctx context.Context, question []byte) ([]byte, error))
 	AskLeader(ctx context.Context, subject string, question []byte) ([]byte, error)
-	PrinterSettings() ([]node.PrinterStatus, error)
-	Cluster() node.ClusterStatus
+	DevicesAt(site string) (map[string]string, error)
+	Access() *queue.Access
 	Sites() (*queue.Sites, <-chan struct{})
 }
 
 // An answer is what the leader or an agent sends back.
 type answer struct {
-	Detection api.Detection `json:"detection"`
-	Refusal   refusal       `json:"refusal,omitempty"`
-	Absence   absence       `json:"absence,omitempty"`
+	Detection Result  `json:"detection"`
+	Refusal   refusal `json:"refusal,omitempty"`
+	Absence   absence `json:"absence,omitempty"`
 	// These answer an inquiry. Name is profile.Finding.Name, and Unchanged says that the inquiry has ended because of it.
 	Name      string `json:"name,omitempty"`
 	Unchanged bool   `json:"unchanged,omitempty"`
 }
 
 // answerOf takes the results of Detector.Detect.
-func answerOf(d api.Detection, err error) answer {
+func answerOf(d Result, err error) answer {
 	if err != nil {
 		return answer{Refusal: refusal(err.Error())}
 	}
@@ -67,7 +68,7 @@ func NewService(n Node, policy *reach.Policy, agents Agents, devices Devices) *S
 	d := &Detector{Policy: policy, Ports: Standard}
 	s := &Service{n, agents, d, devices, make(chan struct{}, maxRunning)}
 	n.Answer(subject, func(ctx context.Context, address []byte) ([]byte, error) {
-		devices, err := s.devicesAt("")
+		devices, err := n.DevicesAt("")
 		if err != nil {
 			return nil, err
 		}
@@ -87,55 +88,41 @@ func NewService(n Node, policy *reach.Policy, agents Agents, devices Devices) *S
 	return s
 }
 
-// devicesAt returns the URIs of the devices at a site, or with "" at none, each with the name of its printer.
-func (s *Service) devicesAt(site string) (map[string]string, error) {
-	printers, err := s.node.PrinterSettings()
-	devices := map[string]string{}
-	for _, p := range printers {
-		for _, uri := range p.Printer.GetSettings().GetDevices() { // its own, not those of an alias's base
-			if queue.SiteOf(uri) == site {
-				devices[uri] = p.Name
-			}
-		}
-	}
-	return devices, err
-}
-
 // Detect returns what the leader finds. The caller has checked the rights. The errors are those of [Detector.Detect] and of
-// node.AskLeader, and node.ErrFull.
-func (s *Service) Detect(ctx context.Context, address string) (api.Detection, error) {
+// node.AskLeader, and [ErrBusy].
+func (s *Service) Detect(ctx context.Context, address string) (Result, error) {
 	return s.ask(ctx, subject, []byte(address))
 }
 
 // DetectAtSite is like Detect, but returns what the agent of a site finds. An unknown site is a queue.ErrInvalid, and one
 // that gives no answer a queue.ErrState.
-func (s *Service) DetectAtSite(ctx context.Context, site, address string) (api.Detection, error) {
+func (s *Service) DetectAtSite(ctx context.Context, site, address string) (Result, error) {
 	question, _ := json.Marshal(siteAddress{site, address}) // it has only texts
 	return s.ask(ctx, siteSubject, question)
 }
 
-func (s *Service) ask(ctx context.Context, subject string, question []byte) (api.Detection, error) {
+func (s *Service) ask(ctx context.Context, subject string, question []byte) (Result, error) {
 	select {
 	case s.running <- struct{}{}:
 		defer func() { <-s.running }()
 	case <-time.After(maxWait):
-		return api.Detection{}, fmt.Errorf("%w: this member is examining %d addresses already: try again later", node.ErrFull, maxRunning)
+		return Result{}, ErrBusy
 	case <-ctx.Done():
-		return api.Detection{}, ctx.Err()
+		return Result{}, ctx.Err()
 	}
 	encoded, err := s.node.AskLeader(ctx, subject, question)
 	if err != nil {
-		return api.Detection{}, err
+		return Result{}, err
 	}
 	var a answer
 	if err := json.Unmarshal(encoded, &a); err != nil {
-		return api.Detection{}, fmt.Errorf("read the leader's answer: %w", err)
+		return Result{}, fmt.Errorf("read the leader's answer: %w", err)
 	} else if a.Refusal != "" {
-		return api.Detection{}, a.Refusal
+		return Result{}, a.Refusal
 	} else if a.Absence != "" {
-		return api.Detection{}, a.Absence
+		return Result{}, a.Absence
 	}
-	if s.node.Cluster().Version == queue.Version { // during an upgrade, the log cannot record detections yet
+	if s.node.Access().Version() == queue.Version { // during an upgrade, the log cannot record detections yet
 		shorten(&a.Detection)
 	}
 	return a.Detection, nil

@@ -6,19 +6,53 @@ import (
 	"slices"
 	"strings"
 
-	"printq/http/api"
 	"printq/printer/promise"
 )
 
-// askLanguage is the one value of api.Detection.Ask.
+// A Result says what is at an address. Agents send it to the leader, so fields are only added. The API's Detection has the same
+// fields, and describes them.
+type Result struct {
+	Address     string      `json:"address"`
+	Found       bool        `json:"found"`
+	Summary     string      `json:"summary"`
+	Model       string      `json:"model,omitempty"`
+	Languages   []string    `json:"languages"`
+	DPI         int         `json:"dpi,omitempty"`
+	Media       string      `json:"media,omitempty"`
+	LabelLength float64     `json:"label_length_mm,omitempty"`
+	Device      string      `json:"device,omitempty"`
+	Promise     string      `json:"promise,omitempty"`
+	Candidates  []Candidate `json:"candidates"`
+	Ask         string      `json:"ask,omitempty"`
+	Tried       []Probe     `json:"tried"`
+	InUse       bool        `json:"in_use,omitempty"`
+	UsedBy      string      `json:"used_by,omitempty"`
+}
+
+// A Candidate is one way to reach the printer.
+type Candidate struct {
+	Device      string `json:"device"`
+	ShortDevice string `json:"short_device,omitempty"`
+	Class       string `json:"class"`
+	Promise     string `json:"promise"`
+	Note        string `json:"note"`
+}
+
+// A Probe is one question to the printer, and what came of it.
+type Probe struct {
+	What   string `json:"what"`
+	Result string `json:"result"`
+}
+
+// askLanguage is the one value of Result.Ask.
 const askLanguage = "language"
 
 const enableZebraPort = "To have labels counted, turn on port 9100 with the printer's setting ip.tcp.enable, and add the printer again."
 
-func (s *survey) result(found bool, summary string) api.Detection {
-	return api.Detection{
+func (s *survey) result(found bool, summary string) Result {
+	return Result{
 		Address: s.address, Found: found, Summary: summary, Model: s.model, LabelLength: s.onlyLength,
-		Languages: []string{}, Candidates: []api.Candidate{}, Tried: append([]api.Probe{}, s.tried...),
+		Languages: []string{}, Candidates: []Candidate{}, Tried: append([]Probe{}, s.tried...),
 	}
 }
 
@@ -53,7 +87,7 @@ func (s *survey) candidates() (all []candidate) {
 
 func (s *survey) isServer() bool { return len(s.queues) > 0 && s.queues[0].Queue }
 
-func (s *survey) conclude() api.Detection {
+func (s *survey) conclude() Result {
 	if s.secure >= secureLikely && !s.overTLS {
 		return s.result(true, s.securePrintingAdvice())
 	}
@@ -76,7 +110,7 @@ func (s *survey) conclude() api.Detection {
 		if len(c.languages) == 0 {
 			c.note("With this URI, PDFs are not printed.")
 		}
-		d.Candidates = append(d.Candidates, api.Candidate{
+		d.Candidates = append(d.Candidates, Candidate{
 			Device: c.uri, Class: c.class.String(), Promise: c.promise.Keyword(),
 			Note: strings.Join(append([]string{c.promise.Sentence()}, c.notes...), " "),
 		})

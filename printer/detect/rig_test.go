@@ -14,7 +14,6 @@ import (
 	"sync"
 	"testing"
 
-	"printq/http/api"
 	"printq/integration/emulator"
 	"printq/printer"
 	"printq/printer/reach"
@@ -154,7 +153,7 @@ func (r *rig) sent() string {
 }
 
 // detect also checks what holds for every result. In URIs it writes the addresses of the ports as IPP, RAW and LPD.
-func (r *rig) detect(address string) api.Detection {
+func (r *rig) detect(address string) Result {
 	r.t.Helper()
 	d, err := r.Detect(r.t.Context(), address, r.devices)
 	if err != nil || d.Summary == "" {
@@ -171,7 +170,7 @@ func (r *rig) detect(address string) api.Detection {
 	return d
 }
 
-func candidatesOf(d api.Detection) string {
+func candidatesOf(d Result) string {
 	var all []string
 	for _, c := range d.Candidates {
 		all = append(all, c.Device+" "+c.Promise)

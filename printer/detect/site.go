@@ -43,13 +43,13 @@ func (s *Service) askAgent(ctx context.Context, at siteAddress, inquiry *profile
 	}
 	var hosts map[string]string
 	if inquiry == nil {
-		devices, err := s.devicesAt(at.Site)
+		devices, err := s.node.DevicesAt(at.Site)
 		if err != nil {
 			return answer{}, err
 		}
 		hosts = hostsOf(devices)
 	}
-	a, err := s.exchange(ctx, at.Site, siteQuestion{at.Address, slices.Sorted(maps.Keys(hosts)), inquiry, s.node.Cluster().Version})
+	a, err := s.exchange(ctx, at.Site, siteQuestion{at.Address, slices.Sorted(maps.Keys(hosts)), inquiry, s.node.Access().Version()})
 	if err == nil && a.Refusal != "" {
 		return answer{Refusal: refusal(fmt.Sprintf("at site %s: %s", at.Site, clean(string(a.Refusal), maxSentences)))}, nil
 	}

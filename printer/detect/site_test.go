@@ -13,10 +13,8 @@ import (
 	"testing"
 	"time"
 
-	"printq/http/api"
 	"printq/http/nodetest"
 	"printq/integration/emulator"
-	"printq/node"
 	"printq/printer"
 	"printq/printer/reach"
 	"printq/queue"
@@ -52,7 +50,7 @@ func newLeader(t *testing.T, agent http.Handler) *leader {
 	return l
 }
 
-func (l *leader) Cluster() node.ClusterStatus { return l.state.Cluster() }
+func (l *leader) Access() *queue.Access { return l.state.Access() }
 
 func (l *leader) Answer(subject string, f func(context.Context, []byte) ([]byte, error)) {
 	l.subjects[subject] = f
@@ -64,13 +62,14 @@ func (l *leader) AskLeader(ctx context.Context, subject string, question []byte)
 
 func (l *leader) Sites() (*queue.Sites, <-chan struct{}) { return l.state.Access().Sites(), nil }
 
-func (l *leader) PrinterSettings() (all []node.PrinterStatus, _ error) {
+func (l *leader) DevicesAt(site string) (map[string]string, error) {
+	devices := map[string]string{}
 	for name, uri := range l.devices {
-		var p node.PrinterStatus
-		p.Printer = &queuepb.Printer{Name: name, Settings: &queuepb.PrinterSettings{Devices: []string{uri}}}
-		all = append(all, p)
+		if queue.SiteOf(uri) == site {
+			devices[uri] = name
+		}
 	}
-	return all, nil
+	return devices, nil
 }
 
 func (l *leader) RoundTrip(site string, r *http.Request) (*http.Response, error) {
@@ -129,7 +128,7 @@ func TestOnlyTheSitesOwnDevicesAreInUse(t *testing.T) {
 	want(t, "in use", fmt.Sprint(d.InUse, d.UsedBy, err, port.connections()), fmt.Sprint(true, "till", nil, 0))
 	want(t, "question", l.told, `{"address":"127.0.0.1","devices":["socket://`+at(number)+`"]`+version)
 
-	own, _ := l.devicesAt("")
+	own, _ := l.DevicesAt("")
 	want(t, "the cluster's own", fmt.Sprint(own), "map[socket://"+at(number)+":local]")
 }
 
@@ -154,26 +153,26 @@ func TestSiteGivesNoAnswer(t *testing.T) {
 }
 
 // told returns what the leader makes of an answer about 127.0.0.1, where nothing is dialed.
-func told(t *testing.T, d api.Detection) (api.Detection, error) {
+func told(t *testing.T, d Result) (Result, error) {
 	agent := func(w http.ResponseWriter, _ *http.Request) { json.NewEncoder(w).Encode(answer{Detection: d}) }
 	return newLeader(t, http.HandlerFunc(agent)).DetectAtSite(t.Context(), "shop", "127.0.0.1")
 }
 
 func TestBadProposalsOfAnAgent(t *testing.T) {
-	relayed := func(uri string) api.Candidate {
-		return api.Candidate{Device: uri, Class: queue.Fenced.String(), Promise: "relayed"}
+	relayed := func(uri string) Candidate {
+		return Candidate{Device: uri, Class: queue.Fenced.String(), Promise: "relayed"}
 	}
-	if _, err := told(t, api.Detection{Candidates: []api.Candidate{relayed("socket://127.0.0.1")}}); err != nil {
+	if _, err := told(t, Result{Candidates: []Candidate{relayed("socket://127.0.0.1")}}); err != nil {
 		t.Fatal(err)
 	}
-	for _, c := range []api.Candidate{
+	for _, c := range []Candidate{
 		relayed("socket://127.0.0.2"), relayed("socket://127.0.0.1?site=away"), relayed("socket://127.0.0.1?member=1"), relayed("socket://127.0.0.1?pjl=off#"),
 		relayed("socket://127.0.0.1?nonsense=1"), relayed("socket://127.0.0.1?pjl=off\u202e"), relayed("file:/dev/usb/lp0"), relayed("head://127.0.0.1"),
 		relayed("ipp://127.0.0.1/ipp/print"), relayed(""),
 		{Device: "ipps://boss@127.0.0.1/", Class: queue.WholeJob.String(), Promise: "whole-job"},
 		{Device: "lpd://127.0.0.1/lp", Class: queue.Blind.String(), Promise: "exact"},
 	} {
-		if d, err := told(t, api.Detection{Candidates: []api.Candidate{c}}); err == nil || !strings.Contains(err.Error(), "no valid device") {
+		if d, err := told(t, Result{Candidates: []Candidate{c}}); err == nil || !strings.Contains(err.Error(), "no valid device") {
 			t.Errorf("%+v: got %+v, %v", c, d, err)
 		}
 	}
@@ -181,16 +180,16 @@ func TestBadProposalsOfAnAgent(t *testing.T) {
 
 func TestTextsOfAnAgent(t *testing.T) {
 	long := "\x1b[2J\n" + strings.Repeat("x", 2*maxSentences)
-	d, err := told(t, api.Detection{
+	d, err := told(t, Result{
 		Address: "other", Summary: long, Model: long, Media: long, Ask: long, UsedBy: "payroll", Device: "tray:/tmp", Promise: "exact",
-		Languages: []string{long}, Tried: slices.Repeat([]api.Probe{{What: "a\nb", Result: long}}, 2*maxItems),
+		Languages: []string{long}, Tried: slices.Repeat([]Probe{{What: "a\nb", Result: long}}, 2*maxItems),
 	})
 	encoded, _ := json.Marshal(d)
 	if err != nil || len(d.Tried) != maxItems || strings.Contains(string(encoded), `\`) || strings.Contains(string(encoded), strings.Repeat("x", maxSentences)) {
 		t.Errorf("got %.300s, %v", encoded, err)
 	}
 	want(t, "what was not its to say", d.Address+d.Ask+d.UsedBy+d.Device+d.Promise, "127.0.0.1")
-	if _, err := told(t, api.Detection{Summary: strings.Repeat("x", maxMessage)}); err == nil || !strings.Contains(err.Error(), "too long") {
+	if _, err := told(t, Result{Summary: strings.Repeat("x", maxMessage)}); err == nil || !strings.Contains(err.Error(), "too long") {
 		t.Errorf("got %v", err)
 	}
 }
@@ -203,8 +202,8 @@ func TestQuirksThatAnOlderAgentLacks(t *testing.T) {
 		{"Acme Till", "", "&dpi=180", "write dpi=203"},
 		{"EPSON TM-T20", "&dpi=203", "&dpi=203", "its own"},
 	} {
-		said := api.Candidate{Device: base + c.said, Class: queue.Fenced.String(), Promise: "relayed", Note: "its own"}
-		d, err := told(t, api.Detection{Model: c.model, Device: said.Device, Candidates: []api.Candidate{said}})
+		said := Candidate{Device: base + c.said, Class: queue.Fenced.String(), Promise: "relayed", Note: "its own"}
+		d, err := told(t, Result{Model: c.model, Device: said.Device, Candidates: []Candidate{said}})
 		if err != nil || !strings.HasPrefix(d.Device, base+c.want+"&site=") || !strings.Contains(d.Candidates[0].Note, c.note) {
 			t.Errorf("%+v: got %+v, %v", c, d, err)
 		}

@@ -10,7 +10,6 @@ import (
 	"strings"
 	"sync"
 
-	"printq/http/api"
 	"printq/internal/connect/sockerr"
 	"printq/printer/codec/dialect"
 	"printq/printer/codec/ql"
@@ -33,7 +32,7 @@ type survey struct {
 	unasked bool     // a person has ruled out queries
 	getsZPL bool     // profile.Inquiry.GetsZPL
 
-	tried     []api.Probe
+	tried     []Probe
 	forbidden error // why the policy has refused a port
 	contacted bool  // the policy has allowed one
 	alive     bool  // something has answered, if only with a refusal
@@ -242,5 +241,5 @@ func (s *survey) noteConnection(protocol string, port uint16, err error) bool {
 }
 
 func (s *survey) note(what, result string) {
-	s.tried = append(s.tried, api.Probe{What: what, Result: result})
+	s.tried = append(s.tried, Probe{What: what, Result: result})
 }

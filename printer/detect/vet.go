@@ -7,7 +7,6 @@ import (
 	"strconv"
 	"strings"
 
-	"printq/http/api"
 	"printq/printer/hostaddr"
 	"printq/printer/language"
 	"printq/printer/promise"
@@ -27,18 +26,18 @@ const (
 )
 
 // vet returns what may be used of an agent's detection, with the site in each URI. hosts are the devices that the agent was told of.
-func (s *Service) vet(said api.Detection, at siteAddress, hosts map[string]string) (api.Detection, error) {
-	d := api.Detection{
+func (s *Service) vet(said Result, at siteAddress, hosts map[string]string) (Result, error) {
+	d := Result{
 		Address: at.Address, Found: said.Found, Summary: clean(said.Summary, maxSentences), Model: clean(said.Model, maxText),
 		DPI: min(max(said.DPI, 0), maxDPI), Media: clean(said.Media, maxText), InUse: said.InUse, UsedBy: hosts[said.UsedBy],
 		LabelLength: min(max(said.LabelLength, 0), maxLabelLength),
-		Languages:   []string{}, Candidates: []api.Candidate{}, Tried: []api.Probe{},
+		Languages:   []string{}, Candidates: []Candidate{}, Tried: []Probe{},
 	}
 	for _, language := range firstOf(said.Languages) {
 		d.Languages = append(d.Languages, clean(language, maxText))
 	}
 	for _, p := range firstOf(said.Tried) {
-		d.Tried = append(d.Tried, api.Probe{What: clean(p.What, maxText), Result: clean(p.Result, maxSentences)})
+		d.Tried = append(d.Tried, Probe{What: clean(p.What, maxText), Result: clean(p.Result, maxSentences)})
 	}
 	for _, c := range firstOf(said.Candidates) {
 		best := c.Device == said.Device
@@ -48,12 +47,12 @@ func (s *Service) vet(said api.Detection, at siteAddress, hosts map[string]strin
 		}
 		device := uri.With(c.Device, "site", at.Site)
 		if !fits(c, at.Address) || queue.SiteOf(device) != at.Site || s.devices.Check(device) != nil {
-			return api.Detection{}, fmt.Errorf("its agent proposes %.100q, which is no valid device at that address: give the device's URI", c.Device)
+			return Result{}, fmt.Errorf("its agent proposes %.100q, which is no valid device at that address: give the device's URI", c.Device)
 		}
 		if best {
 			d.Device, d.Promise = device, c.Promise
 		}
-		d.Candidates = append(d.Candidates, api.Candidate{Device: device, Class: c.Class, Promise: c.Promise, Note: clean(c.Note, maxSentences)})
+		d.Candidates = append(d.Candidates, Candidate{Device: device, Class: c.Class, Promise: c.Promise, Note: clean(c.Note, maxSentences)})
 	}
 	if said.Ask == askLanguage && len(d.Candidates) > 0 {
 		d.Ask = askLanguage
@@ -62,7 +61,7 @@ func (s *Service) vet(said api.Detection, at siteAddress, hosts map[string]strin
 }
 
 // addQuirks corrects what an agent with an older table proposes for a receipt printer, and reports whether that was needed.
-func addQuirks(c *api.Candidate, model string) bool {
+func addQuirks(c *Candidate, model string) bool {
 	l := language.Named(cmp.Or(uri.Get(c.Device, "speaks"), uri.Get(c.Device, "status")))
 	if l.Paper != language.Receipts {
 		return false
@@ -82,7 +81,7 @@ func addQuirks(c *api.Candidate, model string) bool {
 func firstOf[T any](list []T) []T { return list[:min(len(list), maxItems)] }
 
 // fits reports whether a candidate is at the host of an address, names no user and no place, and promises what its kind can.
-func fits(c api.Candidate, address string) bool {
+func fits(c Candidate, address string) bool {
 	host, _, _ := hostaddr.Parse(address) // the agent has refused a bad one
 	u, err := url.Parse(c.Device)
 	if err != nil || clean(c.Device, queue.MaxText) != c.Device || strings.ContainsAny(c.Device, "# ") || u.User != nil ||

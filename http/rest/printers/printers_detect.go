@@ -3,6 +3,7 @@ package printers
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	nethttp "net/http"
 	"strings"
@@ -10,14 +11,16 @@ import (
 	"printq/http/access"
 	"printq/http/api"
 	"printq/http/rest/call"
+	"printq/node"
+	"printq/printer/detect"
 	"printq/printer/hostaddr"
 	"printq/queue"
 )
 
 // Detection finds out what is at an address. Each function may be nil.
 type Detection struct {
-	Local  func(ctx context.Context, address string) (api.Detection, error)
-	AtSite func(ctx context.Context, site, address string) (api.Detection, error)
+	Local  func(ctx context.Context, address string) (detect.Result, error)
+	AtSite func(ctx context.Context, site, address string) (detect.Result, error)
 }
 
 // detectPrinter answers what the leader or the agent of a site finds at an address. It needs the right to set a device, which contacts the address, too.
@@ -39,6 +42,8 @@ func (h *Handler) detectPrinter(w *call.Response, r *nethttp.Request) error {
 	found, err := h.examine(r.Context(), body.Site, strings.TrimSpace(body.Address))
 	if r.Context().Err() != nil {
 		return call.ErrClientGone
+	} else if errors.Is(err, detect.ErrBusy) {
+		return fmt.Errorf("%w: %w", node.ErrFull, err)
 	} else if err != nil {
 		return err
 	}
@@ -47,21 +52,36 @@ func (h *Handler) detectPrinter(w *call.Response, r *nethttp.Request) error {
 	} else {
 		found.UsedBy = ""
 	}
-	return w.JSON(nethttp.StatusOK, found)
+	return w.JSON(nethttp.StatusOK, detectionOf(found))
+}
+
+func detectionOf(r detect.Result) api.Detection {
+	d := api.Detection{
+		Address: r.Address, Found: r.Found, Summary: r.Summary, Model: r.Model, Languages: r.Languages,
+		DPI: r.DPI, Media: r.Media, LabelLength: r.LabelLength, Device: r.Device, Promise: r.Promise,
+		Candidates: []api.Candidate{}, Ask: r.Ask, Tried: []api.Probe{}, InUse: r.InUse, UsedBy: r.UsedBy,
+	}
+	for _, c := range r.Candidates {
+		d.Candidates = append(d.Candidates, api.Candidate(c))
+	}
+	for _, p := range r.Tried {
+		d.Tried = append(d.Tried, api.Probe(p))
+	}
+	return d
 }
 
 // examine asks the leader, or the agent of a site, what is at an address.
-func (h *Handler) examine(ctx context.Context, site, address string) (api.Detection, error) {
+func (h *Handler) examine(ctx context.Context, site, address string) (detect.Result, error) {
 	switch {
 	case site == "" && h.detect.Local != nil:
 		return h.detect.Local(ctx, address)
 	case site != "" && h.detect.AtSite != nil:
 		if err := queue.CheckSiteName(site); err != nil {
-			return api.Detection{}, call.AsInvalid(err)
+			return detect.Result{}, call.AsInvalid(err)
 		}
 		return h.detect.AtSite(ctx, site, address)
 	}
-	return api.Detection{}, fmt.Errorf("%w: this member has no devices", call.ErrNoRoute)
+	return detect.Result{}, fmt.Errorf("%w: this member has no devices", call.ErrNoRoute)
 }
 
 func (h *Handler) hasRoleAt(c *access.Caller, printer string) bool {
