@@ -7,7 +7,6 @@ import (
 
 	"printq/http/rest/call"
 	"printq/http/wire"
-	"printq/internal/wait/turn"
 )
 
 // IPP answers IPP requests, as an ipp.Handler does.
@@ -23,7 +22,7 @@ func isIPP(r *nethttp.Request) bool {
 }
 
 func (s *Server) serveIPP(w *call.Response, r *nethttp.Request) error {
-	r.Body = ippBody{s.member.OpenBody(w, r), r.Body, turn.From(r.Context())}
+	r.Body = ippBody{s.member.OpenBody(w, r), r.Body, wire.PlaceOf(r.Context())}
 	s.options.IPP.ServeIPP(w, r, w.Client())
 	return nil
 }
@@ -32,7 +31,7 @@ func (s *Server) serveIPP(w *call.Response, r *nethttp.Request) error {
 type ippBody struct {
 	io.Reader
 	io.Closer
-	place *turn.Place
+	place *wire.Place
 }
 
 func (b ippBody) Read(p []byte) (int, error) {

@@ -8,14 +8,14 @@ import (
 	"printq/http/api"
 	"printq/http/nodetest"
 	"printq/printer/document"
-	"printq/printer/preview/sketch"
+	"printq/printer/preview"
 	"printq/printer/render/failure"
 )
 
 // A fakeAlbum draws page 1, and fails with its value at others.
 type fakeAlbum struct{ failure.Code }
 
-func (f fakeAlbum) Sketch(context.Context, document.Stored, sketch.Request) ([]byte, error) {
+func (f fakeAlbum) Sketch(context.Context, document.Stored, preview.SketchRequest) ([]byte, error) {
 	return nil, f.Code
 }
 

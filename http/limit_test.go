@@ -11,9 +11,9 @@ import (
 	"testing"
 	"time"
 
-	"printq/http/admission"
 	"printq/http/nodetest"
 	"printq/http/rest/submit"
+	"printq/http/wire"
 )
 
 // TestSlowBodies: requests whose documents do not arrive keep nobody else from printing and reading.
@@ -103,7 +103,7 @@ func TestCrowd(t *testing.T) {
 		"half a request, but denied": "POST /v1/none HTTP/1.1\r\nHost: localhost\r\nContent-Length: 9\r\n\r\nx",
 	} {
 		t.Run(name, func(t *testing.T) {
-			s := newServer(t, nodetest.New("p"), func(o *Options) { o.Limiter, o.BodyTimeout = admission.NewLimiter(3), time.Hour })
+			s := newServer(t, nodetest.New("p"), func(o *Options) { o.Limiter, o.BodyTimeout = wire.NewLimiter(3), time.Hour })
 			addr, _ := listen(t, s)
 			for range 3 {
 				c, err := net.Dial("tcp", addr)

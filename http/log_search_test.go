@@ -16,7 +16,7 @@ import (
 
 	"printq/http/api"
 	"printq/http/nodetest"
-	"printq/node/audit/logline"
+	"printq/node/audit"
 	"printq/queue"
 	"printq/queue/queuepb"
 )
@@ -50,7 +50,7 @@ func searchLog(t testing.TB, s *Server, query string) (found []uint64, next uint
 // The console names nearly all types in one request.
 func TestLogFilterTakesAllTypes(t *testing.T) {
 	s := newServer(t, nodetest.New("office"))
-	if w := ask(s, "GET", "/v1/log?type="+strings.Join(logline.Types, ","), ""); w.Code != 200 {
+	if w := ask(s, "GET", "/v1/log?type="+strings.Join(audit.Types, ","), ""); w.Code != 200 {
 		t.Errorf("%d %s", w.Code, w.Body)
 	}
 }

@@ -12,10 +12,10 @@ import (
 
 	"printq/http/access"
 	"printq/http/access/oidc"
-	"printq/http/admission"
 	"printq/http/rest/cluster"
 	"printq/http/rest/jobs"
 	"printq/http/sitehub"
+	"printq/http/wire"
 	"printq/node"
 	"printq/printer/detect"
 	"printq/printer/preview"
@@ -42,7 +42,7 @@ type Options struct {
 	// MaxDocument is the size of the largest document, in bytes. Larger ones are answered with 413. Default: 4 GiB - 1.
 	MaxDocument int64
 	// Limiter limits the connections. Default: a new one, for this server alone.
-	Limiter *admission.Limiter
+	Limiter *wire.Limiter
 	// MaxRequests limits the requests in progress, except for log streams and for requests that wait for their clients.
 	// One address may have half of them. More are answered with 503 and Retry-After. Default: 4096.
 	MaxRequests int
@@ -127,7 +127,7 @@ func (o *Options) fill() error {
 		o.Registry = prometheus.NewRegistry()
 	}
 	if o.Limiter == nil {
-		o.Limiter = admission.NewLimiter(0)
+		o.Limiter = wire.NewLimiter(0)
 	}
 	if o.Logger == nil {
 		o.Logger = slog.Default()

@@ -36,7 +36,7 @@ var walls = []wall{
 		of: "printq/node/consensus", never: []string{"printq/node", "net", "os/exec"},
 		allowed: []string{"printq/node/consensus", "printq/node/nodepb", "net/url", "net/netip"}, // these two only parse
 	},
-	{of: "printq/printer/render/encode", never: []string{"printq", "net"}, allowed: []string{"printq/printer/render/encode", "printq/printer/render/internal/display", "printq/printer/render/raster", "printq/printer/document", "printq/internal/text/lazy", "printq/printer/internal/z64", "printq/printer/language", "printq/printer/codec/pjlline", "printq/printer/codec/escpos", "printq/printer/codec/star", "printq/printer/codec/ql"}},
+	{of: "printq/printer/render/encode", never: []string{"printq", "net"}, allowed: []string{"printq/printer/render/encode", "printq/printer/render/internal/display", "printq/printer/render/raster", "printq/printer/document", "printq/internal/texts", "printq/printer/codec/zpl", "printq/printer/language", "printq/printer/codec/pjl", "printq/printer/codec/escpos", "printq/printer/codec/star", "printq/printer/codec/ql"}},
 	{of: "printq/node/peer", never: []string{"printq/node", "printq/queue"}, allowed: []string{"printq/node/peer", "printq/node/consensus", "printq/node/nodepb", "printq/queue"}},
 	{of: "printq/http/client", never: []string{"printq"}, allowed: []string{"printq/http/api", "printq/internal/connect"}},
 	{of: "printq/printer/uri", never: []string{"printq"}},

@@ -6,8 +6,6 @@ import (
 	"fmt"
 	"strconv"
 	"strings"
-
-	"printq/log/crc32c"
 )
 
 // The format, version 1. Numbers are little-endian; everything begins at a multiple of 8.
@@ -69,7 +67,7 @@ const (
 func seedOf(generation uint64) uint32 {
 	var b [8]byte
 	binary.LittleEndian.PutUint64(b[:], generation)
-	return crc32c.Sum(b[:])
+	return Checksum(b[:])
 }
 
 func padded(n int64) int64 { return (n + 7) &^ 7 }
@@ -91,7 +89,7 @@ func (h fileHeader) encode() []byte {
 }
 
 func fileHeaderCRC(b []byte) uint32 {
-	return crc32c.Update(crc32c.Sum(b[:12]), b[16:fileHeaderSize])
+	return UpdateChecksum(Checksum(b[:12]), b[16:fileHeaderSize])
 }
 
 // decodeFileHeader returns ok == false if b is not a valid header. A valid header with an unknown format version is an error instead,
@@ -126,8 +124,8 @@ func (h batchHeader) encode(b []byte, seed uint32, at int64) {
 func batchCRC(b []byte, seed uint32, at int64) uint32 {
 	var offset [8]byte
 	binary.LittleEndian.PutUint64(offset[:], uint64(at))
-	seed = crc32c.Update(seed, offset[:])
-	return crc32c.Update(seed, b[8:batchHeaderSize])
+	seed = UpdateChecksum(seed, offset[:])
+	return UpdateChecksum(seed, b[8:batchHeaderSize])
 }
 
 func decodeBatchHeader(b []byte, seed uint32, at int64) (h batchHeader, ok bool) {
@@ -168,20 +166,20 @@ func decodeRecordHeader(b []byte) recordHeader {
 
 // headerCRC returns the CRC of a record's header. The caller extends it with the record's data.
 func headerCRC(b []byte, seed uint32) uint32 {
-	return crc32c.Update(seed, b[4:recordHeaderSize])
+	return UpdateChecksum(seed, b[4:recordHeaderSize])
 }
 
 func encodeFooter(seed uint32, sealAt int64) []byte {
 	b := make([]byte, footerSize)
 	binary.LittleEndian.PutUint32(b, footerMagic)
 	binary.LittleEndian.PutUint64(b[8:], uint64(sealAt))
-	binary.LittleEndian.PutUint32(b[4:], crc32c.Update(seed, b[8:]))
+	binary.LittleEndian.PutUint32(b[4:], UpdateChecksum(seed, b[8:]))
 	return b
 }
 
 func decodeFooter(b []byte, seed uint32) (sealAt int64, ok bool) {
 	if binary.LittleEndian.Uint32(b) != footerMagic ||
-		binary.LittleEndian.Uint32(b[4:]) != crc32c.Update(seed, b[8:footerSize]) {
+		binary.LittleEndian.Uint32(b[4:]) != UpdateChecksum(seed, b[8:footerSize]) {
 		return 0, false
 	}
 	return int64(binary.LittleEndian.Uint64(b[8:])), true

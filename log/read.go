@@ -8,8 +8,6 @@ import (
 	"sort"
 
 	"go.etcd.io/raft/v3/raftpb"
-
-	"printq/log/crc32c"
 )
 
 // place is the location of an entry's record, according to the file's index.
@@ -215,7 +213,7 @@ func (r *reader) read(s *segment, at place) (*raftpb.Entry, error) {
 		return nil, s.readError(err, at)
 	}
 	r.pos = at.from + recordHeaderSize + int64(h.bytes)
-	if crc32c.Update(headerCRC(head[:], s.seed), data) != h.crc {
+	if UpdateChecksum(headerCRC(head[:], s.seed), data) != h.crc {
 		return nil, s.damage(at.from, fmt.Sprintf("entry %d does not check", at.index))
 	}
 	return h.entry(data), nil

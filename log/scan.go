@@ -7,8 +7,6 @@ import (
 	"io"
 
 	"go.etcd.io/raft/v3/raftpb"
-
-	"printq/log/crc32c"
 )
 
 // scanResult is the result of scanning an unsealed segment.
@@ -136,7 +134,7 @@ func (c *scanner) record(end int64) (recordHeader, []byte, error) {
 		if err := c.read(data); err != nil {
 			return h, nil, err
 		}
-		crc = crc32c.Update(crc, data)
+		crc = UpdateChecksum(crc, data)
 	} else if err := c.skip(int64(h.bytes), &crc); err != nil {
 		return h, nil, err
 	}
@@ -160,7 +158,7 @@ func (c *scanner) skip(n int64, crc *uint32) error {
 			return tornAtEnd(err)
 		}
 		if crc != nil {
-			*crc = crc32c.Update(*crc, p)
+			*crc = UpdateChecksum(*crc, p)
 		}
 		n -= int64(len(p))
 		c.at += int64(len(p))
@@ -182,7 +180,7 @@ func tornAtEnd(err error) error {
 func crcOfCRC(sum, crc uint32) uint32 {
 	var b [4]byte
 	binary.LittleEndian.PutUint32(b[:], crc)
-	return crc32c.Update(sum, b[:])
+	return UpdateChecksum(sum, b[:])
 }
 
 // findLaterBatches searches the rest of a segment for valid batch headers. The argument end is the offset at which the unbroken run of

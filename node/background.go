@@ -6,7 +6,7 @@ import (
 	"fmt"
 	"time"
 
-	"printq/internal/disk/space"
+	"printq/internal/disk"
 	"printq/internal/wait"
 	"printq/log"
 	"printq/node/consensus"
@@ -102,7 +102,7 @@ func (n *Node) watchDisk(ctx context.Context) {
 		if at := n.applied.Load(); at != nil {
 			applied = at.Index
 		}
-		if free, err := space.Free(n.cfg.Dir); err == nil {
+		if free, err := disk.Free(n.cfg.Dir); err == nil {
 			n.free.Store(free)
 			n.post(func(c *consensus.Core) error { c.SetDisk(free, n.cfg.LowDisk, applied); return nil })
 		}

@@ -13,7 +13,7 @@ import (
 
 	"go.etcd.io/raft/v3/raftpb"
 
-	"printq/internal/disk/space"
+	"printq/internal/disk"
 	"printq/internal/wait"
 	"printq/node/consensus"
 	"printq/queue"
@@ -116,8 +116,8 @@ func receiveBackup(path string, backup io.Reader, keepsDocuments bool) (*snapsho
 		if keepsDocuments {
 			size += documentBytes
 		}
-		if free, _ := space.Free(dir); free > 0 && size > int64(free) {
-			return fmt.Errorf("%w: the data of the backup takes %s, and %s has only %s free", syscall.ENOSPC, space.Format(size), dir, space.Format(int64(free)))
+		if free, _ := disk.Free(dir); free > 0 && size > int64(free) {
+			return fmt.Errorf("%w: the data of the backup takes %s, and %s has only %s free", syscall.ENOSPC, disk.FormatSize(size), dir, disk.FormatSize(int64(free)))
 		}
 		return nil
 	})

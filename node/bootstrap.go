@@ -12,7 +12,7 @@ import (
 	"slices"
 	"time"
 
-	"printq/internal/disk/durable"
+	"printq/internal/disk"
 	"printq/node/consensus"
 	"printq/queue"
 )
@@ -165,7 +165,7 @@ func writeGeneration(d *dir, m *manifest, fill func(*boltStore) error) error {
 	if err := errors.Join(fill(store), store.Close()); err != nil {
 		return err
 	}
-	return durable.SyncDir(d.path)
+	return disk.SyncDir(d.path)
 }
 
 func (n *Node) setProbe(p *probe) {

@@ -9,7 +9,7 @@ import (
 	"path/filepath"
 	"slices"
 
-	"printq/internal/disk/durable"
+	"printq/internal/disk"
 	"printq/queue"
 )
 
@@ -158,7 +158,7 @@ func (d *dir) replace(name string, content []byte) error {
 	if err := os.Rename(tmp, d.file(name)); err != nil {
 		return err
 	}
-	return durable.SyncDir(d.path)
+	return disk.SyncDir(d.path)
 }
 
 // sweep removes the files of generations that do not count.

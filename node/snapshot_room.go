@@ -8,7 +8,7 @@ import (
 	"strconv"
 	"time"
 
-	"printq/internal/disk/space"
+	"printq/internal/disk"
 	"printq/internal/memlimit"
 	"printq/internal/wait"
 )
@@ -42,12 +42,12 @@ func (n *Node) BackupReserve() int64 {
 // guardCopy calls stop when the copy of a store must end so that printing can continue. It returns when ctx ends.
 // The caller reads the store's size before the copy begins, because afterwards that read can block.
 func (n *Node) guardCopy(ctx context.Context, store *boltStore, size int64, stop context.CancelCauseFunc) {
-	atStart, _ := space.Free(n.cfg.Dir) // without a measurement, the floor is negative
+	atStart, _ := disk.Free(n.cfg.Dir) // without a measurement, the floor is negative
 	floor := min(n.BackupReserve(), int64(atStart)-n.slack())
 	wait.Every(ctx, 100*time.Millisecond, func() {
-		if free, err := space.Free(n.cfg.Dir); err == nil && int64(free) < floor {
+		if free, err := disk.Free(n.cfg.Dir); err == nil && int64(free) < floor {
 			stop(fmt.Errorf("member %d stopped copying its state, because its disk has only %s left for new jobs: free some space",
-				n.cfg.ID, space.Format(int64(free))))
+				n.cfg.ID, disk.FormatSize(int64(free))))
 		}
 		// A write that waits for a larger map also blocks this read. Far from the end of the map, a slow disk is the likelier cause.
 		patience := remapPatience
@@ -65,10 +65,10 @@ var errOutgrown = errors.New("the copy of the state was stopped to let the datab
 // checkRoom returns an error if this member's disk cannot take a snapshot of that size beside its present data. The amount that it
 // names includes the reserve, without which the member could catch up, but would not accept jobs or become a voter.
 func (n *Node) checkRoom(bytes int64) error {
-	free, err := space.Free(n.cfg.Dir)
+	free, err := disk.Free(n.cfg.Dir)
 	if err == nil && bytes+n.slack() > int64(free) {
 		return fmt.Errorf("a snapshot takes %s and new jobs need %s, so the disk of member %d needs %s more free space",
-			space.Format(bytes), space.Format(n.BackupReserve()), n.cfg.ID, space.Format(bytes+n.BackupReserve()-int64(free)))
+			disk.FormatSize(bytes), disk.FormatSize(n.BackupReserve()), n.cfg.ID, disk.FormatSize(bytes+n.BackupReserve()-int64(free)))
 	}
 	return nil
 }

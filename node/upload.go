@@ -10,7 +10,6 @@ import (
 	"time"
 
 	"printq/internal/memlimit"
-	"printq/node/ration"
 	"printq/queue"
 	"printq/queue/queuepb"
 )
@@ -24,7 +23,7 @@ func (n *Node) Upload(ctx context.Context, r io.Reader, limit int64) (*Document,
 // UploadFor is Upload for a job that waits for its document. Each chunk extends the time for which the job waits.
 func (n *Node) UploadFor(ctx context.Context, job uint64, r io.Reader, limit int64) (*Document, error) {
 	ctx, cancel := context.WithCancel(ctx)
-	u := &upload{n: n, job: job, claim: ration.From(ctx), r: r, hash: sha256.New(), limit: limit, id: randomBytes(16)}
+	u := &upload{n: n, job: job, claim: ClaimOf(ctx), r: r, hash: sha256.New(), limit: limit, id: randomBytes(16)}
 	defer func() {
 		cancel()
 		for len(u.window) > 0 { // after an error: nobody waits for these any more
@@ -53,7 +52,7 @@ const uploadWindow = 4
 type upload struct {
 	n         *Node
 	job       uint64 // 0: none yet
-	claim     ration.Claim
+	claim     Claim
 	r         io.Reader
 	hash      hash.Hash
 	limit     int64
@@ -167,7 +166,7 @@ func (u *upload) awaitOldest(ctx context.Context) error {
 	if u.claim.Via != queue.ViaRaw {
 		return err
 	}
-	return ration.Await(ctx, err, func() error {
+	return AwaitSpace(ctx, err, func() error {
 		u.keepAlive(ctx)
 		p, err := u.n.propose(u.command(oldest.number), oldest.data)
 		if err == nil {

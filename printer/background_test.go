@@ -13,7 +13,6 @@ import (
 
 	"printq/integration/emulator"
 	"printq/printer/document"
-	"printq/printer/internal/testrenderer"
 	"printq/printer/reach"
 	"printq/printer/render/rendertest"
 	"printq/queue"
@@ -132,7 +131,7 @@ func TestRenderedLabelsHaveNoBackground(t *testing.T) {
 	io.WriteString(other, keepsBackground)
 	other.Close()
 	await(t, func() string { return fmt.Sprint(len(p.Pages())) }, "1")
-	l := printAs(t, uri, d, Options{Renderer: testrenderer.Borrow(t), Dir: t.TempDir()})
+	l := printAs(t, uri, d, Options{Renderer: rendertest.Borrow(t), Dir: t.TempDir()})
 	x := &route{zebraRig: &zebraRig{fakeLog: l}}
 	l.submitNew(edition, document.PDF, rendertest.Coded(1, 2), 1, 1, "")
 	x.submitZPL("^XA^FDa^FS^XZ")

@@ -12,7 +12,6 @@ import (
 	"printq/printer/codec/escpos"
 	"printq/printer/device"
 	"printq/printer/document"
-	"printq/printer/internal/testrenderer"
 	"printq/printer/reach"
 	"printq/printer/render/rendertest"
 	"printq/printer/stream"
@@ -51,7 +50,7 @@ func TestCutAndDrawer(t *testing.T) {
 					t.Cleanup(func() { a.Close() })
 					d = agent.AtSite(agent.Site{Name: "shop", Agent: directLine{a}, URI: uri, Describe: local.Describe})
 				}
-				l := printAs(t, uri, d, Options{Renderer: testrenderer.Borrow(t), Dir: t.TempDir()})
+				l := printAs(t, uri, d, Options{Renderer: rendertest.Borrow(t), Dir: t.TempDir()})
 				for i, c := range []struct{ options, cuts, drawers string }{
 					{"finishings=3", "-x-x", "[]"},
 					{"cash-drawer=2", "-x-x", "[2]"},

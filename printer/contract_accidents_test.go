@@ -15,7 +15,7 @@ import (
 	"printq/integration/emulator"
 	"printq/integration/testsize"
 	"printq/printer/language"
-	"printq/printer/pin"
+	"printq/printer/reach"
 	"printq/queue"
 )
 
@@ -143,7 +143,7 @@ func (a accident) run(t *testing.T) (result string) {
 	}
 	p.model.PageTime = max(p.model.PageTime, 300*time.Millisecond) + 7013*time.Microsecond
 	if a.tls {
-		p.options.TLS = pin.Pin(nil).Config()
+		p.options.TLS = reach.Pin(nil).Config()
 	}
 	way := &route{way: a.way, uri: routeURI, options: p.options, query: till.query, dir: t.TempDir()}
 	way.connectTo(t, p.model, func(x *route) {

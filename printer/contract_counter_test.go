@@ -11,8 +11,8 @@ import (
 
 	"printq/integration/emulator"
 	"printq/integration/testsize"
-	"printq/printer/codec/sgd"
-	"printq/printer/promise"
+	"printq/printer/codec/zpl"
+	"printq/printer/device"
 	"printq/queue"
 	"printq/queue/queuepb"
 )
@@ -64,7 +64,7 @@ func (x *route) wantTrust(trusted bool, warnings int) {
 	x.t.Helper()
 	synctest.Wait()
 	d, n := x.drive(), strings.Count(x.warned.String(), `msg="label count is not trusted"`)
-	if strings.HasSuffix(d.About, promise.CountDistrusted) == trusted || (d.Class == queue.Counted || d.Confirms) != trusted || n != warnings {
+	if strings.HasSuffix(d.About, device.CountDistrusted) == trusted || (d.Class == queue.Counted || d.Confirms) != trusted || n != warnings {
 		x.t.Errorf("%d warnings, and the device is %v: %s; want %d, and trust: %v", n, d.Class, d.About, warnings, trusted)
 	}
 }
@@ -140,7 +140,7 @@ func TestCounterThatStopsMoving(t *testing.T) {
 	withCounter(t, "after one job", func(*emulator.Options) {}, func(x *route) {
 		x.submitSheets(1, 1, 0)
 		x.wantResult(1, "confirmed")
-		x.onWrite.Store(new(func(data string) string { return strings.ReplaceAll(data, sgd.LabelCount, "zpl.label_length") }))
+		x.onWrite.Store(new(func(data string) string { return strings.ReplaceAll(data, zpl.LabelCount, "zpl.label_length") }))
 		x.submitSheets(2, 2, 0)
 		if time.Sleep(time.Minute); !strings.HasPrefix(x.resultOf(2), "held at 0 (0 to 1 are out") {
 			x.t.Errorf("job 2 is %s, want a doubt", x.resultOf(2))
@@ -181,7 +181,7 @@ func TestCounterThatCountsFeeds(t *testing.T) {
 	})
 	withCounter(t, "between two labels", countsFeeds, func(x *route) {
 		x.onWrite.Store(new(func(data string) string {
-			if strings.Contains(data, sgd.Get(sgd.Due)) { // the first label has just been counted
+			if strings.Contains(data, zpl.GetVar(zpl.Due)) { // the first label has just been counted
 				x.onWrite.Store(nil)
 				x.zebra.Feed()
 			}

@@ -13,7 +13,7 @@ import (
 
 	"printq/integration/emulator"
 	"printq/printer/document"
-	"printq/printer/preview/sketch"
+	"printq/printer/preview"
 	"printq/printer/render"
 	"printq/printer/render/rendertest"
 	"printq/queue"
@@ -82,7 +82,7 @@ func (s *station) codeOn(p emulator.Page) uint64 {
 }
 
 func (s *station) labelPicture(label []byte) *image.Gray {
-	q := sketch.Request{Format: document.ZPL, Edition: queue.Edition(queue.Version), Piece: 1, Fit: image.Pt(200, 200)}
+	q := preview.SketchRequest{Format: document.ZPL, Edition: queue.Edition(queue.Version), Piece: 1, Fit: image.Pt(200, 200)}
 	drawn, err := s.renderer.Sketch(s.t.Context(), bytes.NewReader(label), int64(len(label)), q)
 	if err != nil {
 		s.t.Fatalf("%v: %.100q", err, label)

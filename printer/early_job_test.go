@@ -6,7 +6,6 @@ import (
 	"time"
 
 	"printq/printer/device"
-	"printq/printer/internal/motion"
 	"printq/queue"
 	"printq/queue/queuepb"
 )
@@ -32,7 +31,7 @@ func (d *earlyDevice) Open(context.Context, device.Opening) (device.State, error
 
 func (d *earlyDevice) Ready(ctx context.Context, j device.Job) (device.Readiness, error) {
 	d.attempt = j.Attempt
-	motion.Note(ctx)
+	device.NoteMotion(ctx)
 	lasts(ctx, d.getsReady)
 	return device.Readiness{Counts: true, Counter: d.counter}, nil
 }

@@ -7,7 +7,6 @@ import (
 
 	"printq/printer/device"
 	"printq/printer/document"
-	"printq/printer/internal/testrenderer"
 	"printq/printer/render/encode"
 	"printq/printer/render/rendertest"
 	"printq/queue"
@@ -31,7 +30,7 @@ func (d *tearingDevice) Send(ctx context.Context, w device.Window) (device.Sent,
 
 func TestPaddingFitsTheRenderedLabel(t *testing.T) {
 	t.Parallel()
-	r := testrenderer.Borrow(t)
+	r := rendertest.Borrow(t)
 	for _, height := range []int{2500, 50000} { // 43 KiB and 854 KiB
 		d := &tearingDevice{plainDevice{state: blind()}, make(chan int64, 1)}
 		d.state.Formats = []string{document.TSPL}

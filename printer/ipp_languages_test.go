@@ -13,9 +13,9 @@ import (
 	"printq/integration/emulator"
 	"printq/printer/device"
 	"printq/printer/document"
-	"printq/printer/internal/testrenderer"
 	"printq/printer/ipp"
 	"printq/printer/reach"
+	"printq/printer/render/rendertest"
 )
 
 // Two copies of three pages, on both sides of A6 from tray 3, are one document of eight pages.
@@ -23,7 +23,7 @@ func TestIPPPageLanguages(t *testing.T) {
 	t.Parallel()
 	const options = "media=iso_a6_105x148mm media-source=tray-3 sides=two-sided-long-edge"
 	const silent = "copies-supported= sides-supported= media-supported= media-col-supported= media-source-supported="
-	r := testrenderer.Borrow(t)
+	r := rendertest.Borrow(t)
 	for format, commands := range map[string]map[string]int{
 		document.PCL: {"\x1bE\x1b&l1S\x1b&l5H\x1b&l24a": 1, "\x1b&l1S": 1, "\x1b*rC\f": 8},
 		document.PCLXL: {
@@ -68,7 +68,7 @@ func TestIPPPageLanguages(t *testing.T) {
 // PCL has no number for the tray, so only the job's attribute names it.
 func TestIPPTrayWithoutCommand(t *testing.T) {
 	t.Parallel()
-	x := newIPPRig(t, testrenderer.Borrow(t), emulator.IPPOptions{Formats: []string{document.PCL}, Describe: saying("media-col-supported=media-source media-source-supported=top")})
+	x := newIPPRig(t, rendertest.Borrow(t), emulator.IPPOptions{Formats: []string{document.PCL}, Describe: saying("media-col-supported=media-source media-source-supported=top")})
 	x.submitNew(2, document.PDF, threePages(), 1, 1, "media-source=top page-ranges=1")
 	x.awaitUnits(1, 1)
 	if got := x.jobs("media-col"); !strings.Contains(got, "media-source=top") {

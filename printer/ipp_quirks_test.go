@@ -15,9 +15,9 @@ import (
 
 	"printq/integration/emulator"
 	"printq/printer/document"
-	"printq/printer/internal/testrenderer"
 	"printq/printer/render"
 	"printq/printer/render/encode"
+	"printq/printer/render/rendertest"
 )
 
 // replaced returns attributes with some changed or added. A change without values removes its attribute.
@@ -87,7 +87,7 @@ func TestIPPQuirks(t *testing.T) {
 	t.Parallel()
 	const pdf, pwg, urf, photo, duplex = document.PDF, document.PWG, document.URF, document.JPEG, "sides=two-sided-long-edge"
 	type formats = []string
-	r := testrenderer.Borrow(t)
+	r := rendertest.Borrow(t)
 	for name, c := range map[string]struct {
 		takes, rejects formats
 		says           string
@@ -142,7 +142,7 @@ func TestIPPQuirks(t *testing.T) {
 // A printer gets the PDF itself only if it supports the value of each option that changes the pages.
 func TestIPPArranges(t *testing.T) {
 	t.Parallel()
-	r := testrenderer.Borrow(t)
+	r := rendertest.Borrow(t)
 	for option, want := range map[string]bool{
 		"number-up=4": true, "number-up=6": false, "print-scaling=fit": true, "print-scaling=fill": false,
 		"orientation-requested=3": true, "orientation-requested=4": false,
@@ -162,7 +162,7 @@ func TestIPPArranges(t *testing.T) {
 // The header of a raster page agrees with the attributes of its job. The offsets are those of CUPS.
 func TestIPPRasterHeader(t *testing.T) {
 	t.Parallel()
-	r := testrenderer.Borrow(t)
+	r := rendertest.Borrow(t)
 	for _, c := range []struct{ format, asked, want string }{
 		{document.PWG, "30dpi", "type labels, tray 21, 30 dpi; 30x30dpi"},
 		{document.PWG, "90dpi", "type labels, tray 21, 60 dpi; 60x60dpi"},
@@ -201,7 +201,7 @@ func TestIPPCopiesInPrinterLanguage(t *testing.T) {
 // A raw photo is never rendered, so sending it again would not end.
 func TestRawPhotoRejected(t *testing.T) {
 	t.Parallel()
-	r, photo := testrenderer.Borrow(t), []string{document.JPEG}
+	r, photo := rendertest.Borrow(t), []string{document.JPEG}
 	x := newIPPRig(t, r, emulator.IPPOptions{
 		Formats: append(photo, document.PWG), Unreadable: photo, Describe: saying(""), EmptyState: 5, EmptyReason: "none",
 	})

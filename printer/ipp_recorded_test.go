@@ -17,8 +17,8 @@ import (
 	"printq/integration/outside"
 	"printq/integration/testsize"
 	"printq/printer/document"
-	"printq/printer/internal/testrenderer"
 	"printq/printer/render"
+	"printq/printer/render/rendertest"
 )
 
 // A recording is what a real printer answered. The recordings come from HP's jipp project (MIT licence). The addresses in
@@ -78,7 +78,7 @@ func smallPaper() []string {
 func TestRecordedModels(t *testing.T) {
 	testsize.NeedFull(t, "it renders a thousand pages")
 	t.Parallel()
-	r := testrenderer.Borrow(t)
+	r := rendertest.Borrow(t)
 	for _, m := range recordings(t) {
 		for _, c := range []struct {
 			name            string
@@ -115,7 +115,7 @@ func TestRecordedModels(t *testing.T) {
 // A model that was recorded while it could not print makes the job wait, says why, and prints it once it is ready.
 func TestRecordedStates(t *testing.T) {
 	t.Parallel()
-	r := testrenderer.Borrow(t)
+	r := rendertest.Borrow(t)
 	causes := map[string]string{
 		"hp-officejet-250-mobile-series": "media-empty",
 		"hp-officejet-pro-7740-series":   "control panel",

@@ -11,7 +11,7 @@ import (
 
 	"printq/integration/emulator"
 	"printq/integration/testsize"
-	"printq/printer/codec/sgd"
+	"printq/printer/codec/zpl"
 	"printq/printer/device"
 	"printq/printer/document"
 	"printq/printer/stream"
@@ -166,7 +166,7 @@ func TestFaultsWhileLabelsSlide(t *testing.T) {
 		"failover":                    {do: during((*zebraRig).lead), doubt: uncounted},
 		"a second without a leader":   {do: func(x *zebraRig) { x.zebra.AfterPages(8, func() { x.lose(); later(1, x.lead) }) }, doubt: uncounted},
 		"failover before a format":    {do: func(x *zebraRig) { x.cutAt("9", 0) }, doubt: never, counted: true},
-		"failover in a format":        {do: func(x *zebraRig) { x.cutAt("9", len(sgd.SetDue(0))+6) }, doubt: always, counted: true},
+		"failover in a format":        {do: func(x *zebraRig) { x.cutAt("9", len(zpl.SetDue(0))+6) }, doubt: always, counted: true},
 		"failover in the first bytes": {do: func(x *zebraRig) { x.cutAt("9", 6) }, doubt: uncounted},
 		"failover after a format":     {do: func(x *zebraRig) { x.cutAt("9", math.MaxInt) }, doubt: uncounted},
 		"broken connection":           {do: during(func(x *zebraRig) { x.zebra.Reset() }), doubt: uncounted},

@@ -13,7 +13,6 @@ import (
 	"testing"
 
 	"printq/integration/testsize"
-	"printq/printer/internal/testrenderer"
 	"printq/printer/render"
 	"printq/printer/render/rendertest"
 	"printq/queue/queuepb"
@@ -23,7 +22,7 @@ import (
 func TestLPDJoinsSheets(t *testing.T) {
 	testsize.NeedFull(t, "it waits for a new claim")
 	t.Parallel()
-	r := testrenderer.Borrow(t)
+	r := rendertest.Borrow(t)
 	for _, c := range []struct {
 		option, duplex string
 		copies, units  int

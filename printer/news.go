@@ -6,7 +6,7 @@ import (
 	"strings"
 	"time"
 
-	"printq/internal/text/clip"
+	"printq/internal/texts"
 	"printq/printer/device"
 	"printq/queue"
 )
@@ -97,4 +97,4 @@ func tidy(c *queue.Condition) *queue.Condition {
 }
 
 // plain returns a device's text as one short line of UTF-8.
-func plain(s string) string { return clip.Line(s, queue.MaxConditionText) }
+func plain(s string) string { return texts.ClipLine(s, queue.MaxConditionText) }

@@ -8,7 +8,6 @@ import (
 
 	"printq/integration/testsize"
 	"printq/printer/device"
-	"printq/printer/internal/testrenderer"
 	"printq/printer/render/rendertest"
 )
 
@@ -29,7 +28,7 @@ func unwritablePages(t *testing.T, gate func(*fakeLog)) (l *fakeLog, d *plainDev
 	if err := os.WriteFile(dir, nil, 0o600); err != nil {
 		t.Fatal(err)
 	}
-	r, told := testrenderer.Borrow(t), make(chan bool, 10)
+	r, told := rendertest.Borrow(t), make(chan bool, 10)
 	d = &plainDevice{state: blind(), drawnPaper: drawnPaper{t: t, renderer: r}}
 	l = print(t, gatedDevice{d, func() { gate(l) }}, Options{Renderer: r, Dir: dir, Unwritable: func(on bool) { told <- on }})
 	l.submitPDF(rendertest.Coded(1, 2), 1)

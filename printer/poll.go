@@ -10,7 +10,6 @@ import (
 
 	"printq/internal/wait"
 	"printq/printer/device"
-	"printq/printer/internal/witness"
 	"printq/queue"
 	"printq/queue/queuepb"
 )
@@ -100,7 +99,7 @@ func (l *loop) startPolls() {
 }
 
 func (l *loop) startPoll(w *worker, p device.Poller) {
-	ctx, cancel := context.WithCancel(witness.With(l.ctx, witness.Recorder{LateReset: l.lateResetsOf(w)}))
+	ctx, cancel := context.WithCancel(device.WithWitness(l.ctx, device.Witness{LateReset: l.lateResetsOf(w)}))
 	own := &poll{cancel, make(chan struct{})}
 	term := l.term
 	lane := w.core.lane()
@@ -169,7 +168,7 @@ func (l *loop) observe(w *worker, c *queue.Condition) {
 	l.log.Decide(l.term, &queuepb.Command{Term: l.term, Body: &queuepb.Command_Observe{Observe: &queuepb.Observe{Device: w.core.drive.Device, Condition: c}}})
 }
 
-// lateResetsOf returns the witness.Recorder.LateReset of a device, which may be called from any goroutine.
+// lateResetsOf returns the device.Witness.LateReset of a device, which may be called from any goroutine.
 func (l *loop) lateResetsOf(w *worker) func(job uint64) {
 	id := w.core.drive.Device
 	printer := w.core.drive.Printer

@@ -5,7 +5,7 @@ import (
 
 	"google.golang.org/protobuf/proto"
 
-	"printq/internal/text/clip"
+	"printq/internal/texts"
 	"printq/queue"
 	"printq/queue/queuepb"
 )
@@ -125,4 +125,4 @@ func reportedByCore(reason string) bool {
 }
 
 // truncate shortens a text to what the log accepts, without cutting a character.
-func truncate(s string) string { return clip.UTF8(s, queue.MaxText) }
+func truncate(s string) string { return texts.Clip(s, queue.MaxText) }

@@ -12,7 +12,6 @@ import (
 	"printq/printer/agent"
 	"printq/printer/device"
 	"printq/printer/document"
-	"printq/printer/internal/testrenderer"
 	"printq/printer/profile"
 	"printq/printer/reach"
 	"printq/printer/render/rendertest"
@@ -66,7 +65,7 @@ func networkQL(t *testing.T, way string) (*emulator.JetDirect, *fakeLog) {
 		d, uri = agent.New(s.Listener.Addr().String(), "secret", "", reach.Unlimited()), "head://"+s.Listener.Addr().String()
 	}
 	return p, printAs(t, uri, d, Options{
-		Renderer: testrenderer.Borrow(t), Dir: t.TempDir(), Poll: 400 * time.Millisecond,
+		Renderer: rendertest.Borrow(t), Dir: t.TempDir(), Poll: 400 * time.Millisecond,
 	})
 }
 

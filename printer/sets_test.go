@@ -14,7 +14,7 @@ import (
 	"printq/integration/emulator"
 	"printq/printer/device"
 	"printq/printer/document"
-	"printq/printer/internal/testrenderer"
+	"printq/printer/render/rendertest"
 	"printq/queue"
 	"printq/queue/queuepb"
 )
@@ -88,7 +88,7 @@ func TestSets(t *testing.T) {
 		perSet          = "job-pages-per-set-supported=true"
 		twice, twoSets  = "1 2 3 1 2 3", "3 finishings=4, 3 finishings=4"
 	)
-	r := testrenderer.Borrow(t)
+	r := rendertest.Borrow(t)
 	for name, c := range map[string]struct {
 		takes, format, says, options string // format: of the job; default: PDF
 		edition                      uint32 // default: the newest
@@ -158,7 +158,7 @@ func TestTwoSidedCopiesOfText(t *testing.T) {
 // A person reprints a job from the middle of its first copy.
 func TestInterruptedSet(t *testing.T) {
 	t.Parallel()
-	r := testrenderer.Borrow(t)
+	r := rendertest.Borrow(t)
 	for blind, want := range map[bool]string{false: "2, 6 copies=2", true: "2, 3, 3"} {
 		var ready atomic.Bool
 		x := newIPPRig(t, r, emulator.IPPOptions{Formats: []string{document.PDF}, NoCreateJob: blind, Describe: func(own goipp.Attributes) goipp.Attributes {
@@ -187,7 +187,7 @@ func TestInterruptedSet(t *testing.T) {
 func TestSetsAcrossLeaders(t *testing.T) {
 	t.Parallel()
 	var makesCopies atomic.Bool
-	x := newIPPRig(t, testrenderer.Borrow(t), emulator.IPPOptions{Formats: []string{document.PDF}, Describe: func(own goipp.Attributes) goipp.Attributes {
+	x := newIPPRig(t, rendertest.Borrow(t), emulator.IPPOptions{Formats: []string{document.PDF}, Describe: func(own goipp.Attributes) goipp.Attributes {
 		if makesCopies.Load() {
 			return stapler("")(own)
 		}
@@ -234,7 +234,7 @@ func (l *fakeLog) attach(text string, last bool) {
 
 func TestHeldOptionIsNotCalledIgnored(t *testing.T) {
 	t.Parallel()
-	r := testrenderer.Borrow(t)
+	r := rendertest.Borrow(t)
 	for option, reason := range map[string]string{"sides=two-sided-long-edge": "sides", "number-up=2": "number-up"} {
 		x := newIPPRig(t, r, emulator.IPPOptions{Formats: []string{document.PDF}, Describe: saying("sides-supported=one-sided")})
 		x.submitNew(setsEdition, document.PDF, threePages(), 1, 1, option+" print-darkness=30")

@@ -16,7 +16,6 @@ import (
 
 	"printq/integration/emulator"
 	"printq/printer/document"
-	"printq/printer/internal/testrenderer"
 	"printq/printer/reach"
 	"printq/printer/render/rendertest"
 	"printq/queue"
@@ -377,7 +376,7 @@ func TestSpoolerLosesPower(t *testing.T) {
 func TestSpoolerRejectsJobsAhead(t *testing.T) {
 	t.Parallel()
 	o := emulator.IPPOptions{Formats: []string{document.PDF, document.PWG}, Unreadable: []string{document.PDF}, ReadsLate: true, Describe: saying("")}
-	x := newIPPRig(t, testrenderer.Borrow(t), o)
+	x := newIPPRig(t, rendertest.Borrow(t), o)
 	for range 3 {
 		x.submit(document.PDF, rendertest.Coded(1), 1)
 	}

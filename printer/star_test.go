@@ -13,7 +13,6 @@ import (
 	"printq/integration/testsize"
 	"printq/printer/device"
 	"printq/printer/document"
-	"printq/printer/internal/testrenderer"
 	"printq/printer/reach"
 	"printq/printer/render/rendertest"
 	"printq/printer/stream"
@@ -43,7 +42,7 @@ func TestStarRenders(t *testing.T) {
 			t.Errorf("the poll returns %v, %v", c, err)
 		}
 		p.PaperIn()
-		l := printAs(t, uri, d, Options{Renderer: testrenderer.Borrow(t), Dir: t.TempDir()})
+		l := printAs(t, uri, d, Options{Renderer: rendertest.Borrow(t), Dir: t.TempDir()})
 		l.submitPDF(rendertest.Coded(1, 2), 2)
 		await(t, func() string { return fmt.Sprint(len(p.Pages())) }, "4")
 		for i, page := range p.Pages() {
@@ -76,7 +75,7 @@ func TestStarDrawer(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		l := printAs(t, uri, d, Options{Renderer: testrenderer.Borrow(t), Dir: t.TempDir()})
+		l := printAs(t, uri, d, Options{Renderer: rendertest.Borrow(t), Dir: t.TempDir()})
 		hints := document.Hints{Edition: queue.Edition(queue.Version), Speaks: d.(*stream.Device).Describe(nil, "").Formats}
 		var drawers []int
 		var slips int

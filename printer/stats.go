@@ -5,7 +5,6 @@ import (
 	"errors"
 
 	"printq/printer/device"
-	"printq/printer/internal/motion"
 )
 
 // Stats count what happened at one device. All but LastError only grow.
@@ -57,7 +56,7 @@ func (s *Stats) count(op *Operation, err error) {
 	case err == nil:
 		s.succeeded(op)
 		return
-	case errors.As(err, new(motion.Underway)): // the printer is still printing, which is no error
+	case errors.As(err, new(device.Underway)): // the printer is still printing, which is no error
 		return
 	case errors.Is(err, ErrNotLeader), errors.Is(err, context.Canceled):
 		s.Abandoned++

@@ -9,8 +9,8 @@ import (
 	"testing"
 
 	"printq/printer/document"
-	"printq/printer/internal/testrenderer"
 	"printq/printer/reach"
+	"printq/printer/render/rendertest"
 	"printq/printer/stream"
 	"printq/printer/ticket"
 	"printq/queue"
@@ -35,7 +35,7 @@ func newFileTill(t *testing.T, query string) fileTill {
 	if err != nil {
 		t.Fatal(err)
 	}
-	l := printAs(t, uri, d, Options{Renderer: testrenderer.Borrow(t), Dir: t.TempDir()})
+	l := printAs(t, uri, d, Options{Renderer: rendertest.Borrow(t), Dir: t.TempDir()})
 	return fileTill{l, path, d.(*stream.Device).Describe(nil, "").Formats}
 }
 

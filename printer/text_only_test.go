@@ -8,7 +8,6 @@ import (
 	"testing"
 
 	"printq/printer/document"
-	"printq/printer/internal/testrenderer"
 	"printq/printer/reach"
 	"printq/printer/render/rendertest"
 	"printq/queue"
@@ -49,7 +48,7 @@ func TestTextOnlySendsNoCommands(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			l := printAs(t, uri, d, Options{Renderer: testrenderer.Borrow(t), Dir: t.TempDir()})
+			l := printAs(t, uri, d, Options{Renderer: rendertest.Borrow(t), Dir: t.TempDir()})
 			format, want := document.Text, "completed"
 			if strings.HasPrefix(c.document, "%PDF") {
 				format = document.PDF

@@ -76,7 +76,7 @@ func openIPP(scheme string) func(string, url.Values, *reach.Policy) (device.Devi
 //	ipp://HOST/PATH       an IPP printer, or ipps: with TLS (package ipp)
 //	http://HOST/PATH      the same on port 80, or https: on port 443
 //	lpd://HOST/QUEUE      a queue of an LPD server (package lpd)
-//	head://HOST[:8634]    a print head (package head)
+//	head://HOST[:8634]    a print head (package agent)
 //
 // With ?member=N, the device is driven only while member N leads, because no other member reaches it.
 // With ?site=NAME, the agent of that site reaches the device: socket: and file: through a head, IPP and LPD by forwarding their connections.

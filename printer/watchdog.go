@@ -11,7 +11,7 @@ import (
 // stall. It never sends, moves or cancels anything.
 //
 // Progress is either a new position of the job, or a motion: activity within a unit, such as bytes that the printer accepts (see
-// package motion).
+// device.NoteMotion).
 
 const (
 	// stallLimit is how long a job may make no progress before it is reported as stalled. Time during which the device reports a fault

@@ -7,7 +7,6 @@ import (
 	"time"
 
 	"printq/printer/device"
-	"printq/printer/internal/motion"
 	"printq/queue"
 )
 
@@ -47,7 +46,7 @@ func (d slowDevice) Follow(ctx context.Context, j device.RemoteJob) (device.Outc
 // Print is that of an agent whose unit moves for as long as work returns true.
 func (d slowDevice) Print(ctx context.Context, _ device.Unit) error {
 	if d.work(ctx, nil) {
-		return motion.Underway{Err: device.ErrUnreachable}
+		return device.Underway{Err: device.ErrUnreachable}
 	}
 	return device.ErrUnreachable
 }
@@ -95,7 +94,7 @@ func TestWatchdog(t *testing.T) {
 	type waits = func(reason, detail string)
 	moves := func(ctx context.Context, _ waits) bool {
 		for lasts(ctx, time.Minute) {
-			motion.Note(ctx)
+			device.NoteMotion(ctx)
 		}
 		return false
 	}
@@ -120,7 +119,7 @@ func TestWatchdog(t *testing.T) {
 			}
 		}
 		repeats := func(ctx context.Context, _ waits) bool {
-			motion.Note(ctx)
+			device.NoteMotion(ctx)
 			lasts(ctx, 20*time.Second)
 			return false
 		}

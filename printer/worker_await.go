@@ -51,7 +51,7 @@ func (op *Operation) awaitLog(ctx context.Context, f *finding) error {
 // clearedTimeout limits the wait in awaitCleared, because the printer may meanwhile print the labels after the gap out of order.
 const clearedTimeout = time.Second
 
-// awaitCleared implements witness.Cleared. It runs in the goroutine of the operation with that ID.
+// awaitCleared implements device.ReportCleared. It runs in the goroutine of the operation with that ID.
 func (d *Driver) awaitCleared(ctx context.Context, w *worker, id uint64) {
 	recorded := make(chan struct{})
 	d.post(func(l *loop) {

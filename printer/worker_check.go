@@ -6,7 +6,7 @@ import (
 
 	"printq/printer/agent"
 	"printq/printer/check"
-	"printq/printer/internal/unsent"
+	"printq/printer/device"
 	"printq/printer/ipp"
 	"printq/printer/reach"
 	"printq/printer/stream"
@@ -37,7 +37,7 @@ func (w *worker) runCheck(ctx context.Context, d *Driver, op *Operation, r *Resu
 			if err != nil {
 				return nil, err
 			}
-			return &checkConn{conn, leads, context.AfterFunc(ctx, func() { unsent.Reset(conn) })}, nil
+			return &checkConn{conn, leads, context.AfterFunc(ctx, func() { device.ResetConn(conn) })}, nil
 		}
 		return d.options.Check(ctx, op.Work.Job, p)
 	}
@@ -70,7 +70,7 @@ func (c *checkConn) Write(b []byte) (int, error) {
 func (c *checkConn) Close() error {
 	c.unwatch()
 	if c.leads() != nil {
-		unsent.Reset(c.ReadWriteCloser)
+		device.ResetConn(c.ReadWriteCloser)
 		return nil
 	}
 	return c.ReadWriteCloser.Close()

@@ -10,7 +10,6 @@ import (
 
 	"printq/cmd/printq/internal/cli"
 	"printq/cmd/printq/internal/config"
-	"printq/cmd/printq/internal/secret"
 )
 
 // runWith runs a command line in an environment, and returns all that it prints.
@@ -39,8 +38,8 @@ func TestEnvironmentOfServe(t *testing.T) {
 		{map[string]string{config.Env: "a.toml"}, "serve --config=", "--data is missing"},
 		{map[string]string{config.Env: "a.toml"}, "config check", "a.toml: "},
 		{map[string]string{"PRINTQ_ERASE_WITHIN": "0.001 seconds"}, "serve --config a.toml", "must be at least 1s, got 1ms"},
-		{map[string]string{secret.Env: "short"}, "serve --config a.toml", "PRINTQ_SECRET: "},
-		{map[string]string{secret.Env: "short"}, "serve --config a.toml --secret-file other", "open other"},
+		{map[string]string{config.SecretEnv: "short"}, "serve --config a.toml", "PRINTQ_SECRET: "},
+		{map[string]string{config.SecretEnv: "short"}, "serve --config a.toml --secret-file other", "open other"},
 		{map[string]string{"PRINTQ_DEVICE": "file:/dev/null"}, "head", "--data is missing"},
 	} {
 		if got, code := runWith(t, c.env, c.line); code == 0 || !strings.Contains(got, c.want) {

@@ -14,10 +14,10 @@ import (
 	"time"
 
 	"printq/cmd/printq/internal/cli"
+	"printq/cmd/printq/internal/config"
 	"printq/cmd/printq/internal/login"
-	"printq/cmd/printq/internal/secret"
 	"printq/integration/testsize"
-	"printq/internal/connect/freeport"
+	"printq/internal/connect"
 )
 
 func TestCommandsFollowLogin(t *testing.T) {
@@ -32,7 +32,7 @@ func TestCommandsFollowLogin(t *testing.T) {
 	}
 
 	laptop := newTestHost(t) // it has the package, and a new home directory
-	local, env := freeport.ForTest(t, 1)[0], map[string]string{}
+	local, env := connect.PortsForTest(t, 1)[0], map[string]string{}
 	expect := func(line, stdin string, code int, parts ...string) {
 		t.Helper()
 		var out bytes.Buffer
@@ -91,13 +91,13 @@ func TestCommandsFollowLogin(t *testing.T) {
 
 func TestStoppedTrialComesBeforeRemoteLogin(t *testing.T) {
 	newTestHost(t)
-	_, err := secret.Source{}.FindOrMake()
+	_, err := config.SecretSource{}.FindOrMake()
 	if err := errors.Join(err, login.Keep("https://print.invalid:8631", "pq1_x")); err != nil {
 		t.Fatal(err)
 	}
 	var out bytes.Buffer
 	a := &cli.App{Stderr: &out, Getenv: cli.NoEnvironment}
-	local := freeport.ForTest(t, 1)[0]
+	local := connect.PortsForTest(t, 1)[0]
 	root := newRootCmd(a)
 	_ = root.PersistentFlags().Lookup("server").Value.Set(local)
 	c, err := a.Client()

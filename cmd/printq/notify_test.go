@@ -9,12 +9,12 @@ import (
 	"time"
 
 	"printq/cmd/printq/internal/cli"
-	"printq/internal/connect/freeport"
+	"printq/internal/connect"
 )
 
 func TestNotifiesSystemd(t *testing.T) {
 	for name, line := range map[string]string{
-		"founder that waits": "serve --data d --id 1 --http 127.0.0.1:0 --peer 127.0.0.1:0 --cluster 1=127.0.0.1:1,2=" + freeport.ForTest(t, 1)[0],
+		"founder that waits": "serve --data d --id 1 --http 127.0.0.1:0 --peer 127.0.0.1:0 --cluster 1=127.0.0.1:1,2=" + connect.PortsForTest(t, 1)[0],
 		"cluster of one":     "serve --data d --id 1 --http 127.0.0.1:0 --peer 127.0.0.1:0 --cluster 1=127.0.0.1:1",
 		"head":               "head --data d --listen 127.0.0.1:0 --device file:/dev/null",
 	} {

@@ -10,14 +10,14 @@ import (
 	"time"
 
 	"printq/cmd/printq/internal/cli"
-	"printq/cmd/printq/internal/renderer"
 	"printq/integration/testsize"
+	"printq/printer/render"
 	"printq/printer/render/rendertest"
 )
 
 // TestMain makes the test binary its own renderer, as the program is.
 func TestMain(m *testing.M) {
-	if len(os.Args) > 1 && os.Args[1] == renderer.Command {
+	if len(os.Args) > 1 && os.Args[1] == render.ChildCommand {
 		main()
 	}
 	time.Local = time.UTC // the scripts show local times

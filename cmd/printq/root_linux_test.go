@@ -9,8 +9,8 @@ import (
 	"syscall"
 	"testing"
 
-	"printq/cmd/printq/internal/account"
 	"printq/cmd/printq/internal/cli"
+	"printq/cmd/printq/internal/system"
 	"printq/integration/testsize"
 )
 
@@ -30,7 +30,7 @@ func rootsFiles(t *testing.T, dir string) (paths []string) {
 
 func TestRootWritesForTheOwner(t *testing.T) {
 	testsize.SkipQuick(t, "waits for members to start")
-	nobody, err := account.Lookup("nobody")
+	nobody, err := system.LookupAccount("nobody")
 	if err != nil || os.Geteuid() != 0 {
 		t.Skip("needs root and the user nobody")
 	}

@@ -20,7 +20,7 @@ import (
 
 	"printq/cmd/printq/internal/cli"
 	"printq/integration/testsize"
-	"printq/internal/connect/freeport"
+	"printq/internal/connect"
 )
 
 // A testHost is an installed package whose service runs in this process.
@@ -44,7 +44,7 @@ func newTestHost(t *testing.T) *testHost {
 	if err != nil {
 		t.Fatal(err)
 	}
-	addrs := freeport.ForTest(t, 2)
+	addrs := connect.PortsForTest(t, 2)
 	h := &testHost{t: t, http: addrs[0], stop: func() {}}
 	t.Cleanup(func() { h.stop(); os.RemoveAll(dir) })
 	for _, name := range []string{"HOME", "XDG_CONFIG_HOME", "XDG_CACHE_HOME"} {

@@ -8,7 +8,6 @@ import (
 	"strings"
 	"time"
 
-	"printq/http/jobkey"
 	"printq/printer/ticket"
 	"printq/queue"
 	"printq/queue/queuepb"
@@ -151,8 +150,8 @@ func (c *Caller) Hide(j *queue.Job) {
 	}
 	// With the hash, a neighbor at the sender's address could guess a short document. The key of an LPD job contains a hash, too.
 	j.Sha256 = nil
-	j.Key = jobkey.Shown(j.Key)
-	j.OfKey = jobkey.Shown(j.OfKey)
+	j.Key = ShownKey(j.Key)
+	j.OfKey = ShownKey(j.OfKey)
 	j.KeyOwner = nil
 }
 

@@ -4,7 +4,7 @@ import (
 	"errors"
 	"strings"
 
-	"printq/internal/text/typed"
+	"printq/internal/texts"
 )
 
 // An Invitation is what a new member needs to join a cluster. Its text is one word without punctuation: pqjoin1 and, in
@@ -25,7 +25,7 @@ var errInvitation = errors.New("an invitation is one word that begins with " + i
 
 // ParseInvitation reads an invitation's text.
 func ParseInvitation(text string) (i Invitation, err error) {
-	text, ok := strings.CutPrefix(strings.ToLower(typed.Word([]byte(text))), invitationPrefix)
+	text, ok := strings.CutPrefix(strings.ToLower(texts.Word([]byte(text))), invitationPrefix)
 	raw, err := encoding.DecodeString(text)
 	const fixed = len(i.Secret) + len(i.Authority)
 	if !ok || err != nil || len(raw) <= fixed {

@@ -14,7 +14,7 @@ import (
 	"golang.org/x/text/unicode/norm"
 
 	"printq/http/access/directory"
-	"printq/internal/text/typed"
+	"printq/internal/texts"
 	"printq/queue"
 )
 
@@ -144,7 +144,7 @@ func asUTF8(text string) string {
 // IsCredential reports whether a password or a user name is meant to be a token or a session. Such a text is never sent to the
 // directory or stored as a name, even if it is mistyped.
 func IsCredential(text string) bool {
-	prefix, _, cut := strings.Cut(strings.ToLower(typed.Word([]byte(text))), "_")
+	prefix, _, cut := strings.Cut(strings.ToLower(texts.Word([]byte(text))), "_")
 	prefix += "_"
 	return cut && (prefix == tokenPrefix || prefix == sessionPrefix || prefix == personPrefix)
 }

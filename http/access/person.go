@@ -12,7 +12,7 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	"printq/http/access/directory"
-	"printq/internal/text/clip"
+	"printq/internal/texts"
 	"printq/queue"
 	"printq/queue/queuepb"
 )
@@ -54,7 +54,7 @@ func subjectFor(rules *queue.Access, a directory.Account) string {
 // fitName returns as much of a name as a record holds, on one line.
 func fitName(name string) string {
 	name = norm.NFC.String(strings.Join(strings.Fields(strings.ToValidUTF8(name, "\uFFFD")), " "))
-	return clip.UTF8(name, queue.MaxPersonName)
+	return texts.Clip(name, queue.MaxPersonName)
 }
 
 // Admit makes the caller the person whose account a provider has just verified, and records that person. A

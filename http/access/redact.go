@@ -3,7 +3,7 @@ package access
 import (
 	"reflect"
 
-	"printq/internal/text/redact"
+	"printq/internal/texts"
 )
 
 // redactTokens replaces the tokens in all texts below v, which is in the given field of a command or of one of its messages.
@@ -25,7 +25,7 @@ func (c *Caller) redactTokens(v reflect.Value, message reflect.Type, field int) 
 			}
 		}
 	case reflect.String:
-		text := redact.Tokens(v.String())
+		text := texts.RedactTokens(v.String())
 		if text == v.String() {
 			return
 		}

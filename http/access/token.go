@@ -9,7 +9,7 @@ import (
 	"strings"
 
 	"printq/internal/connect"
-	"printq/internal/text/typed"
+	"printq/internal/texts"
 )
 
 // A Token is the secret with which a client identifies itself: 256 random bits. Its text is
@@ -43,7 +43,7 @@ func AdministratorToken(secret string) Token {
 
 // ParseToken reads a token's text.
 func ParseToken(text string) (t Token, err error) {
-	text, ok := strings.CutPrefix(strings.ToLower(typed.Word([]byte(text))), tokenPrefix)
+	text, ok := strings.CutPrefix(strings.ToLower(texts.Word([]byte(text))), tokenPrefix)
 	secret, _, _ := strings.Cut(text, "_")
 	raw, err := encoding.DecodeString(secret)
 	if !ok || err != nil || len(raw) != len(t) {
@@ -54,7 +54,7 @@ func ParseToken(text string) (t Token, err error) {
 
 // AuthorityIn returns the hash of the certificate authority in a token's text. Without one, ok is false.
 func AuthorityIn(text string) (hash [32]byte, ok bool) {
-	return connect.AuthorityIn(typed.Word([]byte(text)))
+	return connect.AuthorityIn(texts.Word([]byte(text)))
 }
 
 // String returns the token's text, without a CA.

@@ -17,7 +17,7 @@ import (
 	"printq/http/nodetest"
 	"printq/node"
 	"printq/printer/document"
-	"printq/printer/preview/sketch"
+	"printq/printer/preview"
 	"printq/queue"
 	"printq/queue/queuepb"
 )
@@ -91,7 +91,7 @@ func (copies) Page(_ context.Context, d document.Stored, _ string, _, _ int) ([]
 	return io.ReadAll(io.NewSectionReader(d.File, 0, d.Size))
 }
 
-func (c copies) Sketch(ctx context.Context, d document.Stored, _ sketch.Request) ([]byte, error) {
+func (c copies) Sketch(ctx context.Context, d document.Stored, _ preview.SketchRequest) ([]byte, error) {
 	return c.Page(ctx, d, "", 1, 0)
 }
 

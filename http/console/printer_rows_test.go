@@ -5,12 +5,12 @@ import (
 	"strings"
 	"testing"
 
-	"printq/printer/promise"
+	"printq/printer/device"
 )
 
 // A print server has the promise keyword of a printer that confirms jobs. The table tells the two apart by the description.
 func TestTableKnowsPrintServers(t *testing.T) {
-	if !strings.Contains(string(Find("printer-rows.js").Content), strconv.Quote(promise.ServerOnlySends)) {
-		t.Errorf("printer-rows.js does not look for %q", promise.ServerOnlySends)
+	if !strings.Contains(string(Find("printer-rows.js").Content), strconv.Quote(device.ServerOnlySends)) {
+		t.Errorf("printer-rows.js does not look for %q", device.ServerOnlySends)
 	}
 }

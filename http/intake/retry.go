@@ -9,7 +9,7 @@ import (
 	"io"
 	"time"
 
-	"printq/internal/text/redact"
+	"printq/internal/texts"
 	"printq/internal/wait"
 	"printq/node"
 	"printq/printer/document"
@@ -30,7 +30,7 @@ func IfUsed(n Keys, user, key string, refusal error) error {
 	if key == "" {
 		return refusal
 	}
-	jobs, err := n.Jobs(node.JobFilter{Key: redact.Tokens(key), KeyOwner: user, Limit: 1})
+	jobs, err := n.Jobs(node.JobFilter{Key: texts.RedactTokens(key), KeyOwner: user, Limit: 1})
 	switch {
 	case len(jobs) > 0, errors.Is(err, queue.ErrNoJob): // a key outlives its job
 		return nil

@@ -8,13 +8,13 @@ import (
 
 	"github.com/OpenPrinting/goipp"
 
-	"printq/internal/text/clip"
+	"printq/internal/texts"
 )
 
 // These and the functions that follow make attributes, one for each syntax (RFC 8011 §5.1).
 var (
 	keywords   = stringSyntax(goipp.TagKeyword)
-	texts      = stringSyntax(goipp.TagText)
+	textValues = stringSyntax(goipp.TagText)
 	names      = stringSyntax(goipp.TagName)
 	uris       = stringSyntax(goipp.TagURI)
 	uriSchemes = stringSyntax(goipp.TagURIScheme)
@@ -40,7 +40,7 @@ func syntaxOf[T any](tag goipp.Tag, encode func(T) goipp.Value) func(name string
 }
 
 func stringSyntax(tag goipp.Tag) func(name string, values ...string) goipp.Attribute {
-	return syntaxOf(tag, func(v string) goipp.Value { return goipp.String(clip.UTF8(v, maxValue(tag))) })
+	return syntaxOf(tag, func(v string) goipp.Value { return goipp.String(texts.Clip(v, maxValue(tag))) })
 }
 
 func integerSyntax(tag goipp.Tag) func(name string, values ...int) goipp.Attribute {
@@ -108,12 +108,12 @@ func textOf(attrs goipp.Attributes, name string) (string, error) {
 	if !given || err != nil {
 		return "", err
 	}
-	return clip.UTF8(printable(string(text)), min(maxValue(find(attrs, name).Values[0].T), maxValue(goipp.TagText))), nil
+	return texts.Clip(printable(string(text)), min(maxValue(find(attrs, name).Values[0].T), maxValue(goipp.TagText))), nil
 }
 
 // printable replaces control characters by spaces and invalid UTF-8 by U+FFFD.
 func printable(s string) string {
-	return clip.Replace(strings.ToValidUTF8(s, "\uFFFD"), ' ', unicode.IsControl)
+	return texts.Replace(strings.ToValidUTF8(s, "\uFFFD"), ' ', unicode.IsControl)
 }
 
 // toKeyword spells s as a keyword (RFC 8011 §5.1.4). It is empty if s has no letter to begin with.
@@ -126,7 +126,7 @@ func toKeyword(s string) string {
 			return r
 		}
 		return '-'
-	}, clip.UTF8(s, 255))
+	}, texts.Clip(s, 255))
 	return strings.TrimLeft(s, "-_.0123456789")
 }
 

@@ -9,8 +9,7 @@ import (
 	"github.com/OpenPrinting/goipp"
 
 	"printq/http/access"
-	"printq/http/command"
-	"printq/http/unstored"
+	"printq/http/intake"
 	"printq/node"
 	"printq/queue"
 	"printq/queue/queuepb"
@@ -22,7 +21,7 @@ func (h *Handler) cancelJob(ctx context.Context, q *request, t target) (*respons
 	if t.job == 0 && t.printer != "" && find(q.operation, "job-id") != nil {
 		return h.cancelFirstJob(ctx, q, t)
 	}
-	_, errJob := h.proposeForJob(ctx, q, t, command.Cancel)
+	_, errJob := h.proposeForJob(ctx, q, t, intake.Cancel)
 	if errJob != nil && !errors.Is(errJob, queue.ErrState) {
 		return nil, errJob
 	}
@@ -31,7 +30,7 @@ func (h *Handler) cancelJob(ctx context.Context, q *request, t target) (*respons
 		return nil, err
 	}
 	if len(j.Parts) > 0 && j.Joined == nil {
-		canceled, err := h.proposeForJobs(ctx, q, j.Parts, command.Cancel)
+		canceled, err := h.proposeForJobs(ctx, q, j.Parts, intake.Cancel)
 		if err != nil || canceled > 0 {
 			return successful(nil), err
 		}
@@ -114,7 +113,7 @@ func (h *Handler) cancelJobsOf(ctx context.Context, q *request, t target, user s
 	if err != nil {
 		return nil, err
 	}
-	return h.changeJobs(ctx, q, f, command.Cancel)
+	return h.changeJobs(ctx, q, f, intake.Cancel)
 }
 
 // cancelUnstored cancels the raw jobs that wait for disk space at a printer, or at all printers if it is empty.
@@ -125,7 +124,7 @@ func (h *Handler) cancelUnstored(ctx context.Context, printer, user string) erro
 	}
 	var commands []*queuepb.Command
 	for _, p := range printers {
-		if cmd := unstored.Cancel(ctx, &p, user); cmd != nil && (printer == "" || p.Name == printer) {
+		if cmd := intake.CancelUnstored(ctx, &p, user); cmd != nil && (printer == "" || p.Name == printer) {
 			commands = append(commands, cmd)
 		}
 	}

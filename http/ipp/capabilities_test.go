@@ -73,7 +73,7 @@ func TestCapabilities(t *testing.T) {
 		keywords("media-source-supported", "tray-1", "tray-2"), keywords("media-col-supported", "media-source"),
 		mimeTypes("document-format-supported", "application/pdf", "image/tiff"), boolean("color-supported", false),
 		keywords("printer-state-reasons-supported", "x"), uris("printer-uri-supported", "ipp://device/"), uris("printer-uuid", "urn:uuid:1"),
-		integers("printer-impressions-completed", 7), texts("printer-info", "theirs"),
+		integers("printer-impressions-completed", 7), textValues("printer-info", "theirs"),
 	}
 	other := []goipp.Attribute{
 		keywords("sides-supported", "one-sided", "two-sided-long-edge"), keywords("sides-default", "one-sided"),

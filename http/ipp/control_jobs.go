@@ -8,7 +8,7 @@ import (
 
 	"github.com/OpenPrinting/goipp"
 
-	"printq/http/command"
+	"printq/http/intake"
 	"printq/node"
 	"printq/queue"
 	"printq/queue/queuepb"
@@ -77,7 +77,7 @@ func (h *Handler) jobOperation(command jobCommand) operation {
 // holdJob holds a job until the given time, or until it is released.
 func (h *Handler) holdJob(ctx context.Context, q *request, t target) (*response, error) {
 	if !slices.ContainsFunc(q.operation, isHold) {
-		return h.changeJob(ctx, q, t, command.Hold)
+		return h.changeJob(ctx, q, t, intake.Hold)
 	}
 	asked, err := readHold(q.operation, time.Now())
 	if err != nil {
@@ -91,9 +91,9 @@ func (h *Handler) holdJob(ctx context.Context, q *request, t target) (*response,
 func (h hold) command(id uint64, c *queuepb.Cause) *queuepb.Command {
 	switch {
 	case !h.held:
-		return command.Release(id, c)
+		return intake.Release(id, c)
 	case h.until == 0:
-		return command.Hold(id, c)
+		return intake.Hold(id, c)
 	}
 	return &queuepb.Command{Body: &queuepb.Command_SetJob{SetJob: &queuepb.SetJob{Job: id, Hold: &h.held, HoldUntil: h.until, Cause: c}}}
 }
@@ -104,7 +104,7 @@ func (h *Handler) suspendCurrentJob(ctx context.Context, q *request, t target) (
 	if err != nil {
 		return nil, err
 	}
-	return h.changeJob(ctx, q, target{job: j.Id}, command.Hold)
+	return h.changeJob(ctx, q, target{job: j.Id}, intake.Hold)
 }
 
 // resumeJob prints the remaining pages of a suspended job.

@@ -10,7 +10,7 @@ import (
 
 	"github.com/OpenPrinting/goipp"
 
-	"printq/internal/text/lazy"
+	"printq/internal/texts"
 	"printq/node"
 	"printq/queue"
 	"printq/queue/queuepb"
@@ -117,7 +117,7 @@ func (q *request) forLibcups(r requested, printer string, attrs []goipp.Attribut
 }
 
 // bannerFile matches what CUPS's tools send as a test page: a few lines that tell a filter of cupsd what to draw.
-var bannerFile = lazy.Compile(`^#(PDF|CUPS)-BANNER\r?\n`)
+var bannerFile = texts.LazyRegexp(`^#(PDF|CUPS)-BANNER\r?\n`)
 
 // takeCUPSTestPage reports whether the document is a test page of CUPS, and consumes it if so.
 func takeCUPSTestPage(body *bufio.Reader, compression string) (bool, error) {

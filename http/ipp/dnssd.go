@@ -7,7 +7,7 @@ import (
 
 	"github.com/OpenPrinting/goipp"
 
-	"printq/internal/text/clip"
+	"printq/internal/texts"
 	"printq/node"
 )
 
@@ -15,7 +15,7 @@ import (
 const maxTXT = 255
 
 // DNSSDName returns the name under which a printer is advertised (printer-dns-sd-name). It is the same on every member.
-func DNSSDName(p *node.PrinterStatus) string { return clip.UTF8(p.Name, 63) }
+func DNSSDName(p *node.PrinterStatus) string { return texts.Clip(p.Name, 63) }
 
 // TXT returns the strings of a printer's DNS-SD TXT record, for clients that reach this server at host, which includes the
 // port, and have to sign in or not. The keys are those of the Bonjour Printing Specification 1.2.1 and AirPrint.
@@ -67,7 +67,7 @@ func truncateList(s string) string {
 	if len(s) <= maxTXT {
 		return s
 	}
-	s = clip.UTF8(s, maxTXT)
+	s = texts.Clip(s, maxTXT)
 	if comma := strings.LastIndexByte(s, ','); comma > 0 {
 		return s[:comma]
 	}

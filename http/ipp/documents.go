@@ -7,7 +7,7 @@ import (
 
 	"github.com/OpenPrinting/goipp"
 
-	"printq/http/command"
+	"printq/http/intake"
 	"printq/node"
 	"printq/queue"
 	"printq/queue/queuepb"
@@ -144,7 +144,7 @@ func (h *Handler) cancelDocument(ctx context.Context, q *request, t target) (*re
 		return nil, err
 	}
 	return h.changeJob(ctx, q, target{job: d.prints.Id}, func(id uint64, c *queuepb.Cause) *queuepb.Command {
-		cmd := command.Cancel(id, c)
+		cmd := intake.Cancel(id, c)
 		cmd.GetCancel().Only = d.prints.Joined != nil
 		return cmd
 	})

@@ -6,7 +6,7 @@ import (
 	"github.com/OpenPrinting/goipp"
 
 	"printq/http/intake"
-	"printq/internal/text/clip"
+	"printq/internal/texts"
 	"printq/printer/document"
 	"printq/printer/language"
 	"printq/printer/ticket"
@@ -61,11 +61,11 @@ const mopriaVersion = "1.3"
 // classDriverAttributes returns what the class drivers of Windows and Mopria ask for.
 func (h *Handler) classDriverAttributes() []goipp.Attribute {
 	attrs := []goipp.Attribute{
-		names("printer-firmware-name", "printq"), texts("printer-firmware-patches", ""),
-		texts("printer-firmware-string-version", h.options.Version), octetStrings("printer-firmware-version", clip.UTF8(h.options.Version, 64)),
+		names("printer-firmware-name", "printq"), textValues("printer-firmware-patches", ""),
+		textValues("printer-firmware-string-version", h.options.Version), octetStrings("printer-firmware-version", texts.Clip(h.options.Version, 64)),
 	}
 	if h.options.ClaimMopria {
-		attrs = append(attrs, texts("mopria-certified", mopriaVersion))
+		attrs = append(attrs, textValues("mopria-certified", mopriaVersion))
 	}
 	return attrs
 }

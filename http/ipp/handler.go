@@ -17,13 +17,10 @@ import (
 	"github.com/OpenPrinting/goipp"
 
 	"printq/http/access"
-	"printq/http/fetch"
 	"printq/http/intake"
-	"printq/http/unstored"
 	httpwire "printq/http/wire"
 	"printq/internal/memlimit"
-	"printq/internal/text/redact"
-	"printq/internal/wait/turn"
+	"printq/internal/texts"
 	"printq/node"
 	"printq/queue"
 	"printq/queue/queuepb"
@@ -67,7 +64,7 @@ type Options struct {
 	// Largest document in bytes, after decompression. 0: 4 GiB - 1.
 	MaxDocument int64
 	// Fetches documents that Print-URI and Send-URI name outside this cluster. nil: none are fetched.
-	Fetch *fetch.Fetcher
+	Fetch *intake.Fetcher
 	// How long to wait for a command to be committed; after that its outcome is unknown. 0: 30 s.
 	CommitTimeout time.Duration
 	// How long after a Print-Job or Send-Document an equal document in another job is held as a possible duplicate, unless the client is
@@ -80,7 +77,7 @@ type Options struct {
 	// Announces mopria-certified, which Windows asks for, although printq is not certified.
 	ClaimMopria bool
 	// Tracker is told of slow and failed jobs whose clients have left without waiting for the result. nil: none.
-	Tracker unstored.Tracker
+	Tracker intake.LossTracker
 	// nil: slog.Default().
 	Logger *slog.Logger
 }
@@ -102,7 +99,7 @@ func (o *Options) setDefaults() error {
 		return fmt.Errorf("ipp: DuplicateWindow must be at most %v, got %v", queue.MaxUnseenFor, o.DuplicateWindow)
 	}
 	if o.Fetch == nil {
-		o.Fetch, _ = fetch.New() // fails only on a malformed place, and there is none
+		o.Fetch, _ = intake.NewFetcher() // fails only on a malformed place, and there is none
 	}
 	return nil
 }
@@ -163,7 +160,7 @@ func (h *Handler) ServeIPP(w nethttp.ResponseWriter, r *nethttp.Request, client 
 	q.sender = from
 	defer q.listing.Release()
 	if q.op != goipp.OpPrintJob {
-		turn.From(r.Context()).Leave()
+		httpwire.PlaceOf(r.Context()).Leave()
 	}
 	q.base = baseOf(r)
 	q.forwardedHost, _, _ = strings.Cut(r.Header.Get("X-Forwarded-Host"), ",")
@@ -174,7 +171,7 @@ func (h *Handler) ServeIPP(w nethttp.ResponseWriter, r *nethttp.Request, client 
 		from.untrack()
 	} else {
 		defer from.untrack() // after reportFailure
-		turn.From(r.Context()).Leave()
+		httpwire.PlaceOf(r.Context()).Leave()
 		a = errorResponse(err)
 		q.signIn = a.status == goipp.StatusErrorNotAuthenticated
 		left := q.op == goipp.OpPrintJob && (from.departure() != httpwire.Connected || r.Context().Err() != nil)
@@ -219,7 +216,7 @@ func (h *Handler) serve(r *nethttp.Request, q *request) (*response, error) {
 		return nil, err
 	}
 	user, _ := q.user() // operations that need it check it themselves
-	q.caller.For = redact.Tokens(user)
+	q.caller.For = texts.RedactTokens(user)
 	t.printer = h.options.Access.PrinterNamed(t.printer)
 	right, _ := access.Operation(q.op)
 	if err := h.options.Access.Enter(q.caller, right, t.printer); err != nil {

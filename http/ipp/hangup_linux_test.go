@@ -14,7 +14,6 @@ import (
 
 	"github.com/OpenPrinting/goipp"
 
-	"printq/http/admission"
 	"printq/http/ipp"
 	"printq/http/nodetest"
 	"printq/http/wire"
@@ -72,7 +71,7 @@ func TestWriteAndClose(t *testing.T) {
 				h.ServeIPP(w, r, wire.Client{Hangup: wire.From(r.Context()).Hangup})
 			})}
 			defer server.Close()
-			go func() { _ = server.Serve(&wire.Listener{Listener: l, Limiter: admission.NewLimiter(0)}) }()
+			go func() { _ = server.Serve(&wire.Listener{Listener: l, Limiter: wire.NewLimiter(0)}) }()
 
 			m := goipp.NewRequest(goipp.MakeVersion(2, 0), goipp.OpPrintJob, 1)
 			m.Operation = goipp.Attributes{

@@ -8,7 +8,7 @@ import (
 
 	"github.com/OpenPrinting/goipp"
 
-	"printq/internal/text/clip"
+	"printq/internal/texts"
 	"printq/node"
 	"printq/printer/document"
 	"printq/printer/ticket"
@@ -61,11 +61,11 @@ func (h *Handler) jobDescription(b base, j *node.JobStatus) []goipp.Attribute {
 		integers("job-id", int(j.Id)), uris("job-uri", b.job(j.Id)), uris("job-printer-uri", b.printer(j.Printer)),
 		uris("job-uuid", uuid(h.clusterID(), "job", id)), uris("job-more-info", b.uri("http", "v1", "jobs", id)),
 		names("job-name", j.Name), names("job-originating-user-name", cmp.Or(j.OwnerName, j.Owner, j.User)),
-		enums("job-state", int(j.State)), keywords("job-state-reasons", jobStateReasons(j.Job)...), texts("job-state-message", stateMessage(j)),
+		enums("job-state", int(j.State)), keywords("job-state-reasons", jobStateReasons(j.Job)...), textValues("job-state-message", stateMessage(j)),
 		documentFormat(j), integers("number-of-documents", documents),
 	}
 	if j.Reason == queue.HeldForRelease {
-		attrs = append(attrs, texts("job-printer-state-message", stateMessage(j))) // for "lpstat -l"
+		attrs = append(attrs, textValues("job-printer-state-message", stateMessage(j))) // for "lpstat -l"
 	}
 	attrs = append(attrs, jobTimes(j)...)
 	attrs = append(attrs, integers("job-k-octets", kOctets(j)))
@@ -89,7 +89,7 @@ func stateMessage(j *node.JobStatus) string {
 	for _, w := range j.Warnings {
 		sentences = append(sentences, w.Message)
 	}
-	return clip.UTF8(printable(strings.TrimPrefix(strings.Join(sentences, "; "), "; ")), queue.MaxText)
+	return texts.Clip(printable(strings.TrimPrefix(strings.Join(sentences, "; "), "; ")), queue.MaxText)
 }
 
 // jobStateReasons returns job-state-reasons.

@@ -22,12 +22,12 @@ import (
 	"printq/queue"
 )
 
-// A wire builds messages that no encoder would make.
-type wire struct{ bytes.Buffer }
+// A encoded builds messages that no encoder would make.
+type encoded struct{ bytes.Buffer }
 
 // begin returns a message with its header and the two attributes that must come first.
-func begin(op goipp.Op) *wire {
-	w := new(wire)
+func begin(op goipp.Op) *encoded {
+	w := new(encoded)
 	w.Write([]byte{2, 0})
 	binary.Write(&w.Buffer, binary.BigEndian, uint16(op))
 	w.Write([]byte{0, 0, 0, 7})
@@ -36,12 +36,12 @@ func begin(op goipp.Op) *wire {
 		value(goipp.TagLanguage, "attributes-natural-language", "en")
 }
 
-func (w *wire) tag(t goipp.Tag) *wire {
+func (w *encoded) tag(t goipp.Tag) *encoded {
 	w.WriteByte(byte(t))
 	return w
 }
 
-func (w *wire) value(t goipp.Tag, name, value string) *wire {
+func (w *encoded) value(t goipp.Tag, name, value string) *encoded {
 	w.tag(t)
 	for _, s := range []string{name, value} {
 		binary.Write(&w.Buffer, binary.BigEndian, uint16(len(s)))
@@ -50,30 +50,30 @@ func (w *wire) value(t goipp.Tag, name, value string) *wire {
 	return w
 }
 
-func (w *wire) target() *wire {
+func (w *encoded) target() *encoded {
 	return w.value(goipp.TagURI, "printer-uri", "ipp://a/ipp/print/office")
 }
 
-func (w *wire) times(n int, f func(*wire)) *wire {
+func (w *encoded) times(n int, f func(*encoded)) *encoded {
 	for range n {
 		f(w)
 	}
 	return w
 }
 
-func (w *wire) end() []byte { return w.tag(goipp.TagEnd).Bytes() }
+func (w *encoded) end() []byte { return w.tag(goipp.TagEnd).Bytes() }
 
 // deep returns a Print-Job with collections nested n deep.
-func deep(n int) *wire {
+func deep(n int) *encoded {
 	w := begin(goipp.OpPrintJob).target().tag(goipp.TagJobGroup).value(goipp.TagBeginCollection, "media-col", "")
-	w.times(n-1, func(w *wire) {
+	w.times(n-1, func(w *encoded) {
 		w.value(goipp.TagMemberName, "", "media-size").value(goipp.TagBeginCollection, "", "")
 	})
-	return w.times(n, func(w *wire) { w.value(goipp.TagEndCollection, "", "") })
+	return w.times(n, func(w *encoded) { w.value(goipp.TagEndCollection, "", "") })
 }
 
 func TestMalformedMessages(t *testing.T) {
-	get := func() *wire { return begin(goipp.OpGetPrinterAttributes) }
+	get := func() *encoded { return begin(goipp.OpGetPrinterAttributes) }
 	whole := get().target().end()
 	for _, c := range []struct {
 		name string
@@ -97,7 +97,7 @@ func TestMalformedMessages(t *testing.T) {
 		{"operation group twice", get().target().tag(goipp.TagOperationGroup).end(), goipp.StatusOk},
 		{"groups out of order", get().target().tag(goipp.TagPrinterGroup).target().tag(goipp.TagJobGroup).target().end(), goipp.StatusErrorBadRequest},
 		{"unknown group last", get().target().tag(0x0f).end(), goipp.StatusOk},
-		{"too many groups", get().target().times(1024, func(w *wire) { w.tag(goipp.TagSubscriptionGroup) }).end(), goipp.StatusErrorRequestEntity},
+		{"too many groups", get().target().times(1024, func(w *encoded) { w.tag(goipp.TagSubscriptionGroup) }).end(), goipp.StatusErrorRequestEntity},
 		{"group tag 0", get().target().tag(0).end(), goipp.StatusErrorBadRequest},
 		{"attribute twice", get().target().target().end(), goipp.StatusOk},
 		{"target in the wrong group", get().tag(goipp.TagJobGroup).target().end(), goipp.StatusErrorBadRequest},
@@ -106,19 +106,19 @@ func TestMalformedMessages(t *testing.T) {
 		{"value without a name", get().tag(goipp.TagJobGroup).value(goipp.TagKeyword, "", "x").end(), goipp.StatusErrorBadRequest},
 		{"not UTF-8", get().target().value(goipp.TagName, "requesting-user-name", "J\xf6rg").end(), goipp.StatusOk},
 		{"name not UTF-8", get().target().value(goipp.TagName, "\xff", "a").end(), goipp.StatusOk},
-		{"latin-1", append(bytes.Clone(whole[:8]), new(wire).tag(1).value(goipp.TagCharset, "attributes-charset", "iso-8859-1").
+		{"latin-1", append(bytes.Clone(whole[:8]), new(encoded).tag(1).value(goipp.TagCharset, "attributes-charset", "iso-8859-1").
 			value(goipp.TagLanguage, "attributes-natural-language", "en").target().end()...), goipp.StatusErrorCharset},
 		{"name too long", get().target().value(goipp.TagName, "requesting-user-name", strings.Repeat("a", 256)).end(), goipp.StatusOk},
 		{"uri too long", get().value(goipp.TagURI, "printer-uri", strings.Repeat("a", 1<<15)).end(), goipp.StatusErrorRequestValue},
 		{"integer of 3 bytes", get().target().value(goipp.TagInteger, "limit", "abc").end(), goipp.StatusErrorBadRequest},
 		{"truncated extension tag", get().target().value(goipp.TagExtension, "x", "a").end(), goipp.StatusErrorBadRequest},
-		{"too many attributes", get().target().times(600, func(w *wire) {
+		{"too many attributes", get().target().times(600, func(w *encoded) {
 			w.value(goipp.TagBeginCollection, "x", "").value(goipp.TagMemberName, "", "y").value(goipp.TagInteger, "", "abcd").value(goipp.TagEndCollection, "", "")
 		}).end(), goipp.StatusErrorRequestEntity},
-		{"too many bytes", get().target().times(70, func(w *wire) { w.value(goipp.TagText, "message", strings.Repeat("a", 1000)) }).end(), goipp.StatusErrorRequestEntity},
+		{"too many bytes", get().target().times(70, func(w *encoded) { w.value(goipp.TagText, "message", strings.Repeat("a", 1000)) }).end(), goipp.StatusErrorRequestEntity},
 		{"nested as deep as allowed", append(deep(8).end(), "pages"...), goipp.StatusOkIgnoredOrSubstituted},
 		{"nested too deep", deep(9).end(), goipp.StatusErrorRequestEntity},
-		{"nested 9000 deep", begin(goipp.OpPrintJob).target().times(9000, func(w *wire) { w.value(goipp.TagBeginCollection, "", "") }).end(), goipp.StatusErrorRequestEntity},
+		{"nested 9000 deep", begin(goipp.OpPrintJob).target().times(9000, func(w *encoded) { w.value(goipp.TagBeginCollection, "", "") }).end(), goipp.StatusErrorRequestEntity},
 		{"collection not closed", get().target().value(goipp.TagBeginCollection, "x", "").end(), goipp.StatusErrorBadRequest},
 		{"collection that did not begin", get().target().value(goipp.TagEndCollection, "", "").end(), goipp.StatusErrorBadRequest},
 		{"member outside a collection", get().target().value(goipp.TagMemberName, "", "x").end(), goipp.StatusErrorBadRequest},
@@ -268,7 +268,7 @@ func FuzzServe(f *testing.F) {
 			integers("copies", 2), keywords("sides", "one-sided"), collections("media-col", defaultSizes[0].collection(laserMargins)),
 			rangeOfInteger("page-ranges", 1, 2),
 		}
-		m.Printer = goipp.Attributes{texts("printer-info", "x"), keywords("media-default", "iso_a4_210x297mm")}
+		m.Printer = goipp.Attributes{textValues("printer-info", "x"), keywords("media-default", "iso_a4_210x297mm")}
 		m.Subscription = goipp.Attributes{keywords("notify-events", "job-completed"), keywords("notify-pull-method", "ippget")}
 		m.Document = goipp.Attributes{names("document-name", "x")}
 		raw, err := m.EncodeBytes()

@@ -6,7 +6,7 @@ import (
 	"slices"
 	"strings"
 
-	"printq/internal/text/lazy"
+	"printq/internal/texts"
 	"printq/printer/ticket"
 
 	"github.com/OpenPrinting/goipp"
@@ -44,7 +44,7 @@ func parseSize(name string) (s mediaSize, ok bool) {
 }
 
 // limitPattern matches the names for the limits of custom sizes (PWG 5101.1 §5.2).
-var limitPattern = lazy.Compile(`^(?:custom|roll)_(min|max)[_.]`)
+var limitPattern = texts.LazyRegexp(`^(?:custom|roll)_(min|max)[_.]`)
 
 // parseSizes divides media names into distinct sizes and the names that are not sizes.
 func parseSizes(names []string) (sizes []mediaSize, others []string) {

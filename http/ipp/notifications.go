@@ -13,7 +13,7 @@ import (
 	"github.com/OpenPrinting/goipp"
 
 	"printq/node"
-	"printq/node/audit/stops"
+	"printq/node/audit"
 	"printq/queue"
 )
 
@@ -107,7 +107,7 @@ func (h *Handler) recentLines() (lines []*logLine, err error) {
 
 // A logLine has the fields of a line of the job log that events are made of.
 type logLine struct {
-	stops.Line
+	audit.StopLine
 	Seq  uint64    `json:"seq"`
 	Time time.Time `json:"time"`
 	Job  uint64    `json:"job"`
@@ -206,7 +206,7 @@ func (h *Handler) eventGroup(q *request, s *queue.Subscription, event string, l 
 		charsets("notify-charset", "utf-8"), languages("notify-natural-language", "en"),
 		uris("notify-printer-uri", q.base.printer(l.Printer)), integers("notify-subscription-id", int(s.Id)),
 		integers("notify-sequence-number", int(l.Seq-s.Seq)), keywords("notify-subscribed-event", event),
-		texts("notify-text", l.text()), integers("printer-up-time", upTime(l.Time)), dateTime("printer-current-time", l.Time),
+		textValues("notify-text", l.text()), integers("printer-up-time", upTime(l.Time)), dateTime("printer-current-time", l.Time),
 		names("printer-name", l.Printer),
 	}}
 	if len(s.UserData) > 0 {

@@ -5,14 +5,14 @@ import (
 	"slices"
 
 	"printq/node"
-	"printq/node/audit/stops"
+	"printq/node/audit"
 	"printq/queue"
 )
 
 // A moment is what the recent lines say about the time just after one of them. An event has the state of that time, not that of
 // the request that fetches it.
 type moment struct {
-	causes    stops.Set
+	causes    audit.Stops
 	told      map[printerPart]bool // the parts that any recent line is about. The others have not changed, so their current state counts
 	busy      bool                 // the printer has a job at a device
 	outdated  bool                 // a later line has changed the printer's state
@@ -27,12 +27,12 @@ type printerPart struct {
 
 // replay sets the moment of each line. A device's report gets the state of its job if it changes that (RFC 3995 §5.3.3.4.3).
 func replay(lines []*logLine) {
-	var causes stops.Set
+	var causes audit.Stops
 	told, states, last := map[printerPart]bool{}, map[uint64]string{}, map[string]uint64{}
 	atDevice := map[string][]uint64{}
 	for _, l := range lines {
 		var says bool
-		if causes, says = causes.After(&l.Line); says {
+		if causes, says = causes.After(&l.StopLine); says {
 			told[printerPart{l.Printer, l.Device}] = true
 		}
 		if l.Job != 0 && (l.Type == "report" || l.Type == "stopped") {

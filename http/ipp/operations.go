@@ -5,7 +5,7 @@ import (
 
 	"github.com/OpenPrinting/goipp"
 
-	"printq/http/command"
+	"printq/http/intake"
 )
 
 // An operation carries out one request. The printer or job that the target names may not exist.
@@ -28,7 +28,7 @@ func (h *Handler) supportedOperations() map[goipp.Op]operation {
 		goipp.OpGetJobAttributes:  h.getJobAttributes,
 		goipp.OpSetJobAttributes:  h.setJobAttributes,
 		goipp.OpHoldJob:           h.holdJob,
-		goipp.OpReleaseJob:        h.jobOperation(command.Release),
+		goipp.OpReleaseJob:        h.jobOperation(intake.Release),
 		goipp.OpSuspendCurrentJob: h.suspendCurrentJob,
 		goipp.OpResumeJob:         h.resumeJob,
 		goipp.OpPromoteJob:        h.jobOperation(reorderCommand(0)),
@@ -56,16 +56,16 @@ func (h *Handler) supportedOperations() map[goipp.Op]operation {
 		goipp.OpGetPrinterSupportedValues: h.getPrinterSupportedValues,
 		goipp.OpIdentifyPrinter:           h.identifyPrinter,
 		// A paused printer finishes the job that it is printing.
-		goipp.OpPausePrinter:                h.printerOperation(command.Pause),
-		goipp.OpPausePrinterAfterCurrentJob: h.printerOperation(command.Pause),
-		goipp.OpResumePrinter:               h.printerOperation(command.Resume),
-		goipp.OpEnablePrinter:               h.printerOperation(command.Accept),
-		goipp.OpDisablePrinter:              h.printerOperation(command.Reject),
+		goipp.OpPausePrinter:                h.printerOperation(intake.Pause),
+		goipp.OpPausePrinterAfterCurrentJob: h.printerOperation(intake.Pause),
+		goipp.OpResumePrinter:               h.printerOperation(intake.Resume),
+		goipp.OpEnablePrinter:               h.printerOperation(intake.Accept),
+		goipp.OpDisablePrinter:              h.printerOperation(intake.Reject),
 		goipp.OpHoldNewJobs:                 h.printerOperation(holdNewCommand(true)),
 		goipp.OpReleaseHeldNewJobs:          h.printerOperation(holdNewCommand(false)),
-		goipp.OpShutdownPrinter:             h.printerOperation(command.Reject, command.Pause),
-		goipp.OpStartupPrinter:              h.printerOperation(command.Resume, command.Accept),
-		goipp.OpRestartPrinter:              h.printerOperation(command.Resume, command.Accept),
+		goipp.OpShutdownPrinter:             h.printerOperation(intake.Reject, intake.Pause),
+		goipp.OpStartupPrinter:              h.printerOperation(intake.Resume, intake.Accept),
+		goipp.OpRestartPrinter:              h.printerOperation(intake.Resume, intake.Accept),
 
 		// Subscriptions and their events (RFC 3995, RFC 3996).
 		goipp.OpCreatePrinterSubscriptions: h.createPrinterSubscriptions,
@@ -78,11 +78,11 @@ func (h *Handler) supportedOperations() map[goipp.Op]operation {
 
 		// CUPS.
 		goipp.OpCupsGetDefault:  h.cupsGetDefault,
-		goipp.OpCupsSetDefault:  h.printerOperation(command.SetDefault),
+		goipp.OpCupsSetDefault:  h.printerOperation(intake.SetDefault),
 		goipp.OpCupsGetPrinters: h.cupsGetPrinters,
 		goipp.OpCupsGetClasses:  h.cupsGetClasses,
-		goipp.OpCupsAcceptJobs:  h.printerOperation(command.Accept),
-		goipp.OpCupsRejectJobs:  h.printerOperation(command.Reject),
+		goipp.OpCupsAcceptJobs:  h.printerOperation(intake.Accept),
+		goipp.OpCupsRejectJobs:  h.printerOperation(intake.Reject),
 		goipp.OpCupsMoveJob:     h.cupsMoveJob,
 		goipp.OpCupsGetDocument: h.cupsGetDocument,
 	}

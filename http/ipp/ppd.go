@@ -9,7 +9,7 @@ import (
 
 	"github.com/OpenPrinting/goipp"
 
-	"printq/internal/text/lazy"
+	"printq/internal/texts"
 	"printq/node"
 	"printq/printer/document"
 	"printq/printer/ticket"
@@ -57,7 +57,7 @@ var ppdOptions = []ppdOption{
 }
 
 // ppdKeyword matches what can be the name of a choice.
-var ppdKeyword = lazy.Compile(`^[A-Za-z0-9][A-Za-z0-9._-]{0,39}$`)
+var ppdKeyword = texts.LazyRegexp(`^[A-Za-z0-9][A-Za-z0-9._-]{0,39}$`)
 
 // choice returns the choice for a value. ok is false if a PPD cannot name it.
 func (o ppdOption) choice(v goipp.Values) (c ppdChoice, ok bool) {

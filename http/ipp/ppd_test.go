@@ -89,7 +89,7 @@ func TestPPDValues(t *testing.T) {
 
 // oddWords has a device whose keywords would end a string or a line of a PPD.
 var oddWords = setup{devices: "ipp://odd", reports: map[string]goipp.Attributes{"odd": {
-	mediaColSupported, texts("printer-make-and-model", "odd\"\n*Odd: \""),
+	mediaColSupported, textValues("printer-make-and-model", "odd\"\n*Odd: \""),
 	names("media-source-supported", "main", "manual", "MAIN", "custom", "odd\"", "odd\n*Odd: x", "odd/x", "odd: x", "odd <0A>", strings.Repeat("odd", 14)),
 	names("media-type-supported", "odd paper", "labels", "cardstock"),
 	keywords("media-supported", "odd\"\n*Odd_x_10x20mm", "iso_a4_210x297mm", "odd_tiny_1e0x+2mm"),

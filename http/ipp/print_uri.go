@@ -14,7 +14,7 @@ import (
 
 	"github.com/OpenPrinting/goipp"
 
-	"printq/http/fetch"
+	"printq/http/intake"
 	"printq/node"
 	"printq/queue"
 )
@@ -129,7 +129,7 @@ func (d *lazyDocument) close() {
 
 // fetchError gives an error the status code for a document that could not be fetched.
 func fetchError(err error) error {
-	if errors.Is(err, fetch.ErrScheme) {
+	if errors.Is(err, intake.ErrFetchScheme) {
 		return fail(goipp.StatusErrorURIScheme, "%v", err)
 	}
 	return fail(goipp.StatusErrorDocumentAccess, "%v", err)

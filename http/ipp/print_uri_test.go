@@ -9,7 +9,7 @@ import (
 
 	"github.com/OpenPrinting/goipp"
 
-	"printq/http/fetch"
+	"printq/http/intake"
 	"printq/http/nodetest"
 	"printq/queue"
 	"printq/queue/queuepb"
@@ -26,7 +26,7 @@ func TestPrintURI(t *testing.T) {
 		io.WriteString(w, "pages")
 	}))
 	defer documents.Close()
-	from, err := fetch.New(documents.URL + "/docs/")
+	from, err := intake.NewFetcher(documents.URL + "/docs/")
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -11,8 +11,8 @@ import (
 
 	"github.com/OpenPrinting/goipp"
 
-	"printq/http/fetch"
-	"printq/internal/text/clip"
+	"printq/http/intake"
+	"printq/internal/texts"
 	"printq/node"
 	"printq/printer/ticket"
 	"printq/queue"
@@ -98,7 +98,7 @@ func (h *Handler) printerAttributes(b base, p *node.PrinterStatus, r requested) 
 		database = append(database, c.mediaDatabase())
 	}
 	description := slices.Concat(
-		summary, []goipp.Attribute{texts("printer-device-id", c.deviceID())}, supported, c.formatAttributes(), c.speeds(), subscriptions,
+		summary, []goipp.Attribute{textValues("printer-device-id", c.deviceID())}, supported, c.formatAttributes(), c.speeds(), subscriptions,
 		printerAlerts(p), printerSupplies(p.Devices), h.classDriverAttributes())
 	return []attributeGroup{
 		{"printer-description", description},
@@ -115,11 +115,11 @@ func (h *Handler) printerIdentity(b base, p *node.PrinterStatus) []goipp.Attribu
 		location = uris("printer-geo-location", geo)
 	}
 	attrs := []goipp.Attribute{
-		names("printer-name", p.Name), texts("printer-info", cmp.Or(p.Description.GetInfo(), p.Name)), texts("printer-location", p.Description.GetLocation()),
-		texts("printer-make-and-model", makeAndModel(p)), names("printer-dns-sd-name", DNSSDName(p)),
-		texts("printer-organization", p.Description.GetOrganization()),
-		texts("printer-organizational-unit", p.Description.GetOrganizationalUnit()),
-		texts("printer-message-from-operator", p.Description.GetMessage()), location,
+		names("printer-name", p.Name), textValues("printer-info", cmp.Or(p.Description.GetInfo(), p.Name)), textValues("printer-location", p.Description.GetLocation()),
+		textValues("printer-make-and-model", makeAndModel(p)), names("printer-dns-sd-name", DNSSDName(p)),
+		textValues("printer-organization", p.Description.GetOrganization()),
+		textValues("printer-organizational-unit", p.Description.GetOrganizationalUnit()),
+		textValues("printer-message-from-operator", p.Description.GetMessage()), location,
 		uris("printer-icons", b.uri("http", "icons", "printer-48.png"), b.uri("http", "icons", "printer-128.png"), b.uri("http", "icons", "printer-512.png")),
 		uris("printer-more-info", page), uris("printer-supply-info-uri", page),
 		uris("printer-uuid", uuid(h.clusterID(), "printer", p.Name)),
@@ -137,7 +137,7 @@ func (h *Handler) printerIdentity(b base, p *node.PrinterStatus) []goipp.Attribu
 // makeAndModel includes the description, because ERPNext shows nothing else in its list of printers. The attribute is a text(127).
 func makeAndModel(p *node.PrinterStatus) string {
 	words := strings.FieldsFunc(cmp.Or(p.Description.GetInfo(), p.Name), func(r rune) bool { return r == ' ' || breaksPPD(r) })
-	return clip.UTF8("printq - "+strings.Join(words, " "), 127)
+	return texts.Clip("printq - "+strings.Join(words, " "), 127)
 }
 
 // breaksPPD reports whether a character may end a string or a line of a PPD. CUPS and cups-filters copy the model and the names of
@@ -198,7 +198,7 @@ func (h *Handler) printerCapabilities(c *capabilities) []goipp.Attribute {
 		charsets("charset-configured", "utf-8"), charsets("charset-supported", "utf-8", "us-ascii"),
 		languages("natural-language-configured", "en"), languages("generated-natural-language-supported", "en"),
 		integers("document-password-supported", 0), // a PDF with a password is refused
-		uriSchemes("reference-uri-schemes-supported", fetch.Schemes...),
+		uriSchemes("reference-uri-schemes-supported", intake.FetchSchemes...),
 		keywords("compression-supported", compressions...), keywords("pdl-override-supported", "not-attempted"),
 		boolean("multiple-document-jobs-supported", true), boolean("job-ids-supported", true),
 		boolean("preferred-attributes-supported", false),

@@ -31,7 +31,7 @@ func printerStatus(p *node.PrinterStatus) []goipp.Attribute {
 	stateChanged := orEpoch(p.StateChanged)
 	configChanged := orEpoch(p.ConfigChanged)
 	return []goipp.Attribute{
-		enums("printer-state", state), keywords("printer-state-reasons", reasons...), texts("printer-state-message", message),
+		enums("printer-state", state), keywords("printer-state-reasons", reasons...), textValues("printer-state-message", message),
 		boolean("printer-is-accepting-jobs", !p.Rejecting),
 		integers("queued-job-count", p.Pending+p.Held+p.Processing+p.Stopped),
 		integers("printer-up-time", upTime(now)), dateTime("printer-current-time", now),
@@ -139,5 +139,5 @@ func printerAlerts(p *node.PrinterStatus) []goipp.Attribute {
 	if alerts == nil { // both are required
 		alerts, descriptions = []string{""}, []string{""}
 	}
-	return []goipp.Attribute{octetStrings("printer-alert", alerts...), texts("printer-alert-description", descriptions...)}
+	return []goipp.Attribute{octetStrings("printer-alert", alerts...), textValues("printer-alert-description", descriptions...)}
 }

@@ -8,7 +8,7 @@ import (
 
 	"github.com/OpenPrinting/goipp"
 
-	"printq/internal/text/clip"
+	"printq/internal/texts"
 	"printq/queue"
 )
 
@@ -23,18 +23,18 @@ func printerSupplies(devices []*queue.Device) []goipp.Attribute {
 			if len(devices) > 1 {
 				name = fmt.Sprintf("%s (device %d)", name, i+1)
 			}
-			supplies, descriptions = append(supplies, supplyEntry(len(supplies)+1, s)), append(descriptions, clip.UTF8(name, 255))
+			supplies, descriptions = append(supplies, supplyEntry(len(supplies)+1, s)), append(descriptions, texts.Clip(name, 255))
 			types, colors = append(types, cmp.Or(toKeyword(s.Type), "other")), append(colors, cmp.Or(s.Color, "none"))
 			levels = append(levels, int(s.Level))
 		}
 	}
 	if supplies == nil { // both are required
 		return []goipp.Attribute{
-			octetStrings("printer-supply", supplyEntry(1, &queue.Supply{Level: -1})), texts("printer-supply-description", "Not known"),
+			octetStrings("printer-supply", supplyEntry(1, &queue.Supply{Level: -1})), textValues("printer-supply-description", "Not known"),
 		}
 	}
 	return []goipp.Attribute{
-		octetStrings("printer-supply", supplies...), texts("printer-supply-description", descriptions...),
+		octetStrings("printer-supply", supplies...), textValues("printer-supply-description", descriptions...),
 		names("marker-names", descriptions...), keywords("marker-types", types...), names("marker-colors", colors...),
 		integers("marker-levels", levels...),
 		integers("marker-low-levels", slices.Repeat([]int{queue.LowSupply}, len(levels))...),

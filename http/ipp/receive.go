@@ -11,7 +11,6 @@ import (
 
 	"printq/http/intake"
 	"printq/node"
-	"printq/node/ration"
 	"printq/printer/document"
 	"printq/printer/ticket"
 	"printq/queue"
@@ -62,7 +61,7 @@ func (h *Handler) receive(ctx context.Context, q *request, c *capabilities, stor
 		r.TestPage = true
 	}
 	d, err = c.printer.Receive(r, body, func(r io.Reader) (*node.Document, error) {
-		return store(ration.With(ctx, ration.Claim{Printer: c.printer.Name}), r, h.options.MaxDocument)
+		return store(node.WithClaim(ctx, node.Claim{Printer: c.printer.Name}), r, h.options.MaxDocument)
 	})
 	if err != nil {
 		return nil, receiveError(err)

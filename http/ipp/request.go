@@ -13,7 +13,7 @@ import (
 	"printq/http/access"
 	"printq/http/intake"
 	"printq/internal/memlimit"
-	"printq/internal/text/redact"
+	"printq/internal/texts"
 	"printq/queue/queuepb"
 )
 
@@ -148,7 +148,7 @@ func (q *request) self() (string, error) {
 		return q.caller.Name, nil
 	}
 	user, err := q.user()
-	return redact.Tokens(user), err // as its jobs have it
+	return texts.RedactTokens(user), err // as its jobs have it
 }
 
 // cause returns who asks and why, for the audit trail. CUPS's "cupsdisable -r" and "cupsreject -r" send the reason as

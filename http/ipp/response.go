@@ -7,7 +7,7 @@ import (
 
 	"github.com/OpenPrinting/goipp"
 
-	"printq/internal/text/clip"
+	"printq/internal/texts"
 )
 
 // A response is the answer to a request.
@@ -37,12 +37,12 @@ func (a *response) encode(q *request) ([]byte, error) {
 		charsets("attributes-charset", "utf-8"), languages("attributes-natural-language", "en"),
 	}}
 	if a.message != "" {
-		operation.Add(texts("status-message", clip.UTF8(printable(a.message), 255)))
+		operation.Add(textValues("status-message", texts.Clip(printable(a.message), 255)))
 	}
 	operation.Attrs = append(operation.Attrs, a.operation...)
 	groups := goipp.Groups{operation}
 	if len(a.unsupported) > 0 {
-		groups.Add(goipp.Group{Tag: goipp.TagUnsupportedGroup, Attrs: rewrite(a.unsupported, clip.UTF8)})
+		groups.Add(goipp.Group{Tag: goipp.TagUnsupportedGroup, Attrs: rewrite(a.unsupported, texts.Clip)})
 	}
 	groups = append(groups, a.groups...)
 	return goipp.NewMessageWithGroups(responseVersion(q.version), goipp.Code(a.status), q.id, groups).EncodeBytes()

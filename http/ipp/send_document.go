@@ -11,9 +11,8 @@ import (
 	"github.com/OpenPrinting/goipp"
 
 	"printq/http/access"
-	"printq/http/command"
 	"printq/http/intake"
-	"printq/internal/text/clip"
+	"printq/internal/texts"
 	"printq/node"
 	"printq/printer/ticket"
 	"printq/queue"
@@ -102,13 +101,13 @@ func (h *Handler) endIfRefused(ctx context.Context, j *queue.Job, err error) {
 	if err == nil || !intake.Unprintable(err) && errorResponse(err).status != goipp.StatusErrorDocumentFormatNotSupported {
 		return
 	}
-	cause := &queuepb.Cause{Why: clip.UTF8(printable("the document was refused: "+err.Error()), queue.MaxText)}
+	cause := &queuepb.Cause{Why: texts.Clip(printable("the document was refused: "+err.Error()), queue.MaxText)}
 	end := &queuepb.Command{Body: &queuepb.Command_CloseJob{CloseJob: &queuepb.CloseJob{Job: j.Id, Cause: cause, Refused: true}}}
 	if j.Bytes != 0 {
 		if now, err := h.node.Job(j.Id); err != nil || queue.JobState(now.State) != queue.Held || len(now.Attempts) > 0 {
 			return
 		}
-		end = command.Cancel(j.Id, cause)
+		end = intake.Cancel(j.Id, cause)
 	}
 	_, _ = h.propose(ctx, end, nil) // if this fails, the job times out, and CUPS sends a first document once more
 }

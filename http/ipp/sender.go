@@ -9,7 +9,7 @@ import (
 	"sync"
 	"time"
 
-	"printq/http/unstored"
+	"printq/http/intake"
 	httpwire "printq/http/wire"
 	"printq/internal/wait"
 	"printq/node"
@@ -114,9 +114,9 @@ func (h *Handler) watch(q *request) (ctx context.Context, stop func()) {
 }
 
 // trackWait lets a Print-Job for printer raise an alarm if the member stops while the client may assume success.
-func (s *sender) trackWait(t unstored.Tracker, printer string) {
+func (s *sender) trackWait(t intake.LossTracker, printer string) {
 	s.printer = printer
-	s.untrack = unstored.Watch(t, unstored.Client{
+	s.untrack = intake.WatchUnstored(t, intake.UnstoredClient{
 		Host: s.host(), Protocol: "IPP",
 		Left:        func() bool { return s.departure().Unaware() },
 		MayHaveLeft: func() bool { return s.gaps.MayHideClose(s.socket) },
@@ -143,6 +143,6 @@ func (h *Handler) reportFailure(w nethttp.ResponseWriter, s *sender, err error) 
 		lost = s.hangup.Reset
 	}
 	if lost {
-		h.options.Tracker.Track(host, s.printer+" over IPP")(unstored.Failed(err, s.sent, errors.Is(err, node.ErrUnknown)))
+		h.options.Tracker.Track(host, s.printer+" over IPP")(intake.Failed(err, s.sent, errors.Is(err, node.ErrUnknown)))
 	}
 }

@@ -21,22 +21,22 @@ func TestSetPrinterAttributes(t *testing.T) {
 		attrs   goipp.Attributes
 		want    goipp.Status
 	}{
-		{"text", "office", goipp.Attributes{texts("printer-info", "labels"), texts("printer-location", "hall 3")}, goipp.StatusOk},
+		{"text", "office", goipp.Attributes{textValues("printer-info", "labels"), textValues("printer-location", "hall 3")}, goipp.StatusOk},
 		{"default size", "office", goipp.Attributes{keywords("media-default", "iso_a6_105x148mm")}, goipp.StatusOk},
 		{"deleted", "office", goipp.Attributes{outOfBand("printer-info", goipp.TagDeleteAttr)}, goipp.StatusOk},
 		{"no attributes", "office", nil, goipp.StatusErrorBadRequest},
-		{"unknown printer", "nowhere", goipp.Attributes{texts("printer-info", "labels")}, goipp.StatusErrorNotFound},
-		{"not settable", "office", goipp.Attributes{texts("printer-info", "labels"), enums("printer-state", 3)}, goipp.StatusErrorAttributesNotSettable},
-		{"unknown size", "office", goipp.Attributes{texts("printer-info", "labels"), keywords("media-default", "iso_a99")}, goipp.StatusErrorAttributesOrValues},
+		{"unknown printer", "nowhere", goipp.Attributes{textValues("printer-info", "labels")}, goipp.StatusErrorNotFound},
+		{"not settable", "office", goipp.Attributes{textValues("printer-info", "labels"), enums("printer-state", 3)}, goipp.StatusErrorAttributesNotSettable},
+		{"unknown size", "office", goipp.Attributes{textValues("printer-info", "labels"), keywords("media-default", "iso_a99")}, goipp.StatusErrorAttributesOrValues},
 		{"no geo URI", "office", goipp.Attributes{uris("printer-geo-location", "http://a")}, goipp.StatusErrorAttributesOrValues},
-		{"too long", "office", goipp.Attributes{texts("printer-info", strings.Repeat("x", 128))}, goipp.StatusErrorAttributesOrValues},
-		{"two values", "office", goipp.Attributes{texts("printer-info", "a", "b")}, goipp.StatusErrorAttributesOrValues},
+		{"too long", "office", goipp.Attributes{textValues("printer-info", strings.Repeat("x", 128))}, goipp.StatusErrorAttributesOrValues},
+		{"two values", "office", goipp.Attributes{textValues("printer-info", "a", "b")}, goipp.StatusErrorAttributesOrValues},
 		{"wrong syntax", "office", goipp.Attributes{integers("printer-info", 3)}, goipp.StatusErrorAttributesOrValues},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			n := newNode("office")
 			h := handler(t, n)
-			post(t, h, setRequest(goipp.OpSetPrinterAttributes, "office", texts("printer-info", "old")), "")
+			post(t, h, setRequest(goipp.OpSetPrinterAttributes, "office", textValues("printer-info", "old")), "")
 			before := n.Cluster().Seq
 			a, _ := post(t, h, setRequest(goipp.OpSetPrinterAttributes, c.printer, c.attrs...), "")
 			wantStatus(t, a, c.want)
@@ -49,7 +49,7 @@ func TestSetPrinterAttributes(t *testing.T) {
 			got := ask(t, h, goipp.OpGetPrinterAttributes, "office").Printer
 			for _, want := range c.attrs {
 				if want.Values[0].T == goipp.TagDeleteAttr {
-					want = texts(want.Name, "office") // the default is the printer's name
+					want = textValues(want.Name, "office") // the default is the printer's name
 				}
 				if !find(got, want.Name).Values.Equal(want.Values) {
 					t.Errorf("%s is %v", want.Name, find(got, want.Name))
@@ -106,7 +106,7 @@ func TestReasonForPause(t *testing.T) {
 	n := newNode("office")
 	h := handler(t, n)
 	for _, name := range []string{"message", "printer-state-message"} {
-		wantStatus(t, ask(t, h, goipp.OpPausePrinter, "office", texts(name, "no paper")), goipp.StatusOk)
+		wantStatus(t, ask(t, h, goipp.OpPausePrinter, "office", textValues(name, "no paper")), goipp.StatusOk)
 		lines, _ := n.Lines(n.Cluster().Seq, 1)
 		if line := string(lines[0].JSON); !strings.Contains(line, `"for":"ann","why":"no paper"`) {
 			t.Errorf("%s is logged as %s, want no paper by ann", name, line)

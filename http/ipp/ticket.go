@@ -9,8 +9,7 @@ import (
 	"github.com/OpenPrinting/goipp"
 
 	"printq/http/intake"
-	"printq/internal/text/clip"
-	"printq/internal/text/lazy"
+	"printq/internal/texts"
 	"printq/printer/document"
 	"printq/printer/ticket"
 	"printq/queue"
@@ -91,7 +90,7 @@ func (c *capabilities) readTemplate(job goipp.Attributes) (*submission, error) {
 }
 
 // remarks are attributes that clients add by themselves, and that ask for nothing on paper.
-var remarks = lazy.Compile(`^(job-(name|uuid|originating-|cancel-after|account|billing|retain|password-encryption|k-limit|page-limit|quota-period)|auth-info|cups-browsed|(date-)?time-at-|document-|notify-|printer-|marker-|device-uri|com\.apple\.|AP_)`)
+var remarks = texts.LazyRegexp(`^(job-(name|uuid|originating-|cancel-after|account|billing|retain|password-encryption|k-limit|page-limit|quota-period)|auth-info|cups-browsed|(date-)?time-at-|document-|notify-|printer-|marker-|device-uri|com\.apple\.|AP_)`)
 
 // ignore reports an attribute that is no option as unsupported.
 func (t *submission) ignore(a, reported goipp.Attribute) {
@@ -100,7 +99,7 @@ func (t *submission) ignore(a, reported goipp.Attribute) {
 	case remarks().MatchString(a.Name):
 	case reported.Values[0].T == goipp.TagUnsupportedValue && intake.IsOff(typed): // dialogs send all their switches
 	case reported.Values[0].T == goipp.TagUnsupportedValue:
-		t.Ignore(clip.UTF8(a.Name, 64), ticket.ErrUnknown)
+		t.Ignore(texts.Clip(a.Name, 64), ticket.ErrUnknown)
 	default:
 		t.Ignore(a.Name, fmt.Errorf("the printer does not support %.64q", typed))
 	}
@@ -111,7 +110,7 @@ func (q *request) jobName() string {
 	for _, attr := range []string{"job-name", "document-name"} {
 		name, err := textOf(q.operation, attr)
 		if err != nil {
-			name = clip.UTF8(printable(ticket.Typed(find(q.operation, attr).Values)), maxValue(goipp.TagName))
+			name = texts.Clip(printable(ticket.Typed(find(q.operation, attr).Values)), maxValue(goipp.TagName))
 		}
 		if name != "" {
 			return name

@@ -3,7 +3,7 @@ package ipp
 import (
 	"context"
 
-	"printq/internal/wait/turn"
+	"printq/http/wire"
 	"printq/node"
 	"printq/queue/queuepb"
 )
@@ -15,12 +15,12 @@ import (
 func (h *Handler) lineUp(ctx context.Context, printer string) {
 	ctx, cancel := context.WithTimeout(ctx, h.options.CommitTimeout)
 	defer cancel()
-	_ = turn.From(ctx).Branch(ctx, printer)
+	_ = wire.PlaceOf(ctx).Branch(ctx, printer)
 }
 
 // commitInTurn is commitDocument for a Print-Job.
 func (h *Handler) commitInTurn(ctx context.Context, q *request, cmd *queuepb.Command, payload []byte) (node.Answer, error) {
-	place := turn.From(ctx)
+	place := wire.PlaceOf(ctx)
 	defer place.Leave()
 	waiting, cancel := context.WithTimeout(ctx, h.options.CommitTimeout)
 	defer cancel()

@@ -12,7 +12,7 @@ import (
 
 	"github.com/OpenPrinting/goipp"
 
-	"printq/internal/text/lazy"
+	"printq/internal/texts"
 )
 
 // A base is the address by which a client reached this server. The URIs in a response begin with it, so that they work for
@@ -137,7 +137,7 @@ func parsePrinterURI(uri string) (target, error) {
 
 // uriParts finds the scheme, the host with its port, and the path of a URI (RFC 3986, appendix B). Package url refuses hosts
 // that clients send, such as libcups's [v1.fe80::1+eth0].
-var uriParts = lazy.Compile(`^(?:([^:/?#]+):)?(?://(?:[^/?#]*@)?([^/?#]*))?([^?#]*)`)
+var uriParts = texts.LazyRegexp(`^(?:([^:/?#]+):)?(?://(?:[^/?#]*@)?([^/?#]*))?([^?#]*)`)
 
 // parsePath returns the path of a URI, which may consist of nothing else.
 func parsePath(uri string) (string, error) {

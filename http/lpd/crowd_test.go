@@ -5,15 +5,15 @@ import (
 	"strings"
 	"testing"
 
-	"printq/http/admission"
 	"printq/http/lpd"
 	"printq/http/tcpserver/tcpservertest"
+	"printq/http/wire"
 )
 
 // TestCrowd: a client that comes to a busy member is told so, and idle connections give way.
 func TestCrowd(t *testing.T) {
 	n := tcpservertest.New("labels")
-	addr, _ := serve(t, n, func(o *lpd.Options) { o.Limiter = admission.NewLimiter(2) })
+	addr, _ := serve(t, n, func(o *lpd.Options) { o.Limiter = wire.NewLimiter(2) })
 	dial(t, addr)
 	dial(t, addr).begin("labels")
 	for refused := 0; ; refused++ {

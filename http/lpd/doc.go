@@ -47,9 +47,9 @@ import (
 	"time"
 
 	"printq/http/access"
-	"printq/http/admission"
+	"printq/http/intake"
 	"printq/http/tcpserver"
-	"printq/http/unstored"
+	"printq/http/wire"
 	"printq/node"
 )
 
@@ -73,7 +73,7 @@ type Options struct {
 	// MaxDocument is the size of the largest document in bytes. 0: 4 GiB - 1.
 	MaxDocument int64
 	// Limiter limits the connections. nil: a new one, for this server alone.
-	Limiter *admission.Limiter
+	Limiter *wire.Limiter
 	// MaxWaiting limits the small documents that wait in memory for the rest of their jobs, in bytes over all
 	// connections. 0: 32 MiB. Beyond it, documents are refused.
 	MaxWaiting int64
@@ -87,7 +87,7 @@ type Options struct {
 	// RepeatWindow is the age up to which a job may be repeated. 0: 10 min.
 	RepeatWindow time.Duration
 	// Tracker is told of slow and failed jobs whose clients have left without waiting for the result. nil: none.
-	Tracker unstored.Tracker
+	Tracker intake.LossTracker
 	// Logger is slog.Default() if nil.
 	Logger *slog.Logger
 }
@@ -104,7 +104,7 @@ func (o *Options) fill() error {
 	o.Node = guardedNode{o.Node, o.Access}
 	o.MaxDocument = cmp.Or(o.MaxDocument, 1<<32-1)
 	if o.Limiter == nil {
-		o.Limiter = admission.NewLimiter(0)
+		o.Limiter = wire.NewLimiter(0)
 	}
 	o.MaxWaiting = cmp.Or(o.MaxWaiting, 32<<20)
 	o.IdleTimeout = cmp.Or(o.IdleTimeout, time.Minute)

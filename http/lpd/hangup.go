@@ -5,8 +5,8 @@ import (
 	"errors"
 	"io"
 
+	"printq/http/intake"
 	"printq/http/tcpserver"
-	"printq/http/unstored"
 	"printq/http/wire"
 	"printq/internal/wait"
 )
@@ -69,7 +69,7 @@ func (n *session) trackCutOff(cause error) {
 // always may: HAProxy passes the reset of a crashed member on as an orderly close, which CUPS takes for an acknowledgement.
 func (n *session) trackWait() (stop func()) {
 	_, proxied := n.Conn.Conn.(tcpserver.ProxiedConn)
-	return unstored.Watch(n.options.Tracker, unstored.Client{
+	return intake.WatchUnstored(n.options.Tracker, intake.UnstoredClient{
 		Host: n.Host(), Protocol: "LPD",
 		Left:        func() bool { return proxied || n.departure().Unaware() },
 		MayHaveLeft: func() bool { return n.gaps.MayHideClose(n.Conn.Conn) },
@@ -79,7 +79,7 @@ func (n *session) trackWait() (stop func()) {
 // track reports a failed job. The unread bytes of its connection may contain more jobs.
 func (n *session) track(cause error, mayPrint bool, unread int) {
 	if unread > 0 {
-		cause = unstored.WithLaterJobs(cause)
+		cause = intake.WithLaterJobs(cause)
 	}
-	n.options.Tracker.Track(n.Host(), n.printer+" over LPD")(unstored.Failed(cause, n.jobSent, mayPrint))
+	n.options.Tracker.Track(n.Host(), n.printer+" over LPD")(intake.Failed(cause, n.jobSent, mayPrint))
 }

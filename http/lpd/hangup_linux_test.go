@@ -12,10 +12,10 @@ import (
 	"testing"
 	"time"
 
+	"printq/http/intake"
 	"printq/http/lpd"
 	"printq/http/nodetest"
 	"printq/http/tcpserver/tcpservertest"
-	"printq/http/unstored"
 	"printq/internal/wait"
 	"printq/node"
 	"printq/queue/queuepb"
@@ -179,7 +179,7 @@ func TestFailureSaysWhenSentAndWhetherItMayPrint(t *testing.T) {
 		c.send("\x02labels\n\x02%d cfA001host\n%s\x00\x036 dfA001host\n^XA^XZ\x00", len(labelControl(1)), labelControl(1))
 		c.CloseWrite()
 		at := <-proposed
-		f := (<-failed).(*unstored.Failure)
+		f := (<-failed).(*intake.Failure)
 		if age := at.Sub(f.Sent); age < 0 || age > time.Minute || f.MayPrint != mayPrint {
 			t.Errorf("%v: sent %v before its proposal; may print: %v", cause, age, f.MayPrint)
 		}
@@ -245,7 +245,7 @@ func TestWaitingJobAndThoseBehindIt(t *testing.T) {
 			close(closed)
 			select {
 			case err := <-w.failures:
-				if later := errors.Is(err, unstored.ErrLaterJobs); later != (c.jobs > 1) {
+				if later := errors.Is(err, intake.ErrLaterJobs); later != (c.jobs > 1) {
 					t.Errorf("later jobs are reported: %t", later)
 				}
 			case <-time.After(10 * time.Second):

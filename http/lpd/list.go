@@ -14,8 +14,7 @@ import (
 	"printq/http/intake"
 	"printq/http/tcpserver"
 	"printq/internal/memlimit"
-	"printq/internal/text/clip"
-	"printq/internal/text/redact"
+	"printq/internal/texts"
 	"printq/node"
 	"printq/queue"
 	"printq/queue/queuepb"
@@ -80,7 +79,7 @@ func condition(p *node.PrinterStatus) string {
 // clean removes what a terminal would act on: line breaks, other control characters, and marks that change the direction
 // of text.
 func clean(s string) string {
-	return tcpserver.Text([]byte(clip.Remove(s, func(r rune) bool { return unicode.Is(unicode.Bidi_Control, r) })))
+	return tcpserver.Text([]byte(texts.Remove(s, func(r rune) bool { return unicode.Is(unicode.Bidi_Control, r) })))
 }
 
 // A ranked job has a position in the queue: "active", "1st", "held".
@@ -200,7 +199,7 @@ func (n *session) owns(caller *access.Caller, j *node.JobStatus) bool {
 
 // remove cancels the listed jobs, or the active one if there is no list, if they are the user's own.
 func (n *session) remove(ctx context.Context, c command) error {
-	access.From(ctx).For = redact.Tokens(tcpserver.Text([]byte(c.agent))) // as its jobs have it
+	access.From(ctx).For = texts.RedactTokens(tcpserver.Text([]byte(c.agent))) // as its jobs have it
 	jobs, more, err := n.jobs(ctx, c)
 	if err != nil {
 		return err

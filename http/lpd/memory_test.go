@@ -5,15 +5,15 @@ import (
 	"testing"
 	"time"
 
+	"printq/http/intake"
 	"printq/http/lpd"
 	"printq/http/tcpserver/tcpservertest"
-	"printq/http/unstored"
 	"printq/internal/memlimit"
 )
 
 func TestLowMemoryRefusesBeforeTheData(t *testing.T) {
 	var printers []string
-	for i := range unstored.GuaranteedJobs + 1 {
+	for i := range intake.GuaranteedJobs + 1 {
 		printers = append(printers, fmt.Sprint("p", i))
 	}
 	addr, _ := serve(t, tcpservertest.New(printers...), func(o *lpd.Options) { o.CommitTimeout = time.Millisecond })

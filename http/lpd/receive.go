@@ -9,13 +9,11 @@ import (
 	"sync"
 	"time"
 
+	"printq/http/intake"
 	"printq/http/tcpserver"
-	"printq/http/unstored"
 	"printq/http/wire"
 	"printq/internal/memlimit"
-	"printq/internal/wait/turn"
 	"printq/node"
-	"printq/node/ration"
 	"printq/printer/document"
 	"printq/queue/queuepb"
 )
@@ -92,11 +90,11 @@ func (n *session) deliver(ctx context.Context, c *committed) (more bool, err err
 	defer recording.Wait()
 	recording.Go(func() { n.recordReceipt(ctx, c.first, receipt) })
 	n.Busy(false)
-	turn.From(ctx).Rest()
+	wire.PlaceOf(ctx).Rest()
 	_, err = n.r.Peek(1)
 	n.Busy(true)
 	if err != nil {
-		turn.From(ctx).Leave()
+		wire.PlaceOf(ctx).Leave()
 	}
 	return err == nil, nil
 }
@@ -109,14 +107,14 @@ func (n *session) acknowledgeJob(ctx context.Context) (seen bool, err error) {
 	}
 	return wire.Deliver(ctx, func() wire.Hangup { return wire.HangupOf(n.Conn.Conn) }, n.acknowledge, func() {
 		n.endStreak()
-		turn.From(ctx).Leave() // a retry must not wait for this connection
+		wire.PlaceOf(ctx).Leave() // a retry must not wait for this connection
 	})
 }
 
 // receiveJob takes one job. It returns nil if the client has no more jobs.
 func (n *session) receiveJob(ctx context.Context) (_ *committed, err error) {
 	j, began := &job{files: map[string]*tcpserver.Document{}, untrack: func() {}}, false
-	j.memory = memlimit.Reservation{Pool: &n.documents, Bytes: unstored.JobBytes, Owner: n.Host() + " " + n.printer}
+	j.memory = memlimit.Reservation{Pool: &n.documents, Bytes: intake.JobBytes, Owner: n.Host() + " " + n.printer}
 	defer func() {
 		j.memory.Release()
 		n.waiting.Add(-j.inMemory)
@@ -181,13 +179,13 @@ func (n *session) receiveFile(ctx context.Context, j *job, f file) error {
 		return refuse("data file %s ends with the connection: send its control file before it", f.name)
 	}
 	// The job waits before its data, while the client would still notice a refusal.
-	if turn.From(ctx).Await(ctx) != nil {
+	if wire.PlaceOf(ctx).Await(ctx) != nil {
 		if n.r.Buffered() > 0 { // this client has not waited
 			return n.refuseData(errNoTurn, false)
 		}
 		return refuse("%w", errNoTurn)
 	}
-	if f.size == 0 || f.size > unstored.SmallJob {
+	if f.size == 0 || f.size > intake.SmallJob {
 		if err := j.memory.WaitAtMost(ctx, n.options.CommitTimeout); err != nil {
 			return n.refuseData(err, false)
 		}
@@ -216,7 +214,7 @@ func (n *session) receiveFile(ctx context.Context, j *job, f file) error {
 
 // checkSpace refuses a job before its data, because some clients do not wait for the last acknowledgement.
 func (n *session) checkSpace() error {
-	if err := n.options.Node.Ready(); errors.Is(err, node.ErrDiskFull) && !ration.Spares(err, n.printer) {
+	if err := n.options.Node.Ready(); errors.Is(err, node.ErrDiskFull) && !node.Spares(err, n.printer) {
 		return refuse("%w", err)
 	}
 	return nil

@@ -9,11 +9,10 @@ import (
 	"sync/atomic"
 	"time"
 
+	"printq/http/intake"
 	"printq/http/tcpserver"
-	"printq/http/unstored"
 	"printq/http/wire"
 	"printq/internal/memlimit"
-	"printq/internal/wait/turn"
 	"printq/queue"
 )
 
@@ -24,7 +23,7 @@ type Server struct {
 	waiting atomic.Int64  // bytes of documents in memory that wait for the rest of their jobs
 	sent    acknowledged
 	refused refusals
-	lines   turn.Lines // keep each host's jobs for a printer in order
+	lines   wire.Lines // keep each host's jobs for a printer in order
 
 	documents, listings memlimit.Pool
 }
@@ -35,7 +34,7 @@ func New(o Options) (*Server, error) {
 		return nil, err
 	}
 	s := &Server{options: o, refused: refusals{jobs: map[refusedJob]refusedTimes{}}}
-	s.documents.Guaranteed, s.listings.Guaranteed = unstored.GuaranteedJobs, memlimit.GuaranteedListings
+	s.documents.Guaranteed, s.listings.Guaranteed = intake.GuaranteedJobs, memlimit.GuaranteedListings
 	s.endStreak()
 	return s, nil
 }
@@ -45,7 +44,7 @@ func New(o Options) (*Server, error) {
 // Only a job whose client has closed right after its data continues.
 func (s *Server) Serve(ctx context.Context, l net.Listener) error {
 	o := &s.options
-	return tcpserver.Serve(turn.WithLines(ctx, &s.lines), l, tcpserver.Options{
+	return tcpserver.Serve(wire.WithLines(ctx, &s.lines), l, tcpserver.Options{
 		Name: "lpd", Limiter: o.Limiter, Idle: o.IdleTimeout, Drain: o.DrainTimeout, Logger: o.Logger,
 	}, func(work context.Context, c *tcpserver.Conn) { s.serve(work, ctx, c) })
 }
@@ -130,7 +129,7 @@ func (n *session) serveCommand(ctx context.Context) error {
 		return refuse("%w", err)
 	}
 	n.printer = tcpserver.Text([]byte(c.queue))
-	if place := turn.From(ctx); c.code != receiveJob {
+	if place := wire.PlaceOf(ctx); c.code != receiveJob {
 		place.Leave()
 	} else if place.Branch(ctx, n.printer) != nil {
 		return refuse("%w", errNoTurn)

@@ -11,7 +11,6 @@ import (
 
 	"printq/http/access"
 	"printq/http/intake"
-	"printq/http/jobkey"
 	"printq/http/tcpserver"
 	"printq/http/wire"
 	"printq/node"
@@ -151,7 +150,7 @@ func identify(host, printer string, j *job) (id identity) {
 }
 
 // keysOf begins the idempotency keys of all jobs that a host sends.
-func keysOf(host string) string { return jobkey.LPDPrefix + host + "/" }
+func keysOf(host string) string { return access.LPDKeyPrefix + host + "/" }
 
 // key returns the idempotency key of one file of a job that host sends.
 func (id identity) key(host string, file, round int) string {

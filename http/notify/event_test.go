@@ -8,7 +8,7 @@ import (
 	"strings"
 	"testing"
 
-	"printq/node/audit/stops"
+	"printq/node/audit"
 	"printq/queue"
 	"printq/queue/queuepb"
 )
@@ -124,7 +124,7 @@ func TestEventsOfRealLines(t *testing.T) {
 			t.Fatal(err)
 		}
 		ends := map[uint64]int{}
-		var causes stops.Set
+		var causes audit.Stops
 		for raw := range strings.Lines(string(text)) {
 			l := lineOf(t, raw)
 			e, err := eventOf(l, &queuepb.TargetSettings{})

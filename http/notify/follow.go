@@ -10,7 +10,7 @@ import (
 
 	"printq/internal/wait"
 	"printq/node"
-	"printq/node/audit/stops"
+	"printq/node/audit"
 	"printq/queue"
 )
 
@@ -48,7 +48,7 @@ func (w *worker) postEvents(ctx context.Context) {
 type step struct {
 	seq   uint64
 	event *event
-	told  stops.Set // as of seq. It is recorded with the cursor, so that a new leader derives the same events
+	told  audit.Stops // as of seq. It is recorded with the cursor, so that a new leader derives the same events
 }
 
 func (w *worker) nextSteps() (steps []step, err error) {
@@ -65,7 +65,7 @@ func (w *worker) nextSteps() (steps []step, err error) {
 	if err != nil {
 		return nil, fmt.Errorf("read the log: %w", err)
 	}
-	told := stops.Set(w.told)
+	told := audit.Stops(w.told)
 	for i, l := range lines {
 		if !slack && l.Printer != "" {
 			after, e, err := printerEventOf(l, told, w.target.Settings)

@@ -9,7 +9,6 @@ import (
 	"time"
 
 	"printq/internal/wait"
-	"printq/internal/wait/retry"
 	"printq/queue/queuepb"
 )
 
@@ -50,7 +49,7 @@ type recipient struct {
 type pause struct {
 	err      error
 	until    time.Time
-	schedule retry.Schedule
+	schedule wait.Retries
 }
 
 func (p *pause) after(err error) {

@@ -14,7 +14,7 @@ import (
 	"testing/synctest"
 	"time"
 
-	"printq/internal/wait/retry"
+	"printq/internal/wait"
 	"printq/node"
 	"printq/queue"
 	"printq/queue/queuepb"
@@ -222,11 +222,11 @@ func TestRefusalPausesMail(t *testing.T) {
 	for _, command := range []string{"", "MAIL FROM:<q@example.org>", "RCPT TO:<a@x>", "DATA", "."} {
 		mailTest(t, mailTarget("smtp://relay.invalid", "a@x"), func(t *testing.T, n *fakeNode, r *relay) {
 			r.set(command, "554 no", 0)
-			time.Sleep(retry.RefusalPause)
+			time.Sleep(wait.RefusalPause)
 			if r.connected() != 1 || !strings.Contains(n.failure(), "554 no") {
 				t.Errorf("%q: %d connections, and the failure %q", command, r.connected(), n.failure())
 			}
-			time.Sleep(retry.RefusalPause / 2)
+			time.Sleep(wait.RefusalPause / 2)
 			if r.connected() != 2 {
 				t.Errorf("%q: %d connections after the pause", command, r.connected())
 			}
@@ -279,7 +279,7 @@ func TestRefusedRecipientHoldsUpNobody(t *testing.T) {
 			time.Sleep(time.Minute)
 		}
 		r.set("RCPT TO:<gone@x>", "", 0)
-		time.Sleep(2 * retry.RefusalPause)
+		time.Sleep(2 * wait.RefusalPause)
 		all := r.got("a@x", "Subject")
 		want("full@x", all...)
 		want("gone@x", all[len(all)-maxOwed:]...)

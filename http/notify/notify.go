@@ -6,7 +6,7 @@
 // next leader continues from there. What was sent in the last second before a failover may therefore be sent again. A
 // majority confirms the leader before it delivers, so a former leader that wakes from a pause begins no delivery.
 //
-// A failed delivery is repeated as package retry says, or at once when the target's record shows a successful test.
+// A failed delivery is repeated as wait.Retries says, or at once when the target's record shows a successful test.
 //
 // Connections go through a [reach.Policy], like those to devices. A target's URL and secret appear in no error or message.
 package notify

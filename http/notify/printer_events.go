@@ -5,14 +5,14 @@ import (
 	"fmt"
 	"slices"
 
-	"printq/node/audit/stops"
+	"printq/node/audit"
 	"printq/queue"
 	"printq/queue/queuepb"
 )
 
 // printerEventOf returns the causes of stops after a line, and an event if its printer has a new reason to stop, or none any longer.
-func printerEventOf(raw queue.Line, before stops.Set, s *queuepb.TargetSettings) (stops.Set, *event, error) {
-	var l stops.Line
+func printerEventOf(raw queue.Line, before audit.Stops, s *queuepb.TargetSettings) (audit.Stops, *event, error) {
+	var l audit.StopLine
 	if err := json.Unmarshal(raw.JSON, &l); err != nil {
 		return nil, nil, fmt.Errorf("read line %d of the log: %w", raw.Seq, err)
 	}

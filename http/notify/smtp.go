@@ -18,7 +18,7 @@ import (
 	"github.com/wneessen/go-mail/smtp"
 
 	"printq/internal/expiry"
-	"printq/internal/wait/retry"
+	"printq/internal/wait"
 	"printq/queue/queuepb"
 )
 
@@ -180,7 +180,7 @@ func (s *session) data(l *letter, to []string) error {
 	if _, replied := errors.AsType[*textproto.Error](err); replied {
 		return s.failure("the mail", err)
 	}
-	return retry.After(fmt.Errorf("%w: %w", errUnconfirmed, s.failure("the mail", err)), unconfirmedPause)
+	return wait.RetryAfter(fmt.Errorf("%w: %w", errUnconfirmed, s.failure("the mail", err)), unconfirmedPause)
 }
 
 // failure words the error of a step. A reply of 5xx is final (RFC 5321 §4.2.1).
@@ -198,7 +198,7 @@ func (s *session) failure(what string, err error) error {
 	}
 	text := plain(fmt.Sprintf("%s: %d %s", what, reply.Code, reply.Msg), 400) + advice
 	if reply.Code/100 == 5 {
-		return retry.Refused(errors.New("the server refuses " + text))
+		return wait.Refused(errors.New("the server refuses " + text))
 	}
 	return errors.New("the server defers " + text)
 }
@@ -209,7 +209,7 @@ func needsUTF8(address string) bool {
 }
 
 func lacksUTF8(address string) error {
-	return retry.Refused(fmt.Errorf("the server does not support SMTPUTF8, which the address %s needs", address))
+	return wait.Refused(fmt.Errorf("the server does not support SMTPUTF8, which the address %s needs", address))
 }
 
 // A sessionConn gives the server a timeout for each command, and ends when the server has said too much.

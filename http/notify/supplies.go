@@ -9,7 +9,6 @@ import (
 	"time"
 
 	"printq/printer/device"
-	"printq/printer/supply"
 	"printq/queue"
 	"printq/queue/queuepb"
 )
@@ -47,7 +46,7 @@ func (w *supplyWatch) add(problems map[string]problem, s *queuepb.TargetSettings
 			continue
 		}
 		byKeyPrefix[fmt.Sprintf("%s/%d/", kindSupply, d.Device)] = &devices[i]
-		for _, low := range supply.Low(d.Condition) {
+		for _, low := range device.LowSupplies(d.Condition) {
 			key := supplyKey(d.Device, low)
 			if !l.told[key] {
 				if room--; room < 0 {
@@ -64,7 +63,7 @@ func (w *supplyWatch) add(problems map[string]problem, s *queuepb.TargetSettings
 			continue
 		}
 		switch level := levelOf(d, key); {
-		case level > supply.NearlyLow:
+		case level > device.NearlyLow:
 			continue
 		case level < 0 && tellsState(d.Condition):
 			if unsure[key] = cmp.Or(w.unsure[key], now); now.Sub(unsure[key]) >= unsureTime*l.delay {

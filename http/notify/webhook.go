@@ -18,7 +18,7 @@ import (
 	"time"
 
 	"printq/internal/expiry"
-	"printq/internal/wait/retry"
+	"printq/internal/wait"
 	"printq/queue/queuepb"
 )
 
@@ -104,9 +104,9 @@ func checkStatus(response *http.Response) error {
 		least = cmp.Or(asked, throttlePause)
 	case code == http.StatusRequestTimeout, code == http.StatusConflict, code == http.StatusLocked, code == http.StatusTooEarly:
 	case code/100 == 4:
-		least = retry.RefusalPause
+		least = wait.RefusalPause
 	}
-	return retry.After(err, max(least, asked))
+	return wait.RetryAfter(err, max(least, asked))
 }
 
 // retryAfter returns the pause that a response asks for, in seconds or by a date (RFC 9110 §10.2.3); 0: none. A date is

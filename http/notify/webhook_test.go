@@ -12,7 +12,7 @@ import (
 	"testing/synctest"
 	"time"
 
-	"printq/internal/wait/retry"
+	"printq/internal/wait"
 	"printq/queue"
 	"printq/queue/queuepb"
 )
@@ -47,11 +47,11 @@ func TestPauseAfterStatus(t *testing.T) {
 	for status, want := range map[string]time.Duration{
 		"500": soon, "408": soon, "503|Retry-After: soon": soon, "503|Retry-After: -5": soon,
 		"429": throttlePause, "429|Retry-After: 2": 2 * time.Second, "503|Retry-After: 300": 5 * time.Minute,
-		"503|Retry-After: 99999999999999999999999":                                           retry.LongestAsked,
+		"503|Retry-After: 99999999999999999999999":                                           wait.LongestAsked,
 		"503|Retry-After: Sat, 01 Jan 2000 00:10:01 GMT":                                     10 * time.Minute,
 		"503|Retry-After: Fri, 31 Dec 1999 00:10:00 GMT":                                     soon,
 		"503|Retry-After: Fri, 31 Dec 1999 00:10:00 GMT|Date: Fri, 31 Dec 1999 00:08:00 GMT": 2 * time.Minute,
-		"404": routePause, "302": routePause, "400": retry.RefusalPause, "401|Retry-After: 1": retry.RefusalPause,
+		"404": routePause, "302": routePause, "400": wait.RefusalPause, "401|Retry-After: 1": wait.RefusalPause,
 	} {
 		hookTest(t, status, 0, func(t *testing.T, _ *fakeNode, requests <-chan time.Time) {
 			first := <-requests

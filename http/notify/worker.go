@@ -10,7 +10,6 @@ import (
 	"time"
 
 	"printq/internal/wait"
-	"printq/internal/wait/retry"
 	"printq/queue"
 	"printq/queue/queuepb"
 )
@@ -61,7 +60,7 @@ func (w *worker) confirmLead(ctx context.Context) bool {
 
 // retry calls attempt until it succeeds. It reports false if the worker has to end first.
 func (w *worker) retry(ctx context.Context, attempt func() error) bool {
-	var schedule retry.Schedule
+	var schedule wait.Retries
 	for w.confirmLead(ctx) {
 		w.takeResume() // an earlier test says nothing about this attempt
 		err := attempt()

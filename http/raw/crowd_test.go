@@ -3,15 +3,15 @@ package raw_test
 import (
 	"testing"
 
-	"printq/http/admission"
 	"printq/http/raw"
 	"printq/http/tcpserver/tcpservertest"
+	"printq/http/wire"
 )
 
 // TestCrowd: idle connections and stalled documents do not keep others from printing.
 func TestCrowd(t *testing.T) {
 	n := tcpservertest.New("labels")
-	addr, _ := serve(t, n, func(o *raw.Options) { o.Limiter = admission.NewLimiter(4) })
+	addr, _ := serve(t, n, func(o *raw.Options) { o.Limiter = wire.NewLimiter(4) })
 	for i := range 4 {
 		c := dial(t, addr)
 		if i%2 == 0 {

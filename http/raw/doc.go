@@ -45,9 +45,9 @@ import (
 	"time"
 
 	"printq/http/access"
-	"printq/http/admission"
+	"printq/http/intake"
 	"printq/http/tcpserver"
-	"printq/http/unstored"
+	"printq/http/wire"
 	"printq/node"
 	"printq/queue/queuepb"
 )
@@ -76,10 +76,10 @@ type Tracker interface {
 }
 
 // A Failure is what a Tracker is told about a job that was given up. The LPD and IPP servers use it, too.
-type Failure = unstored.Failure
+type Failure = intake.Failure
 
 // ErrLaterJobs matches such an error if the job's connection may carry more jobs, which will never be read.
-var ErrLaterJobs = unstored.ErrLaterJobs
+var ErrLaterJobs = intake.ErrLaterJobs
 
 // Options of a Server. Every field except Node, Printer and Access has a default.
 type Options struct {
@@ -93,7 +93,7 @@ type Options struct {
 	// MaxDocument is the size of the largest document in bytes. 0: 4 GiB - 1.
 	MaxDocument int64
 	// Limiter limits the connections. nil: a new one, for this server alone.
-	Limiter *admission.Limiter
+	Limiter *wire.Limiter
 	// IdleTimeout is how long a connection may send nothing within a job before it is reset. 0: 60 s.
 	IdleTimeout time.Duration
 	// CommitTimeout is how long a job may take to be committed, once the host's earlier jobs are done. 0: 30 s. After that its
@@ -120,7 +120,7 @@ func (o *Options) fill() error {
 	}
 	o.MaxDocument = cmp.Or(o.MaxDocument, 1<<32-1)
 	if o.Limiter == nil {
-		o.Limiter = admission.NewLimiter(0)
+		o.Limiter = wire.NewLimiter(0)
 	}
 	o.IdleTimeout = cmp.Or(o.IdleTimeout, time.Minute)
 	o.CommitTimeout = cmp.Or(o.CommitTimeout, 30*time.Second)

@@ -9,8 +9,9 @@ import (
 	"strings"
 	"time"
 
-	"printq/http/unstored"
+	"printq/http/intake"
 	"printq/printer/codec/escpos"
+	"printq/printer/codec/pjl"
 	"printq/printer/codec/star"
 	"printq/printer/document"
 	"printq/printer/language"
@@ -40,7 +41,7 @@ type jobReader struct {
 func (s *session) newJobReader(kept []byte) *jobReader {
 	j := &jobReader{session: s, kept: kept, labels: document.NewCounter(document.ZPL)}
 	switch {
-	case bytes.Contains(kept, []byte(uel)):
+	case bytes.Contains(kept, []byte(pjl.UEL)):
 		j.format = document.OctetStream
 	case !s.known.speaks(document.ESCPOS) && (s.known.speaks(language.Star) || s.known.speaks(language.StarPRNT)):
 		j.format = language.Star
@@ -81,7 +82,7 @@ func (j *jobReader) next() {
 		j.whole = false
 	}
 	// A till may send the settings or the heading of its next receipt long before the sale.
-	j.mayRest(len(j.head) < unstored.SmallJob && (j.staysOpen || j.format == document.ESCPOS && !j.prints))
+	j.mayRest(len(j.head) < intake.SmallJob && (j.staysOpen || j.format == document.ESCPOS && !j.prints))
 	first, err := j.r.Peek(1)
 	if err == nil && j.format == "" && strings.IndexByte(escpos.Prefixes, first[0]) >= 0 && !continues(j.r, "\x10C") { // as before ZPL
 		command, _ := j.r.Peek(2)

@@ -10,7 +10,7 @@ import (
 	"time"
 
 	"printq/http/tcpserver"
-	"printq/internal/wait/turn"
+	"printq/http/wire"
 )
 
 // While memory is low, data waits in its socket. What does not fit there waits in the sender's kernel, which may discard it and reset
@@ -27,7 +27,7 @@ func (j *unstoredJob) awaitMemory(ctx context.Context, from *session) error {
 		return nil
 	}
 	j.delayed, from.heldUp = true, true
-	if err := turn.From(ctx).Await(ctx); err != nil {
+	if err := wire.PlaceOf(ctx).Await(ctx); err != nil {
 		return err
 	}
 	return j.memory.Wait(ctx)

@@ -13,19 +13,18 @@ import (
 
 	"golang.org/x/sys/unix"
 
+	"printq/http/intake"
 	"printq/http/raw"
 	"printq/http/tcpserver/tcpservertest"
-	"printq/http/unstored"
 	"printq/integration/testsize"
 	"printq/internal/memlimit"
 	"printq/node"
-	"printq/node/ration"
 	"printq/queue/queuepb"
 )
 
 const smallLabel = "^XA^FDx^FS^XZ"
 
-var largeLabel = "^XA^FD" + strings.Repeat("x", 2*unstored.SmallJob) + "^FS^XZ"
+var largeLabel = "^XA^FD" + strings.Repeat("x", 2*intake.SmallJob) + "^FS^XZ"
 
 // A crowdedPort has no free memory. The jobs of other hosts take its guaranteed share until resume is called.
 type crowdedPort struct {
@@ -95,7 +94,7 @@ func (p *crowdedPort) wantAlarm(t *testing.T, stored int) (err error) {
 // The sender's kernel drops the connection, because the receive window stays closed.
 func TestKernelGivesUpWhileJobWaitsForMemory(t *testing.T) {
 	testsize.NeedFull(t, "it waits for a TCP timeout")
-	p := newCrowdedPort(t, "", unstored.GuaranteedJobs, largeLabel)
+	p := newCrowdedPort(t, "", intake.GuaranteedJobs, largeLabel)
 	c := dial(t, p.addr)
 	socket, _ := c.SyscallConn()
 	socket.Control(func(fd uintptr) { unix.SetsockoptInt(int(fd), unix.IPPROTO_TCP, unix.TCP_USER_TIMEOUT, 300) })
@@ -158,7 +157,7 @@ func TestConnectionWaitsForMemory(t *testing.T) {
 		p := delayed(t)
 		p.Commit(&queuepb.Command{Body: &queuepb.Command_CancelUnstored{CancelUnstored: &queuepb.CancelUnstored{Printer: "labels"}}})
 		p.resume()
-		if err := p.wantAlarm(t, 0); !errors.Is(err, ration.ErrCanceled) {
+		if err := p.wantAlarm(t, 0); !errors.Is(err, node.ErrWaitCanceled) {
 			t.Errorf("failed with %v", err)
 		}
 	})

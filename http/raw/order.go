@@ -6,7 +6,7 @@ import (
 	"io"
 	"time"
 
-	"printq/internal/wait/turn"
+	"printq/http/wire"
 	"printq/node"
 	"printq/queue"
 	"printq/queue/queuepb"
@@ -35,7 +35,7 @@ type proposal struct {
 func (n orderedNode) Upload(ctx context.Context, r io.Reader, limit int64) (*node.Document, error) {
 	return n.Node.Upload(ctx, &pausingReader{r, queue.MaxInline - 1, func() error {
 		began := time.Now()
-		err := turn.From(ctx).Await(ctx)
+		err := wire.PlaceOf(ctx).Await(ctx)
 		n.session.heldUp = n.session.heldUp || time.Since(began) > longPause
 		return err
 	}}, limit)
@@ -72,14 +72,14 @@ func (n orderedNode) Propose(_ context.Context, cmd *queuepb.Command, payload []
 		n.session.batch.close()
 	}
 	p := &proposal{job: n.job, cmd: cmd, payload: payload}
-	if err := turn.Together(n.ctx, turn.From(n.ctx), p, n.session.r.Buffered() == 0, n.commit); err != nil {
+	if err := wire.Together(n.ctx, wire.PlaceOf(n.ctx), p, n.session.r.Buffered() == 0, n.commit); err != nil {
 		return node.Answer{}, err
 	}
 	return p.answer, p.err
 }
 
 func (n orderedNode) proposeInBatch(cmd *queuepb.Command, payload []byte) (node.Answer, error) {
-	if err := turn.From(n.ctx).Await(n.ctx); err != nil {
+	if err := wire.PlaceOf(n.ctx).Await(n.ctx); err != nil {
 		return node.Answer{}, err
 	}
 	if n.job.hasWaited() { // only a job of its own can have the wait deducted from its ttl

@@ -10,14 +10,12 @@ import (
 	"strings"
 
 	"printq/http/tcpserver"
-	"printq/printer/codec/pjlline"
+	"printq/printer/codec/pjl"
 )
 
 // PJL commands are lines that begin with @PJL, after the Universal Exit Language sequence (HP, Printer Job Language
 // Technical Reference).
 const (
-	uel = pjlline.UEL
-	pjl = pjlline.Prefix
 	// A longer line, or more PJL, belongs to the document.
 	maxLine     = 4 << 10
 	maxPreamble = 64 << 10
@@ -35,14 +33,14 @@ type preamble struct {
 func readPreamble(r *bufio.Reader, w io.Writer) (*preamble, error) {
 	p := new(preamble)
 	for len(p.kept) < maxPreamble {
-		exit, err := startsWith(r, uel)
+		exit, err := startsWith(r, pjl.UEL)
 		if err != nil {
 			return nil, err
 		}
 		if exit {
-			_, _ = r.Discard(len(uel))
-			if !bytes.HasSuffix(p.kept, []byte(uel)) {
-				p.kept = append(p.kept, uel...)
+			_, _ = r.Discard(len(pjl.UEL))
+			if !bytes.HasSuffix(p.kept, []byte(pjl.UEL)) {
+				p.kept = append(p.kept, pjl.UEL...)
 			}
 			continue
 		}
@@ -79,7 +77,7 @@ func startsWith(r *bufio.Reader, text string) (bool, error) {
 
 // line reads the next line if it is PJL; otherwise more is false.
 func (p *preamble) line(r *bufio.Reader) (line []byte, more bool, err error) {
-	is, err := startsWith(r, pjl)
+	is, err := startsWith(r, pjl.Prefix)
 	if err != nil {
 		return nil, false, err
 	}
@@ -100,18 +98,18 @@ func (p *preamble) line(r *bufio.Reader) (line []byte, more bool, err error) {
 
 // handle answers a line or keeps it.
 func (p *preamble) handle(line []byte, w io.Writer) error {
-	c, is := pjlline.Parse(string(line))
+	c, is := pjl.ParseCommand(string(line))
 	if !is && len(bytes.TrimSpace(line)) > 0 {
 		p.kept, p.prints = append(p.kept, line...), true
 		return nil
 	}
 	switch command, rest := c.Name, c.Rest; command {
 	case "ECHO":
-		return answer(w, pjl+" ECHO "+rest)
+		return answer(w, pjl.Prefix+" ECHO "+rest)
 	case "INFO":
-		return answer(w, pjl+" INFO "+rest, info(rest)...)
+		return answer(w, pjl.Prefix+" INFO "+rest, info(rest)...)
 	case "INQUIRE", "DINQUIRE":
-		return answer(w, pjl+" "+command+" "+rest, `"?"`)
+		return answer(w, pjl.Prefix+" "+command+" "+rest, `"?"`)
 	case "JOB":
 		p.name = cmp.Or(tcpserver.Text([]byte(c.Value("NAME"))), p.name)
 	case "SET":

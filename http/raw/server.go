@@ -14,11 +14,9 @@ import (
 	"printq/http/access"
 	"printq/http/intake"
 	"printq/http/tcpserver"
-	"printq/http/unstored"
+	"printq/http/wire"
 	"printq/internal/memlimit"
-	"printq/internal/wait/turn"
 	"printq/node"
-	"printq/node/ration"
 	"printq/printer/document"
 	"printq/printer/ticket"
 	"printq/queue"
@@ -29,7 +27,7 @@ type Server struct {
 	options  Options
 	refusals refusals
 	// lines keep each host's jobs in order, also when the port closes and opens again.
-	lines *turn.Lines
+	lines *wire.Lines
 	// spaceRetries counts the retries of jobs that wait for disk space.
 	spaceRetries atomic.Uint64
 	// memory bounds the buffers of jobs that are not committed.
@@ -41,8 +39,8 @@ func New(o Options) (*Server, error) {
 	if err := o.fill(); err != nil {
 		return nil, err
 	}
-	memory := &memlimit.Pool{Guaranteed: unstored.GuaranteedJobs}
-	return &Server{options: o, lines: new(turn.Lines), memory: memory}, nil
+	memory := &memlimit.Pool{Guaranteed: intake.GuaranteedJobs}
+	return &Server{options: o, lines: new(wire.Lines), memory: memory}, nil
 }
 
 // Serve takes jobs on l until ctx ends, and closes l. Idle connections are then reset. Jobs in progress have
@@ -50,7 +48,7 @@ func New(o Options) (*Server, error) {
 // returns net.ErrClosed.
 func (s *Server) Serve(ctx context.Context, l net.Listener) error {
 	o := &s.options
-	return tcpserver.Serve(turn.WithLines(ctx, s.lines), l, tcpserver.Options{
+	return tcpserver.Serve(wire.WithLines(ctx, s.lines), l, tcpserver.Options{
 		Name: "raw", Limiter: o.Limiter, Idle: o.IdleTimeout, Drain: o.DrainTimeout, Persist: true, Logger: o.Logger, Delayer: delayer{s},
 	}, func(ctx context.Context, c *tcpserver.Conn) { s.serve(ctx, c, nil) })
 }
@@ -82,7 +80,7 @@ func (s *Server) receive(ctx context.Context, c *tcpserver.Conn, arrival *unstor
 	n.idle = func(idle bool) {
 		c.Busy(!idle)
 		if idle && n.answered && n.r.Buffered() == 0 { // a client that polls the status holds up no job
-			turn.From(ctx).Rest()
+			wire.PlaceOf(ctx).Rest()
 		}
 		n.mayRest(idle)
 	}
@@ -94,7 +92,7 @@ func (s *Server) receive(ctx context.Context, c *tcpserver.Conn, arrival *unstor
 	}
 	n.idle(true)
 	if _, err := n.r.Peek(1); arrival != nil && errors.Is(err, net.ErrClosed) {
-		return s.refuse(c, unstored.Failed(errUnread, arrival.began, false))
+		return s.refuse(c, intake.Failed(errUnread, arrival.began, false))
 	} else if err != nil {
 		return ignoreEOF(err)
 	}
@@ -126,7 +124,7 @@ func (s *Server) receiveJobs(ctx context.Context, c *tcpserver.Conn, n *session,
 		body, name, err := n.nextJob()
 		if err != nil {
 			if lost := n.cutOff(err); lost != nil {
-				return s.refuse(c, unstored.Failed(lost, job.began, true))
+				return s.refuse(c, intake.Failed(lost, job.began, true))
 			}
 			return ignoreEOF(err)
 		}
@@ -139,7 +137,7 @@ func (s *Server) receiveJobs(ctx context.Context, c *tcpserver.Conn, n *session,
 			err = fmt.Errorf("%w (what the connection sent before its last pause was accepted)", err)
 		}
 		if err != nil && (n.end != "" || n.paused || n.r.Buffered() > 0) { // a status query also ends a job
-			err = unstored.WithLaterJobs(err)
+			err = intake.WithLaterJobs(err)
 		}
 		done(err)
 		if err != nil {
@@ -160,7 +158,7 @@ func (s *Server) track(host string) (done func(error)) {
 // refuse counts and tracks a job of c that is not committed, and returns the cause.
 func (s *Server) refuse(c *tcpserver.Conn, cause error) error {
 	if s.options.End != "" {
-		cause = unstored.WithLaterJobs(cause)
+		cause = intake.WithLaterJobs(cause)
 	}
 	defer s.track(c.Host())(cause)
 	return s.refusals.add(c, cause)
@@ -175,7 +173,7 @@ func (s *Server) submit(ctx context.Context, from *session, job *unstoredJob, na
 			j.Request.Options = ticket.Options{ticket.Raw: "true"}
 		}
 	}
-	ctx = ration.Unless(ctx, func(ctx context.Context) error {
+	ctx = node.AwaitUnless(ctx, func(ctx context.Context) error {
 		from.heldUp = true
 		return job.stillWanted(ctx)
 	})
@@ -185,7 +183,7 @@ func (s *Server) submit(ctx context.Context, from *session, job *unstoredJob, na
 		if errors.Is(err, node.ErrUnknown) { // only of a chunk, which cannot print without a job
 			err = fmt.Errorf("it will not print, because a part of its document was not confirmed (%w)", err)
 		}
-		return 0, unstored.Failed(err, job.began, false)
+		return 0, intake.Failed(err, job.began, false)
 	}
 	from.noteFormat(doc.Format)
 	try := func() error {
@@ -193,8 +191,8 @@ func (s *Server) submit(ctx context.Context, from *session, job *unstoredJob, na
 		id = a.Job
 		return err
 	}
-	if err = ration.Await(ctx, try(), try); err != nil {
-		return 0, unstored.Failed(err, job.began, errors.Is(err, node.ErrUnknown))
+	if err = node.AwaitSpace(ctx, try(), try); err != nil {
+		return 0, intake.Failed(err, job.began, errors.Is(err, node.ErrUnknown))
 	}
 	s.options.Logger.Debug("submitted a job over raw TCP", "printer", j.Printer, "host", j.User, "job", id)
 	return id, nil

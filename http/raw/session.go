@@ -8,7 +8,7 @@ import (
 	"strings"
 	"time"
 
-	"printq/http/unstored"
+	"printq/http/intake"
 	"printq/printer/document"
 	"printq/printer/language"
 )
@@ -22,7 +22,7 @@ type session struct {
 	known  status        // when the session began
 	// idle is told when the session begins and ceases to wait between jobs.
 	idle func(bool)
-	// awaitMemory is called before more than unstored.SmallJob bytes of a job are read.
+	// awaitMemory is called before more than intake.SmallJob bytes of a job are read.
 	awaitMemory func() error
 	finder      jobFinder
 	// mayRest sets whether the client may be silent for BetweenJobs, instead of Options.IdleTimeout.
@@ -73,7 +73,7 @@ func (s *session) nextJob() (body io.Reader, name string, err error) {
 	s.beganWithText = document.BeginsWithText(slices.Concat(kept, arrived(s.r, maxLine)))
 	s.resumes = s.beganWithText && s.language != ""
 	j := s.newJobReader(kept)
-	body = io.MultiReader(bytes.NewReader(j.kept), &pausingReader{j, unstored.SmallJob, s.awaitMemory})
+	body = io.MultiReader(bytes.NewReader(j.kept), &pausingReader{j, intake.SmallJob, s.awaitMemory})
 	if s.end == EndAtLabel || s.staysOpen && !s.receipts() {
 		if now := s.status(); !s.batch.isOpen() { // a batch stays on one device
 			s.spread = s.spread || now.pool || now.device != s.known.device || s.storedElsewhere()

@@ -12,6 +12,7 @@ import (
 
 	"printq/http/nodetest"
 	"printq/node"
+	"printq/printer/codec/pjl"
 	"printq/printer/codec/zpl"
 	"printq/printer/document"
 	"printq/queue"
@@ -119,7 +120,7 @@ func FuzzSession(f *testing.F) {
 		for _, end := range []End{"", EndAtCut, EndAtLabel} {
 			for _, client := range []io.Reader{strings.NewReader(sent), iotest.OneByteReader(strings.NewReader(sent))} {
 				jobs, answers := converse(client, end, status{})
-				if answers != "" || strings.Contains(sent, pjl) || strings.Contains(sent, uel) || strings.Contains(sent, "\x1da\x00") {
+				if answers != "" || strings.Contains(sent, pjl.Prefix) || strings.Contains(sent, pjl.UEL) || strings.Contains(sent, "\x1da\x00") {
 					continue
 				}
 				if all := strings.Join(jobs, ""); !strings.HasPrefix(sent, all) || end == "" && (all != sent || len(jobs) > 1) {

@@ -6,10 +6,9 @@ import (
 	"fmt"
 	"time"
 
-	"printq/http/unstored"
+	"printq/http/intake"
 	"printq/internal/memlimit"
 	"printq/node"
-	"printq/node/ration"
 	"printq/queue/queuepb"
 )
 
@@ -29,9 +28,9 @@ type unstoredJob struct {
 
 func (s *Server) newUnstoredJob(printer, host string) *unstoredJob {
 	j := &unstoredJob{server: s, printer: printer, host: host, began: time.Now(), spaceRetries: s.spaceRetries.Load()}
-	j.memory = memlimit.Reservation{Pool: s.memory, Bytes: unstored.JobBytes, Owner: host}
+	j.memory = memlimit.Reservation{Pool: s.memory, Bytes: intake.JobBytes, Owner: host}
 	if p, err := s.options.Node.Printer(printer); err == nil {
-		j.lastCancel = unstored.LastCancel(p, host)
+		j.lastCancel = intake.LastCancel(p, host)
 	}
 	return j
 }
@@ -72,9 +71,9 @@ func (j *unstoredJob) timeToLive() (time.Duration, error) {
 	switch p, err := j.server.options.Node.Printer(j.printer); {
 	case err != nil:
 		return 0, err
-	case unstored.LastCancel(p, j.host) > j.lastCancel:
-		return 0, ration.ErrCanceled
-	case waited >= ration.MaxWait:
+	case intake.LastCancel(p, j.host) > j.lastCancel:
+		return 0, node.ErrWaitCanceled
+	case waited >= node.MaxSpaceWait:
 		return 0, fmt.Errorf("%v for a day", node.ErrDiskFull) // not wrapped, or it would be retried
 	case p.Settings.TTL == 0:
 		return 0, nil

@@ -5,7 +5,6 @@ import (
 
 	"printq/http/access"
 	"printq/node"
-	"printq/node/ration"
 	"printq/queue"
 	"printq/queue/queuepb"
 )
@@ -14,7 +13,7 @@ import (
 // counts.
 func Admit(ctx context.Context, g *access.Gate, c *Conn, via queue.Via, right access.Right, printer string) (context.Context, error) {
 	caller := g.At(c.RemoteAddr(), via)
-	ctx = ration.With(ctx, ration.Claim{Printer: printer, Via: via, Host: c.Host()})
+	ctx = node.WithClaim(ctx, node.Claim{Printer: printer, Via: via, Host: c.Host()})
 	return access.With(ctx, caller), g.Enter(caller, right, printer)
 }
 

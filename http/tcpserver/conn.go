@@ -8,9 +8,8 @@ import (
 	"sync"
 	"time"
 
-	"printq/http/admission"
+	"printq/http/wire"
 	"printq/internal/memlimit"
-	"printq/internal/wait/turn"
 )
 
 // ErrStopping ends a read on an idle connection when the server stops.
@@ -21,8 +20,8 @@ type Conn struct {
 	net.Conn
 	idle    time.Duration
 	until   time.Time // the deadline of all reads during Within; otherwise zero
-	guest   *admission.Guest
-	place   *turn.Place
+	guest   *wire.Guest
+	place   *wire.Place
 	memory  memlimit.Reservation
 	delayed bool // it had to wait for memory
 	// readErr is the first error of Read, which returns it from then on: a socket reports a reset only once and then an

@@ -9,10 +9,9 @@ import (
 	"sync"
 	"time"
 
-	"printq/http/admission"
+	"printq/http/wire"
 	"printq/internal/memlimit"
 	"printq/internal/wait"
-	"printq/internal/wait/turn"
 )
 
 // Options of [Serve]. All fields but Persist and Delayer are required.
@@ -20,7 +19,7 @@ type Options struct {
 	// Name of the protocol, for errors and logs.
 	Name string
 	// Limiter limits the connections, together with those of the other servers that it was given to.
-	Limiter *admission.Limiter
+	Limiter *wire.Limiter
 	// Idle is how long a read or write may make no progress.
 	Idle time.Duration
 	// Drain is how long busy connections may go on after Serve's context has ended. Then they are reset.
@@ -127,7 +126,7 @@ func (s *server) add(work context.Context, c *Conn) {
 	s.mu.Lock()
 	s.conns[c] = true
 	s.mu.Unlock()
-	c.place = turn.LinesOf(work).Join(c.Host(), c.Conn) // here, because goroutines start in any order
+	c.place = wire.LinesOf(work).Join(c.Host(), c.Conn) // here, because goroutines start in any order
 	s.startOrDelay(work, c)
 }
 
@@ -143,7 +142,7 @@ func (s *server) start(work context.Context, c *Conn, handle func(context.Contex
 			delete(s.conns, c)
 			s.mu.Unlock()
 		}()
-		handle(turn.With(work, c.place), c)
+		handle(wire.WithPlace(work, c.place), c)
 	})
 }
 

@@ -4,7 +4,7 @@ import (
 	"strings"
 	"unicode/utf8"
 
-	"printq/internal/text/clip"
+	"printq/internal/texts"
 	"printq/queue"
 )
 
@@ -19,6 +19,6 @@ func Text(b []byte) string {
 		}
 		s = string(runes)
 	}
-	s = strings.TrimSpace(clip.Remove(s, func(r rune) bool { return r < ' ' || 0x7f <= r && r < 0xa0 }))
-	return clip.UTF8(s, queue.MaxText)
+	s = strings.TrimSpace(texts.Remove(s, func(r rune) bool { return r < ' ' || 0x7f <= r && r < 0xa0 }))
+	return texts.Clip(s, queue.MaxText)
 }

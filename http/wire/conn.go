@@ -13,17 +13,14 @@ import (
 	"os"
 	"sync"
 	"sync/atomic"
-
-	"printq/http/admission"
-	"printq/internal/wait/turn"
 )
 
 // A Conn is a client's connection.
 type Conn struct {
 	net.Conn
 	tls   *tls.ConnectionState // nil: the client does not use TLS
-	guest *admission.Guest
-	place *turn.Place // until its first request is known not to be a Print-Job, or is committed
+	guest *Guest
+	place *Place // until its first request is known not to be a Print-Job, or is committed
 	// Values that the requests of this connection share.
 	values   sync.Map
 	held     heldContinue
@@ -34,10 +31,10 @@ type Conn struct {
 // A Listener accepts connections as conns.
 type Listener struct {
 	net.Listener
-	Limiter *admission.Limiter
+	Limiter *Limiter
 	TLS     *tls.Config // nil: TLS is not served
 	Logger  *slog.Logger
-	lines   turn.Lines
+	lines   Lines
 	warned  atomic.Int64 // when last of a PROXY header, in Unix nanoseconds
 }
 
@@ -63,7 +60,7 @@ func (l *Listener) Accept() (net.Conn, error) {
 }
 
 // Guest returns the connection as its listener's limiter knows it. c may be nil.
-func (c *Conn) Guest() *admission.Guest {
+func (c *Conn) Guest() *Guest {
 	if c == nil {
 		return nil
 	}
@@ -87,7 +84,7 @@ func From(ctx context.Context) *Conn {
 // WithConn makes the connection available in the contexts of its requests.
 func WithConn(ctx context.Context, c net.Conn) context.Context {
 	if c := connOf(c); c != nil {
-		return context.WithValue(turn.With(ctx, c.place), connKey{}, c)
+		return context.WithValue(WithPlace(ctx, c.place), connKey{}, c)
 	}
 	return ctx
 }

@@ -7,8 +7,6 @@ import (
 	"net"
 	"strings"
 	"testing"
-
-	"printq/http/admission"
 )
 
 func TestStrayProxyHeaderIsLoggedOnce(t *testing.T) {
@@ -21,7 +19,7 @@ func TestStrayProxyHeaderIsLoggedOnce(t *testing.T) {
 		}
 		defer inner.Close()
 		var logged strings.Builder
-		l := &Listener{Listener: inner, Limiter: admission.NewLimiter(0), TLS: new(tls.Config), Logger: slog.New(slog.NewTextHandler(&logged, nil))}
+		l := &Listener{Listener: inner, Limiter: NewLimiter(0), TLS: new(tls.Config), Logger: slog.New(slog.NewTextHandler(&logged, nil))}
 		for range 3 {
 			client, err := net.Dial("tcp", inner.Addr().String())
 			if err != nil {

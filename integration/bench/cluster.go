@@ -12,7 +12,7 @@ import (
 	"time"
 
 	"printq/integration/bench/load"
-	"printq/internal/connect/freeport"
+	"printq/internal/connect"
 )
 
 const members = 3
@@ -21,7 +21,7 @@ const members = 3
 type cluster struct {
 	*system
 	dir, logs string
-	reserved  *freeport.Reservation
+	reserved  *connect.Reservation
 	addrs     [][]string // by member; the first one of each is for clients
 	members   []*process
 	printers  []string
@@ -35,7 +35,7 @@ func (s *system) start(ctx context.Context, dir, logs string) (c *cluster, err e
 		return nil, err
 	}
 	c = &cluster{system: s, dir: dir, logs: logs}
-	if c.reserved, err = freeport.Reserve(members * s.ports); err != nil {
+	if c.reserved, err = connect.ReservePorts(members * s.ports); err != nil {
 		return nil, err
 	}
 	defer func() {

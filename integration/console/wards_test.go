@@ -150,7 +150,7 @@ func (b *browser) retype(selector, text string) {
 }
 
 func (w *wards) rules(context.Context) {
-	cases, err := os.ReadFile("../../node/audit/search/testdata/cases.json")
+	cases, err := os.ReadFile("../../node/audit/testdata/cases.json")
 	if err != nil || !json.Valid(cases) || len(cases) < 1000 {
 		w.b.t.Fatalf("the table of cases has %d bytes: %v", len(cases), err)
 	}

@@ -20,7 +20,7 @@ import (
 	"syscall"
 	"time"
 
-	"printq/internal/connect/freeport"
+	"printq/internal/connect"
 )
 
 // A Scheduler is a running cupsd.
@@ -28,7 +28,7 @@ type Scheduler struct {
 	Dir        string // has its configuration, its spool and its logs
 	Addr       string // where it listens
 	program    string
-	port       *freeport.Reservation
+	port       *connect.Reservation
 	daemon     *exec.Cmd
 	credential *syscall.Credential // nil: that of this program
 	orphans    []int               // processes that outlived the scheduler that started them
@@ -60,7 +60,7 @@ func find(tool string) (string, error) {
 
 // New starts a scheduler. The program is the path that [Find] returned.
 func New(ctx context.Context, program string) (*Scheduler, error) {
-	port, err := freeport.Reserve(1)
+	port, err := connect.ReservePorts(1)
 	if err != nil {
 		return nil, err
 	}

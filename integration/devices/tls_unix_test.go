@@ -17,8 +17,8 @@ import (
 	"printq/integration/emulator"
 	"printq/integration/internal/harness"
 	"printq/integration/internal/press"
-	"printq/printer/pin"
-	"printq/printer/selfsigned"
+	"printq/printer/agent"
+	"printq/printer/reach"
 )
 
 const (
@@ -51,7 +51,7 @@ func behindOpenSSL(ctx context.Context, t *testing.T, printer, version string) s
 		harness.Missing(t, "PRINTQ_NETWORK", "socat is not installed")
 	}
 	file, address := filepath.Join(t.TempDir(), "key.pem"), harness.FreeAddrs(t, 1)[0]
-	key, err := selfsigned.Load(file, "printer")
+	key, err := agent.LoadCertificate(file, "printer")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -67,7 +67,7 @@ func behindOpenSSL(ctx context.Context, t *testing.T, printer, version string) s
 		conn, err := net.Dial("tcp", address)
 		return err == nil && conn.Close() == nil
 	})
-	return fmt.Sprintf("socket://%s?tls=on&pin=%s", address, pin.Of(key.Leaf))
+	return fmt.Sprintf("socket://%s?tls=on&pin=%s", address, reach.PinOf(key.Leaf))
 }
 
 func TestRawTLS(t *testing.T) {

@@ -12,7 +12,7 @@ import (
 	"strings"
 	"testing"
 
-	"printq/node/audit/logline"
+	"printq/node/audit"
 )
 
 var rewrite = flag.Bool("rewrite", false, "rewrite the fields in the reference of log lines")
@@ -34,7 +34,7 @@ func TestLogLines(t *testing.T) {
 		}
 		return fmt.Sprintf("| `%s` | %s | %s |", m[1], m[2], strings.Join(fields[m[1]], " "))
 	})
-	if types := slices.Sorted(maps.Keys(listed)); !slices.Equal(types, logline.Types) {
+	if types := slices.Sorted(maps.Keys(listed)); !slices.Equal(types, audit.Types) {
 		t.Errorf("logline.Types must be those of %s: %s", file, strings.Join(types, " "))
 	}
 	_, glossary, _ := strings.Cut(want, "\n## Fields\n")

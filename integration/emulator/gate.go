@@ -9,7 +9,7 @@ import (
 	"syscall"
 	"time"
 
-	"printq/internal/connect/freeport"
+	"printq/internal/connect"
 )
 
 // A gate is a listener that can be closed and opened again at the same address while a server accepts from it.
@@ -26,8 +26,8 @@ type gate struct {
 	closings     int  // how often it was closed
 	bufferSize   int  // size of the receive buffers; 0: the system's default
 
-	key  *Key                  // nil: no TLS
-	port *freeport.Reservation // nil if the caller has chosen the address
+	key  *Key                 // nil: no TLS
+	port *connect.Reservation // nil if the caller has chosen the address
 }
 
 func newGate(ln net.Listener, own bool) *gate {
@@ -39,7 +39,7 @@ func newGate(ln net.Listener, own bool) *gate {
 // listen opens a gate at a free port of loopback. The port stays reserved until Close, so that nothing else
 // takes it while the printer is off.
 func listen(bufferSize int) (*gate, error) {
-	port, err := freeport.Reserve(1)
+	port, err := connect.ReservePorts(1)
 	if err != nil {
 		return nil, err
 	}

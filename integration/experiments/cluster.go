@@ -22,7 +22,7 @@ import (
 
 	"printq/http/access"
 	"printq/http/api"
-	"printq/internal/connect/freeport"
+	"printq/internal/connect"
 )
 
 const members = 3
@@ -31,7 +31,7 @@ const members = 3
 type cluster struct {
 	printq, dir string
 	secret      string
-	ports       *freeport.Reservation
+	ports       *connect.Reservation
 	http, peer  []string
 	members     []*exec.Cmd // nil: not running
 	stdins      []io.Closer // a member ends when its standard input is closed, so none outlives this program
@@ -43,7 +43,7 @@ func startCluster(ctx context.Context, printq, dir string) (*cluster, error) {
 	c := &cluster{printq: printq, dir: dir, secret: rand.Text(), members: make([]*exec.Cmd, members), stdins: make([]io.Closer, members)}
 	c.client.Timeout = 5 * time.Second
 	var err error
-	if c.ports, err = freeport.Reserve(2 * members); err != nil {
+	if c.ports, err = connect.ReservePorts(2 * members); err != nil {
 		return nil, err
 	}
 	c.http, c.peer = c.ports.Addrs[:members], c.ports.Addrs[members:]

@@ -11,7 +11,7 @@ import (
 	"testing"
 
 	"printq/integration/internal/harness"
-	"printq/printer/codec/pjlline"
+	"printq/printer/codec/pjl"
 )
 
 // converted returns what a program makes of office/six.pdf. It is given the PDF as its last argument but those in after.
@@ -71,7 +71,7 @@ func TestPagesOfGhostscriptsPCLXL(t *testing.T) {
 func TestJobTicketBeforePJL(t *testing.T) {
 	s := newSite(t)
 	const ticket = "<?xml version=\"1.0\"?>\n<xpif version=\"1.0\"></xpif>\n"
-	rest := pjlline.UEL + "@PJL ENTER LANGUAGE=POSTSCRIPT\r\n" + string(Input(t, "office/three.ps")) + pjlline.UEL
+	rest := pjl.UEL + "@PJL ENTER LANGUAGE=POSTSCRIPT\r\n" + string(Input(t, "office/three.ps")) + pjl.UEL
 	job, out := s.addFile(t, "framed", "speaks=pcl,ps&pjl=oneway", nil).print(t, []byte(ticket+rest), "")
 	if job.Format != "application/postscript" || job.Pages != 3 || len(job.Warnings) != 1 || job.Warnings[0].Code != "document-preamble" ||
 		!bytes.Contains(out, []byte(rest)) || bytes.Contains(out, []byte("xpif")) || bytes.Count(out, []byte("ENTER LANGUAGE")) != 1 {
@@ -81,7 +81,7 @@ func TestJobTicketBeforePJL(t *testing.T) {
 	if job, out := bare.print(t, []byte(ticket+rest), ""); job.Pages != 3 || len(job.Warnings) > 0 || string(out) != ticket+rest {
 		t.Errorf("without PJL: %+v, and %.300q", job, out)
 	}
-	if _, out := bare.print(t, []byte(ticket+rest), "media-source=tray-2"); !bytes.HasPrefix(out, []byte(ticket+pjlline.UEL)) || !bytes.Contains(out, []byte("MediaPosition")) {
+	if _, out := bare.print(t, []byte(ticket+rest), "media-source=tray-2"); !bytes.HasPrefix(out, []byte(ticket+pjl.UEL)) || !bytes.Contains(out, []byte("MediaPosition")) {
 		t.Errorf("with a tray: %.300q", out)
 	}
 }

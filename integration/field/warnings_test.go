@@ -7,7 +7,7 @@ import (
 	"testing"
 
 	"printq/http/api"
-	"printq/printer/codec/pjlline"
+	"printq/printer/codec/pjl"
 	"printq/printer/render/rendertest"
 )
 
@@ -41,7 +41,7 @@ func TestWarningsAboutDocuments(t *testing.T) {
 		{"ps", postScriptPage("<< /NumCopies 1 >> setpagedevice", "a"), "copies=3", ""},
 		{"pcl", "\x1bE\x1b&l0o2Xa\f\x1bE", "copies=2", multiplied},
 		{"pcl", "\x1bE\x1b&l0o1Xa\f\x1bE", "copies=2", ""},
-		{"pcl", pjlline.UEL + "@PJL SET QTY = 2\n@PJL ENTER LANGUAGE = PCL\n\x1bEa\f", "copies=2", multiplied},
+		{"pcl", pjl.UEL + "@PJL SET QTY = 2\n@PJL ENTER LANGUAGE = PCL\n\x1bEa\f", "copies=2", multiplied},
 		{"pclxl", ") HP-PCL XL;2;0\n\xc1\x02\x00\xf8\x31\x44", "copies=2", multiplied},
 		{"pclxl", ") HP-PCL XL;2;0\n\xc1\x01\x00\xf8\x31\x44", "copies=2", ""},
 		{"pdf&pjl=oneway", string(Input(t, "office/pjl-pdf-settings.prn")), "copies=2", multiplied},

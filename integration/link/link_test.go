@@ -12,7 +12,7 @@ import (
 	"time"
 
 	"printq/integration/link"
-	"printq/internal/connect/freeport"
+	"printq/internal/connect"
 )
 
 // An echo is a member that sends back what it receives, and counts the bytes.
@@ -23,7 +23,7 @@ type echo struct {
 
 func startEcho(t *testing.T) *echo {
 	t.Helper()
-	l, err := net.Listen("tcp", freeport.ForTest(t, 1)[0])
+	l, err := net.Listen("tcp", connect.PortsForTest(t, 1)[0])
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -62,7 +62,7 @@ func (e *echo) answer(c net.Conn) {
 func startNetwork(t *testing.T) (*link.Network, *echo, string) {
 	t.Helper()
 	e := startEcho(t)
-	front := freeport.ForTest(t, 1)[0]
+	front := connect.PortsForTest(t, 1)[0]
 	n, err := link.New(link.Place{ID: 2, Front: front, Peer: e.listener.Addr().String()})
 	if err != nil {
 		t.Fatal(err)

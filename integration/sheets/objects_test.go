@@ -5,14 +5,13 @@ import (
 	"slices"
 	"testing"
 
-	"printq/printer/preview/listtest"
 	"printq/printer/render/rendertest"
 )
 
 // TestObjects prints each kind of object that is hard to list.
 func TestObjects(t *testing.T) {
 	r := newRig(t, []encoding{encodings[0], encodings[2]})
-	for _, o := range listtest.Objects() {
+	for _, o := range rendertest.Objects() {
 		t.Run(o.Name, func(t *testing.T) {
 			d, s := r.open(o.PDF), sheetOf(4, 6, true)
 			want, err := plain(t.Context(), d, s)
@@ -32,7 +31,7 @@ func TestObjects(t *testing.T) {
 func TestPreviewOfObjects(t *testing.T) {
 	r, s := newRig(t, encodings[:1]), sheetOf(4, 6, false)
 	s.Format = encodings[0].format
-	for _, o := range listtest.Objects() {
+	for _, o := range rendertest.Objects() {
 		d := r.open(o.PDF)
 		want, err := plain(t.Context(), d, s)
 		preview, _, err2 := d.Preview(t.Context(), s, 0, 0)

@@ -9,7 +9,7 @@ import (
 	"printq/queue"
 )
 
-// This file lets jobs follow each other at a head (rule R36), as package head does in production. The followers are in
+// This file lets jobs follow each other at a head (rule R36), as package agent does in production. The followers are in
 // the head's backlog, and the printer has them all.
 
 // newsDelay is how long a request waits while the driver could offer another job instead.

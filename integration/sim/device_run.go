@@ -7,7 +7,7 @@ import (
 	"printq/printer/device"
 )
 
-// This file lets a head take the units of a job ahead of the paper (rule R37), as package head does in production.
+// This file lets a head take the units of a job ahead of the paper (rule R37), as package agent does in production.
 
 const (
 	maxHeld = 2

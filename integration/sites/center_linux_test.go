@@ -11,7 +11,7 @@ import (
 
 	"printq/integration/internal/harness"
 	"printq/integration/testsize"
-	"printq/printer/selfsigned"
+	"printq/printer/agent"
 )
 
 const (
@@ -70,7 +70,7 @@ func (d *dataCenter) startBalancer(ctx context.Context) balancer {
 	shipped, err := os.ReadFile("../../packaging/examples/haproxy.cfg")
 	d.host.must(err)
 	certificate, path := filepath.Join(dir, "balancer.pem"), filepath.Join(dir, "haproxy.cfg")
-	_, err = selfsigned.Load(certificate, "balancer", publicIP)
+	_, err = agent.LoadCertificate(certificate, "balancer", publicIP)
 	d.host.must(err)
 
 	config, _, _ := strings.Cut(string(shipped), "listen ipp")

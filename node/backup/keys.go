@@ -8,7 +8,7 @@ import (
 
 	"filippo.io/age"
 
-	"printq/internal/text/typed"
+	"printq/internal/texts"
 )
 
 // maxRecipients bounds the work that one request can ask for.
@@ -42,7 +42,7 @@ func Recipients(keys []string) (list []age.Recipient, err error) {
 // Identities parses a file of age secret keys, however an editor has saved it.
 func Identities(saved []byte) ([]age.Identity, error) {
 	var keys strings.Builder
-	for line := range strings.Lines(string(typed.Text(saved))) {
+	for line := range strings.Lines(string(texts.Saved(saved))) {
 		keys.WriteString(strings.TrimSpace(line) + "\n")
 	}
 	if !strings.Contains(keys.String(), "AGE-SECRET-KEY-") {

@@ -8,7 +8,7 @@ import (
 	"go.etcd.io/raft/v3"
 	"go.etcd.io/raft/v3/raftpb"
 
-	"printq/internal/text/clip"
+	"printq/internal/texts"
 	"printq/node/nodepb"
 	"printq/queue"
 )
@@ -114,7 +114,7 @@ func (c *Core) FetchFailed(cause error) {
 		c.reportSnapshot(leader, false)
 		return
 	}
-	s.failure = clip.UTF8(strings.ToValidUTF8(cause.Error(), "?"), queue.MaxText)
+	s.failure = texts.Clip(strings.ToValidUTF8(cause.Error(), "?"), queue.MaxText)
 	s.retryFrom, s.retryAt = leader, c.ticks+statusTicks<<min(s.failures-2, 5)
 }
 

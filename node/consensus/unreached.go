@@ -5,7 +5,7 @@ import (
 	"maps"
 	"slices"
 
-	"printq/internal/text/clip"
+	"printq/internal/texts"
 	"printq/node/nodepb"
 	"printq/queue"
 )
@@ -32,7 +32,7 @@ func (c *Core) noteUnreached(f *nodepb.Finding) {
 		u.devices[d.Device] = true
 	}
 	if !u.devices[u.example] {
-		u.example, u.detail = d.Device, fmt.Sprintf("%s (%s)", d.Printer, clip.Line(f.GetError(), 200))
+		u.example, u.detail = d.Device, fmt.Sprintf("%s (%s)", d.Printer, texts.ClipLine(f.GetError(), 200))
 		c.logger.Error("this member cannot reach a printer that others reach", "printer", d.Printer, "error", f.GetError())
 	}
 	c.setShortage(&c.alarms.printers, true)

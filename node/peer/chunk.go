@@ -9,7 +9,7 @@ import (
 	"sync/atomic"
 	"time"
 
-	"printq/log/crc32c"
+	"printq/log"
 )
 
 // After the hello of a stream or a probe, chunks come back. The last one says how the stream ended, so that a broken
@@ -117,7 +117,7 @@ func (w *chunkWriter) send(kind byte) {
 }
 
 func chunkSum(kind byte, rest []byte) uint32 {
-	return crc32c.Update(crc32c.Sum([]byte{kind}), rest)
+	return log.UpdateChecksum(log.Checksum([]byte{kind}), rest)
 }
 
 // A chunkReader reads the data of chunks. It returns io.EOF at the end of a complete stream, an errText if the other

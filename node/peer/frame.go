@@ -9,7 +9,7 @@ import (
 
 	"google.golang.org/protobuf/proto"
 
-	"printq/log/crc32c"
+	"printq/log"
 	"printq/node/consensus"
 )
 
@@ -39,7 +39,7 @@ func appendFrame(b []byte, f consensus.Frame) []byte {
 		panic(fmt.Sprintf("peer: encode frame %d: %v", f.Kind, err)) // a message that this program made
 	}
 	binary.BigEndian.PutUint32(b[begin:], uint32(len(b)-begin-frameHead)+1)
-	binary.BigEndian.PutUint32(b[begin+4:], crc32c.Sum(b[begin+8:]))
+	binary.BigEndian.PutUint32(b[begin+4:], log.Checksum(b[begin+8:]))
 	return b
 }
 
@@ -77,7 +77,7 @@ func (f *frameReader) next() (kind byte, body []byte, err error) {
 	if _, err := io.ReadFull(f.r, body); err != nil {
 		return 0, nil, noEOF(err)
 	}
-	if crc32c.Update(crc32c.Sum(head[8:]), body) != binary.BigEndian.Uint32(head[4:]) {
+	if log.UpdateChecksum(log.Checksum(head[8:]), body) != binary.BigEndian.Uint32(head[4:]) {
 		return 0, nil, fmt.Errorf("%w: the checksum of %d bytes does not match", errFrame, n)
 	}
 	return head[8], body, nil

@@ -13,7 +13,7 @@ import (
 	"testing/iotest"
 	"time"
 
-	"printq/log/crc32c"
+	"printq/log"
 )
 
 func FuzzHello(f *testing.F) {
@@ -88,7 +88,7 @@ func naiveFrames(data []byte, limit int) (frames []string, err error) {
 			return frames, io.ErrUnexpectedEOF
 		}
 		end := frameHead + n - 1
-		if crc32c.Sum(data[8:end]) != binary.BigEndian.Uint32(data[4:]) {
+		if log.Checksum(data[8:end]) != binary.BigEndian.Uint32(data[4:]) {
 			return frames, errFrame
 		}
 		frames = append(frames, string(rune(data[8]))+string(data[frameHead:end]))

@@ -30,7 +30,7 @@ import (
 	"sync/atomic"
 	"time"
 
-	"printq/internal/text/clip"
+	"printq/internal/texts"
 	"printq/node/consensus"
 	"printq/queue"
 )
@@ -66,7 +66,7 @@ type RemoteError struct{ Text string }
 
 // remoteError leaves out what is not to be shown on a terminal: anybody may have sent the text.
 func remoteError(text string) *RemoteError {
-	return &RemoteError{clip.Remove(text, clip.Unprintable)}
+	return &RemoteError{texts.Remove(text, texts.Unprintable)}
 }
 
 func (e *RemoteError) Error() string { return e.Text }

@@ -12,7 +12,7 @@ import (
 	"time"
 
 	"printq/printer/check"
-	"printq/printer/internal/unsent"
+	"printq/printer/device"
 	"printq/printer/site/tunnel"
 	"printq/queue"
 )
@@ -130,7 +130,7 @@ func (c *borrowed) Write(p []byte) (int, error) { return c.conn.Write(p) }
 // Discard lets the head drop what the printer has not received.
 func (c *borrowed) Discard() { c.reset.Do(func() { _ = c.conn.Close() }) }
 
-var _ unsent.Port = (*borrowed)(nil)
+var _ device.DiscardingPort = (*borrowed)(nil)
 
 // Close waits until the head has passed everything on and closed the printer's connection, so that the next one does not overlap it.
 func (c *borrowed) Close() error {

@@ -12,7 +12,7 @@ import (
 	"sync"
 	"time"
 
-	"printq/printer/internal/unsent"
+	"printq/printer/device"
 	"printq/printer/site/tunnel"
 )
 
@@ -196,6 +196,6 @@ func (c lent) CloseWrite() error { return c.Close() }
 
 // SetLinger is what Splice calls before it closes a connection that was cut.
 func (c lent) SetLinger(int) error {
-	unsent.Drop(c.ReadWriteCloser)
+	device.DropUnsent(c.ReadWriteCloser)
 	return nil
 }

@@ -10,7 +10,6 @@ import (
 	"time"
 
 	"printq/printer/device"
-	"printq/printer/internal/motion"
 	"printq/queue"
 )
 
@@ -128,7 +127,7 @@ func (s *Server) settle(ctx context.Context, o Open, uri string) error {
 		return nil
 	}
 	var motions atomic.Int64
-	ctx, cancel := context.WithTimeout(motion.Count(ctx, &motions), 30*time.Second)
+	ctx, cancel := context.WithTimeout(device.CountMotion(ctx, &motions), 30*time.Second)
 	defer cancel()
 	defer context.AfterFunc(s.ctx, cancel)()
 	defer time.AfterFunc(readyTime, func() {
@@ -182,7 +181,7 @@ func (s *Server) settle(ctx context.Context, o Open, uri string) error {
 	opening.Adopt = o.Adopt
 	if err := s.openPrinter(ctx, opening); err != nil {
 		if ctx.Err() != nil && motions.Load() > 0 { // the unit's labels are still coming out
-			return motion.Underway{Err: err}
+			return device.Underway{Err: err}
 		}
 		return err
 	}

@@ -20,10 +20,9 @@ import (
 	"sync/atomic"
 	"time"
 
-	"printq/internal/text/clip"
+	"printq/internal/texts"
 	"printq/internal/wait"
 	"printq/printer/device"
-	"printq/printer/internal/motion"
 	"printq/printer/reach"
 	"printq/queue"
 )
@@ -135,7 +134,7 @@ func (d *Device) Open(ctx context.Context, o device.Opening) (device.State, erro
 	if err == nil {
 		err = d.call(ctx, "/v1/open", request, &s)
 	}
-	s.Epoch, s.Cluster = clip.Line(s.Epoch, maxWord), clip.Line(s.Cluster, maxWord)
+	s.Epoch, s.Cluster = texts.ClipLine(s.Epoch, maxWord), texts.ClipLine(s.Cluster, maxWord)
 	switch identity := d.reached(); {
 	case errors.Is(err, errOther):
 		return device.State{Class: queue.Fenced, Mark: device.Mark{Closed: true}, Identity: identityPrefix + identity}, nil
@@ -186,7 +185,7 @@ func (d *Device) noteReturn(ctx context.Context) error {
 	}
 	switch err := d.ping(ctx); {
 	case err == nil:
-		motion.Note(ctx)
+		device.NoteMotion(ctx)
 	case d.wasGone.Load():
 		return err
 	}

@@ -40,9 +40,8 @@ import (
 	"fmt"
 	"time"
 
-	"printq/internal/text/clip"
+	"printq/internal/texts"
 	"printq/printer/device"
-	"printq/printer/internal/motion"
 	"printq/printer/internal/risk"
 	"printq/queue"
 )
@@ -228,7 +227,7 @@ func problemOf(err error) (status int, p Problem) {
 	if trouble, ok := errors.AsType[*device.Trouble](err); ok {
 		has, _ := errors.AsType[hasError](err)
 		return 503, Problem{
-			Kind: "waits", Reason: trouble.Reason, Detail: err.Error(), Moves: errors.As(err, new(motion.Underway)), Off: errors.As(err, new(offError)),
+			Kind: "waits", Reason: trouble.Reason, Detail: err.Error(), Moves: errors.As(err, new(device.Underway)), Off: errors.As(err, new(offError)),
 			Has: int64(has),
 		}
 	}
@@ -236,19 +235,19 @@ func problemOf(err error) (status int, p Problem) {
 }
 
 func errorOf(who string, p Problem) error {
-	p.Detail = clip.Line(p.Detail, queue.MaxText)
+	p.Detail = texts.ClipLine(p.Detail, queue.MaxText)
 	for _, k := range kinds {
 		if p.Kind == k.kind {
 			return fmt.Errorf("%w: %s: %s", k.err, who, p.Detail)
 		}
 	}
 	if p.Kind == "waits" {
-		trouble := &device.Trouble{Reason: clip.Line(p.Reason, maxWord), Detail: p.Detail}
+		trouble := &device.Trouble{Reason: texts.ClipLine(p.Reason, maxWord), Detail: p.Detail}
 		if p.Has > 0 {
 			return hasError(p.Has)
 		}
 		if p.Moves {
-			return motion.Underway{Err: trouble}
+			return device.Underway{Err: trouble}
 		}
 		if p.Off {
 			return offError{trouble}

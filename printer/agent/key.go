@@ -8,14 +8,12 @@ import (
 	"fmt"
 	"path/filepath"
 	"strings"
-
-	"printq/printer/selfsigned"
 )
 
 // LoadKey reads the head's key and certificate from DIR/head.pem, and creates them if the file does not exist. It
 // also returns the head's identity. With another key it is another head.
 func LoadKey(dir string) (tls.Certificate, string, error) {
-	c, err := selfsigned.Load(filepath.Join(dir, "head.pem"), "printq head")
+	c, err := LoadCertificate(filepath.Join(dir, "head.pem"), "printq head")
 	if err != nil {
 		return c, "", fmt.Errorf("load the print agent's key: %w", err)
 	}

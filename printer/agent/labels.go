@@ -8,7 +8,6 @@ import (
 
 	"printq/printer/device"
 	"printq/printer/internal/risk"
-	"printq/printer/internal/witness"
 	"printq/queue"
 )
 
@@ -61,7 +60,7 @@ func (s *Server) noteSpoiled(reason string) {
 	b := *r.Begun
 	b.Spoiled = b.Spoiled || (b.Labels || reason == queue.Jammed) && queue.SpoilsLabel(reason)
 	b.Spoiled = b.Spoiled || b.Receipts && queue.SpoilsReceiptCount(reason)
-	b.WasStopped = b.WasStopped || b.Labels && witness.AllowsCancel(reason)
+	b.WasStopped = b.WasStopped || b.Labels && device.AllowsCancel(reason)
 	if b.Spoiled != r.Begun.Spoiled || b.WasStopped != r.Begun.WasStopped {
 		r.Begun = &b
 		_ = s.save(r) // after an error the server stops
@@ -89,7 +88,7 @@ func (s *Server) noteCleared() {
 
 // witnessing returns a context in which the head saves at once what is seen at a label printer.
 func (s *Server) witnessing(ctx context.Context) context.Context {
-	return witness.With(ctx, witness.Recorder{
+	return device.WithWitness(ctx, device.Witness{
 		Stopped: func(reason, _ string) {
 			s.mu.Lock()
 			defer s.mu.Unlock()

@@ -6,10 +6,10 @@ import (
 	"net/http"
 	"slices"
 
-	"printq/printer/internal/witness"
+	"printq/printer/device"
 )
 
-// A printer may reset its connection after the head has reported a job as out (see witness.LateReset).
+// A printer may reset its connection after the head has reported a job as out (see device.ReportLateReset).
 // Every response names the latest such jobs, so that the driver learns of them with its next job or poll.
 
 const (
@@ -44,7 +44,7 @@ func (d *Device) readResets(ctx context.Context, h http.Header) {
 	defer d.mu.Unlock()
 	var passed [maxResets]uint64
 	for i, job := range jobs {
-		if job != 0 && (slices.Contains(d.resets[:], job) || witness.LateReset(ctx, job)) {
+		if job != 0 && (slices.Contains(d.resets[:], job) || device.ReportLateReset(ctx, job)) {
 			passed[i] = job
 		}
 	}

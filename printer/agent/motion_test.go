@@ -8,7 +8,6 @@ import (
 	"time"
 
 	"printq/printer/device"
-	"printq/printer/internal/motion"
 	"printq/queue"
 )
 
@@ -19,7 +18,7 @@ type endlessPrinter struct {
 }
 
 func (p *endlessPrinter) Send(ctx context.Context, _ device.Window) (device.Sent, error) {
-	motion.Note(ctx)
+	device.NoteMotion(ctx)
 	close(p.timeouts)
 	<-ctx.Done()
 	return device.Sent{}, ctx.Err()
@@ -35,7 +34,7 @@ func TestHeadSaysWhetherItsUnitMoves(t *testing.T) {
 	}
 	for _, moves := range []bool{true, false} {
 		err := d.Print(t.Context(), page(state, 5, 7, 1, "one"))
-		if !errors.Is(err, device.ErrUnreachable) || errors.As(err, new(motion.Underway)) != moves {
+		if !errors.Is(err, device.ErrUnreachable) || errors.As(err, new(device.Underway)) != moves {
 			t.Fatalf("%#v, want it to move: %v", err, moves)
 		}
 		if strings.HasSuffix(err.Error(), queue.StalledDetail) == moves {
@@ -64,7 +63,7 @@ func TestHeadCountsMotionBeforeAUnit(t *testing.T) {
 		t.Fatal(err)
 	}
 	for n, moves := range []bool{true, true, false} {
-		if err := d.Print(t.Context(), page(state, 5, 7, 1, "one")); errors.As(err, new(motion.Underway)) != moves {
+		if err := d.Print(t.Context(), page(state, 5, 7, 1, "one")); errors.As(err, new(device.Underway)) != moves {
 			t.Fatalf("request %d: %#v, want it to move: %v", n+1, err, moves)
 		}
 		s.mu.Lock()
@@ -80,7 +79,7 @@ type clearingPrinter struct {
 }
 
 func (p *clearingPrinter) Send(ctx context.Context, _ device.Window) (device.Sent, error) {
-	motion.Prepare(ctx)
+	device.NotePreparation(ctx)
 	p.sending = ctx
 	close(p.timeouts)
 	<-ctx.Done()
@@ -97,7 +96,7 @@ func TestUnitBehindZerosMovesAndCanExpire(t *testing.T) {
 	}
 	var current *task
 	for n := range 2 {
-		if err := d.Print(t.Context(), page(state, 5, 7, 1, "one")); !errors.As(err, new(motion.Underway)) {
+		if err := d.Print(t.Context(), page(state, 5, 7, 1, "one")); !errors.As(err, new(device.Underway)) {
 			t.Errorf("request %d: %#v, want it to move", n+1, err)
 		}
 		s.mu.Lock()

@@ -7,7 +7,7 @@ import (
 
 	"google.golang.org/protobuf/proto"
 
-	"printq/internal/text/clip"
+	"printq/internal/texts"
 	"printq/printer/device"
 	"printq/queue"
 )
@@ -55,7 +55,7 @@ func (d *Device) Poll(ctx context.Context) (*queue.Condition, error) {
 	case p.Error != "":
 		return nil, errors.New(p.Error)
 	}
-	c.Source = clip.Line(c.Source, maxWord)
+	c.Source = texts.ClipLine(c.Source, maxWord)
 	return c, nil
 }
 

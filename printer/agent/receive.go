@@ -15,7 +15,6 @@ import (
 	"strings"
 
 	"printq/printer/device"
-	"printq/printer/internal/motion"
 )
 
 // resumeHeader has the number of bytes that a unit's request leaves out, and their SHA-256 in hex. If the number is 0 and the head has a part
@@ -23,7 +22,7 @@ import (
 const resumeHeader = "Printq-Resume"
 
 // errOfferAgain makes the driver repeat a request at once.
-var errOfferAgain = motion.Underway{Err: &device.Trouble{Reason: "connecting-to-device", Detail: "the page has to be sent again"}}
+var errOfferAgain = device.Underway{Err: &device.Trouble{Reason: "connecting-to-device", Detail: "the page has to be sent again"}}
 
 // A hasError is the number of bytes that the head has of a unit.
 type hasError int64

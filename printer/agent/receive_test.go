@@ -15,7 +15,6 @@ import (
 	"time"
 
 	"printq/printer/device"
-	"printq/printer/internal/motion"
 )
 
 // A lineRig is a head behind a line that counts the bytes of units, in virtual time.
@@ -158,7 +157,7 @@ func TestUnitCrossesTheLineOnce(t *testing.T) {
 		x.newLeader()
 		x.breaksAt = 0
 		other := "X" + largePage[1:]
-		if err := x.print(1, other); !errors.As(err, new(motion.Underway)) {
+		if err := x.print(1, other); !errors.As(err, new(device.Underway)) {
 			x.Error(err)
 		}
 		x.print(1, other)

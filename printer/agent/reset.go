@@ -2,9 +2,7 @@ package agent
 
 import (
 	"printq/printer/device"
-	"printq/printer/internal/motion"
 	"printq/printer/internal/risk"
-	"printq/printer/internal/unsent"
 	"printq/printer/uri"
 )
 
@@ -15,7 +13,7 @@ import (
 func (r *record) exposedToReset() bool {
 	a, _ := r.answer()
 	silent := uri.Scheme(a.URI) == "socket" && !a.Reports && r.riskKind() != risk.Confirming
-	return unsent.CrashResets && silent && r.midway() && r.Mark != r.Rested
+	return device.CrashResets && silent && r.midway() && r.Mark != r.Rested
 }
 
 // midway reports whether the printer has received units of an unfinished job.
@@ -54,7 +52,7 @@ func (s *Server) releaseExposed(c Close) error {
 			return nil
 		}
 	}
-	return motion.Underway{Err: s.waitsFor("the printer has not read all pages yet")}
+	return device.Underway{Err: s.waitsFor("the printer has not read all pages yet")}
 }
 
 // noteUndelivered puts the pages of an unfinished job in doubt if their connection did not end in order. The caller holds mu.

@@ -16,7 +16,6 @@ import (
 
 	"printq/internal/wait"
 	"printq/printer/device"
-	"printq/printer/internal/unsent"
 	"printq/queue"
 )
 
@@ -172,7 +171,7 @@ func (s *Server) Close() error {
 	s.printing.Lock()
 	defer s.printing.Unlock()
 	err := s.printer.Release()
-	if unsent.CrashResets {
+	if device.CrashResets {
 		s.printer.EndLingering()
 	}
 	s.mu.Lock()

@@ -7,7 +7,7 @@ import (
 	"net/http"
 	"time"
 
-	"printq/internal/text/clip"
+	"printq/internal/texts"
 	"printq/printer/device"
 	"printq/printer/site/tunnel"
 	"printq/queue"
@@ -74,11 +74,11 @@ func StoreName(uri string) (string, error) {
 // state returns what an answer to Open says about the printer. The identity does not depend on the agent: a new one is the same device
 // with another epoch, and none can pass for the device of another site.
 func (s *Site) state(answer *State) device.State {
-	learned := clip.Line(answer.Learned, maxWord)
+	learned := texts.ClipLine(answer.Learned, maxWord)
 	state := s.Describe(answer.Formats, learned)
 	store, _ := StoreName(s.URI) // the log has taken the URI
 	state.Identity, state.Learned = "site:"+s.Name+"/"+store, learned
-	state.Address = clip.Line(answer.Address, queue.MaxText)
-	state.About = clip.Line("at site "+s.Name+": "+answer.About, queue.MaxText)
+	state.Address = texts.ClipLine(answer.Address, queue.MaxText)
+	state.About = texts.ClipLine("at site "+s.Name+": "+answer.About, queue.MaxText)
 	return state
 }

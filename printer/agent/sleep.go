@@ -67,7 +67,7 @@ func (p *suspension) noteAnswer(request context.Context) {
 	}
 }
 
-// suspends serves gate.Closed. It aborts a task whose unit must not continue.
+// suspends serves device.GateClosed. It aborts a task whose unit must not continue.
 func (s *Server) suspends(t *task) bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()

@@ -14,8 +14,8 @@ import (
 	"go.etcd.io/bbolt"
 	berrors "go.etcd.io/bbolt/errors"
 
+	"printq/internal/disk"
 	"printq/internal/disk/boltfile"
-	"printq/internal/disk/durable"
 	"printq/printer/device"
 	"printq/printer/internal/risk"
 	"printq/queue"
@@ -145,7 +145,7 @@ func (s *store) load() error {
 	case err != nil:
 		return fmt.Errorf("read the print agent's record: %w", err)
 	case raw == nil:
-		durable.SyncName(s.db.Path()) // a lost store doubles no page, but its new epoch would put a job in doubt
+		disk.SyncName(s.db.Path()) // a lost store doubles no page, but its new epoch would put a job in doubt
 		return s.save(record{Epoch: rand.Text(), Mark: Mark{Closed: true}})
 	}
 	if err := s.record.decode(raw); err != nil {

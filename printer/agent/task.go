@@ -9,10 +9,8 @@ import (
 	"time"
 
 	"printq/printer/device"
-	"printq/printer/internal/motion"
 	"printq/printer/internal/risk"
 	"printq/printer/internal/setting"
-	"printq/printer/internal/unsent"
 	"printq/queue"
 )
 
@@ -26,7 +24,7 @@ type task struct {
 
 	abort        context.CancelCauseFunc
 	motions      atomic.Int64
-	preparations atomic.Int64 // see motion.Prepare
+	preparations atomic.Int64 // see device.NotePreparation
 	holding      atomic.Bool  // device.Window.Holding
 
 	// Server.mu guards the rest. A task is never both begun and dropped. Both are about its current window.
@@ -131,7 +129,7 @@ func (s *Server) begin(u Unit, deadline reading, spooled *os.File) (*task, error
 	t.held = []heldUnit{{u, spooled}}
 	t.changed = make(chan struct{})
 	t.lease = time.AfterFunc(leaseTime, func() { s.lapse(t) })
-	s.running.Go(func() { s.run(motion.CountPreparation(motion.Count(ctx, &t.motions), &t.preparations), t) })
+	s.running.Go(func() { s.run(device.CountPreparation(device.CountMotion(ctx, &t.motions), &t.preparations), t) })
 	return t, nil
 }
 
@@ -202,10 +200,10 @@ func (s *Server) busyWith(t *task, detail string) error {
 		t.seen, t.worksUntil = n, time.Now().Add(stillTime)
 	}
 	if t.saidToWork = s.reason == "" && time.Now().Before(t.worksUntil); t.saidToWork {
-		if motion.IsDelay(t.notice) {
-			return motion.Underway{Err: &device.Trouble{Reason: t.notice, Detail: detail}}
+		if device.IsDelay(t.notice) {
+			return device.Underway{Err: &device.Trouble{Reason: t.notice, Detail: detail}}
 		}
-		return motion.Underway{Err: s.waitsFor(detail)}
+		return device.Underway{Err: s.waitsFor(detail)}
 	}
 	if t.seen > 0 { // the printer was reached, and has not moved for stillTime
 		detail = queue.StalledDetail
@@ -265,7 +263,7 @@ func (s *Server) recordWindow(t *task, out int, err error) error {
 		}
 		return errors.Join(err, s.save(r))
 	}
-	s.forced = t.forced || errors.Is(err, unsent.ErrLabelsDropped)
+	s.forced = t.forced || errors.Is(err, device.ErrLabelsDropped)
 	if s.ctx.Err() == nil { // else the head itself has ended the connection
 		b := *r.Begun
 		b.Broken = true
@@ -390,7 +388,7 @@ func (s *Server) blameDrain(err error) error {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	trouble, ok := errors.AsType[*device.Trouble](err)
-	saysMore := errors.As(err, new(offError)) || errors.As(err, new(motion.Underway)) || errors.Is(err, device.ErrUnclear)
+	saysMore := errors.As(err, new(offError)) || errors.As(err, new(device.Underway)) || errors.Is(err, device.ErrUnclear)
 	if ok && trouble.Reason == queue.Offline && !saysMore && s.draining && s.options.Open != nil {
 		return &device.Trouble{Reason: queue.WaitsForSite, Detail: "the site's agent is stopping"}
 	}

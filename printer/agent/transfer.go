@@ -14,7 +14,6 @@ import (
 
 	"printq/internal/wait"
 	"printq/printer/device"
-	"printq/printer/internal/motion"
 )
 
 // smallUnit is the size in bytes up to which a unit crosses any line in a moment.
@@ -33,7 +32,7 @@ type transfer struct {
 }
 
 func (d *Device) newTransfer(ctx context.Context, u device.Unit) *transfer {
-	t := &transfer{ctx: ctx, expires: u.Expires, body: io.LimitedReader{R: motion.Reader(ctx, u.Body), N: u.Size}}
+	t := &transfer{ctx: ctx, expires: u.Expires, body: io.LimitedReader{R: device.MotionReader(ctx, u.Body), N: u.Size}}
 	if d.site != nil && u.Size > smallUnit && (u.First || u.PerCopy == 1) {
 		t.flush = d.ping
 	}

@@ -5,7 +5,7 @@ import (
 	"fmt"
 	"net/http"
 
-	"printq/internal/text/clip"
+	"printq/internal/texts"
 	"printq/printer/device"
 	"printq/queue"
 )
@@ -33,5 +33,5 @@ func (d *Device) checkRelease(ctx context.Context, answer *State) error {
 	}
 	return &device.Trouble{Reason: "other", Detail: fmt.Sprintf(
 		"the print agent at %s has printq %q, and the cluster needs %s or later: upgrade printq on that computer, and restart printq head",
-		r.URL.Host, clip.Line(status.Version, maxWord), queue.OldestRelease)}
+		r.URL.Host, texts.ClipLine(status.Version, maxWord), queue.OldestRelease)}
 }

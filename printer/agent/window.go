@@ -12,7 +12,6 @@ import (
 	"printq/printer/codec/dialect"
 	"printq/printer/device"
 	"printq/printer/internal/ending"
-	"printq/printer/internal/gate"
 	"printq/printer/internal/labelrun"
 )
 
@@ -103,7 +102,7 @@ func (s *Server) send(ctx context.Context, t *task, first heldUnit) (out int, er
 		Token: u.Token.queue(), Job: job, From: w.from, To: to, Extended: w.extended, Next: w.next,
 		Progress: w.progress, Waits: s.waits, Stop: t.stop, Discard: t.unwanted, Holding: t.holding.Load, Pass: w.pass,
 	}
-	ctx = gate.With(s.witnessing(ctx), func() bool { return s.suspends(t) })
+	ctx = device.WithGate(s.witnessing(ctx), func() bool { return s.suspends(t) })
 	sent, err := s.printer.Send(ctx, call)
 	for w.madeWay(sent, err) {
 		sent, err = w.follow(ctx, call, sent)

@@ -6,7 +6,6 @@ import (
 
 	"printq/integration/emulator"
 	"printq/printer/device"
-	"printq/printer/promise"
 )
 
 // TestDriverAgrees gives the recommended URI to the driver, which must make the same promise at the same printer.
@@ -32,7 +31,7 @@ func TestDriverAgrees(t *testing.T) {
 			d := mustOpen(t, "socket://"+addr+"?snmp=off&probe=1m&"+v.query)
 			defer d.Release()
 			state, err := d.Open(t.Context(), device.Opening{})
-			if got := promise.Of(state.Class, state.Confirms, state.Reports); err != nil || string(got) != v.promise {
+			if got := device.PromiseOf(state.Class, state.Confirms, state.Reports); err != nil || string(got) != v.promise {
 				t.Errorf("with %s the driver promises %s, and the check %s: %v", v.query, got, v.promise, err)
 			}
 		})

@@ -9,7 +9,6 @@ import (
 	"printq/printer/codec/dialect"
 	"printq/printer/device"
 	"printq/printer/document"
-	"printq/printer/promise"
 	"printq/printer/ticket"
 	"printq/queue"
 )
@@ -99,18 +98,18 @@ func (j *judge) decideIPP() Verdict {
 	}
 	switch support := j.support(); {
 	case j.Blind:
-		return j.advise(promise.Sent, options)
+		return j.advise(device.PromiseSent, options)
 	case j.passesOn():
-		return j.advise(promise.Forwarded, options)
+		return j.advise(device.PromiseForwarded, options)
 	case j.is(topicReceipt, bad) && j.has(func(e Event) bool { return e.State == silent }):
 		return j.noAdvice("The printer could not be reached for a part of the check, so its reports may have been missed. Run the check again.")
 	case support == bad:
 		options["class"] = "blind"
-		return j.advise(promise.Sent, options)
+		return j.advise(device.PromiseSent, options)
 	case support == unknown:
 		return j.noAdvice(notYet)
 	}
-	return j.advise(promise.WholeJob, options)
+	return j.advise(device.PromiseWholeJob, options)
 }
 
 // passesOn reports whether the driver took no completed job for proof of paper.

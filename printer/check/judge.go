@@ -5,7 +5,7 @@ import (
 	"slices"
 
 	"printq/printer/codec/dialect"
-	"printq/printer/promise"
+	"printq/printer/device"
 )
 
 // A Verdict is what a record shows.
@@ -63,7 +63,7 @@ func Judge(r Record) Verdict {
 		if j.dialect == dialect.QL {
 			return j.noAdvice("Without its state, printq cannot notice a wrong roll. On the network, the printer must answer SNMP requests. Then run the check again.")
 		}
-		return j.advise(promise.Sent, j.withoutQueries())
+		return j.advise(device.PromiseSent, j.withoutQueries())
 	}
 	j.findAll()
 	return j.decide()
@@ -110,9 +110,9 @@ func (j *judge) decide() Verdict {
 			options["count"] = "on"
 		}
 		if j.dialect.AskCount != "" {
-			return j.advise(promise.Counted, options)
+			return j.advise(device.PromiseCounted, options)
 		}
-		v := j.advise(promise.Confirmed, options)
+		v := j.advise(device.PromiseConfirmed, options)
 		if j.is(topicCounter, good) {
 			v.Sentence += " If the counter shows that the whole receipt is out after a failover, the receipt is confirmed instead of in doubt."
 		}
@@ -155,7 +155,7 @@ func (j *judge) decidePJL() Verdict {
 	case !j.has(hasCount):
 		return j.advise(j.unconfirmed(), options)
 	case support == bad:
-		return j.advise(promise.Sent, j.withoutQueries())
+		return j.advise(device.PromiseSent, j.withoutQueries())
 	case support == unknown: // no reason to stop asking the printer
 		return j.noAdvice(notYet)
 	}
@@ -165,15 +165,15 @@ func (j *judge) decidePJL() Verdict {
 	if j.uptimeRunsOn() {
 		options["snmp"] = "off"
 	}
-	return j.advise(promise.Counted, options)
+	return j.advise(device.PromiseCounted, options)
 }
 
 // unconfirmed returns the promise at a printer that is asked only for its state. It must have told the truth without paper.
-func (j *judge) unconfirmed() promise.Promise {
+func (j *judge) unconfirmed() device.Promise {
 	if j.is(topicPaper, good) && !j.is(topicCover, bad) {
-		return promise.Watched
+		return device.PromiseWatched
 	}
-	return promise.Sent
+	return device.PromiseSent
 }
 
 // withoutQueries returns the options with which the printer is asked nothing.
@@ -190,7 +190,7 @@ func (j *judge) withoutQueries() map[string]string {
 	return options
 }
 
-func (j *judge) advise(p promise.Promise, options map[string]string) Verdict {
+func (j *judge) advise(p device.Promise, options map[string]string) Verdict {
 	if j.AtSite && j.dialect != overIPP { // an agent only forwards IPP
 		p = p.BehindHead()
 	}

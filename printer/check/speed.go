@@ -11,7 +11,6 @@ import (
 	"printq/printer/codec/dialect"
 	"printq/printer/device"
 	"printq/printer/document"
-	"printq/printer/promise"
 	"printq/printer/stream"
 )
 
@@ -42,13 +41,13 @@ func (c *checker) wantsSpeed() bool { return c.record.step(stepFirst).answer(ask
 func (c *checker) measureSpeed() {
 	sofar := c.record
 	sofar.Finished = true
-	p := promise.Promise(Judge(sofar).Promise)
+	p := device.Promise(Judge(sofar).Promise)
 	o := stream.Options{PJL: stream.On}
 	if c.dialect == dialect.ZPL {
-		o = stream.Options{PJL: stream.Off, Speaks: []string{"zpl"}, HostStatus: true, CountLabels: p == promise.Counted}
+		o = stream.Options{PJL: stream.Off, Speaks: []string{"zpl"}, HostStatus: true, CountLabels: p == device.PromiseCounted}
 	}
 	c.begin(stepSpeed)
-	if p != promise.Counted && (p != promise.Watched || !o.HostStatus) {
+	if p != device.PromiseCounted && (p != device.PromiseWatched || !o.HostStatus) {
 		return
 	}
 	c.tell(fmt.Sprintf("Now %d {sheet}s are timed: first one at a time, then several at once. Leave the printer alone.", speedSheets))

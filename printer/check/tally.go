@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"strings"
 
-	"printq/internal/text/lazy"
+	"printq/internal/texts"
 	"printq/printer/codec/dialect"
 	"printq/printer/codec/escpos"
 	"printq/printer/quirk"
@@ -15,7 +15,7 @@ import (
 // The two readings are the only counts in such a record.
 
 // epsonName matches the answer of an Epson to escpos.AskModel.
-var epsonName = lazy.Compile("EPSON\x00_[ -~]+")
+var epsonName = texts.LazyRegexp("EPSON\x00_[ -~]+")
 
 // mayAskTally reports whether the printer is known not to print the query for its counter.
 func (c *checker) mayAskTally() bool {

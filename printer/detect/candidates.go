@@ -9,10 +9,10 @@ import (
 	"strings"
 
 	"printq/printer/codec/dialect"
+	"printq/printer/device"
 	"printq/printer/document"
 	"printq/printer/ipp"
 	"printq/printer/language"
-	"printq/printer/promise"
 	"printq/printer/quirk"
 	"printq/printer/render/encode"
 	"printq/printer/ticket"
@@ -24,7 +24,7 @@ import (
 type candidate struct {
 	uri     string
 	class   queue.Class
-	promise promise.Promise
+	promise device.Promise
 	notes   []string
 
 	// How a PDF would be printed. Without languages it would be held.
@@ -36,7 +36,7 @@ type candidate struct {
 var rasterNames = map[string]string{document.PWG: "pwg", document.URF: "urf"}
 
 func ippCandidate(f ipp.Found) candidate {
-	c := candidate{uri: f.URI, class: f.State.Class, promise: promise.Of(f.State.Class, false, false).Given(f.State.About), dpi: f.State.Drawing.DPI}
+	c := candidate{uri: f.URI, class: f.State.Class, promise: device.PromiseOf(f.State.Class, false, false).Given(f.State.About), dpi: f.State.Drawing.DPI}
 	if _, _, ok := ticket.MediaSize(f.Media); ok {
 		c.media = clean(f.Media, maxText)
 	}
@@ -84,8 +84,8 @@ func (s *survey) rawCandidates(device string) []candidate {
 }
 
 // directCandidates is rawCandidates for a member's own network.
-func (s *survey) directCandidates(device string) []candidate {
-	c := candidate{uri: device, class: queue.Blind, promise: promise.Sent}
+func (s *survey) directCandidates(dev string) []candidate {
+	c := candidate{uri: dev, class: queue.Blind, promise: device.PromiseSent}
 	languages := s.speaks().languages()
 	switch asked := dialect.Named(language.Named(cmp.Or(languages...)).Dialect); {
 	case len(languages) == 0:
@@ -94,9 +94,9 @@ func (s *survey) directCandidates(device string) []candidate {
 		switch {
 		case s.said.Answers:
 			c.option("pjl", "on")
-			c.promise = promise.Watched
+			c.promise = device.PromiseWatched
 			if s.said.Counts {
-				c.class, c.promise = queue.Counted, promise.Counted
+				c.class, c.promise = queue.Counted, device.PromiseCounted
 			}
 		case s.speaks().lists("PJL"):
 			c.option("pjl", "listed")
@@ -109,12 +109,12 @@ func (s *survey) directCandidates(device string) []candidate {
 		s.describePages(&c, "zpl")
 		if s.said.Counts {
 			c.option("count", "on")
-			c.class, c.promise = queue.Counted, promise.Counted
+			c.class, c.promise = queue.Counted, device.PromiseCounted
 			c.note("If its label count does not match the labels, printq stops using it, and says so in printq printer show.")
 		} else {
 			c.option("window", "auto")
 			c.note("It has not reported a label count.")
-			c.note(promise.AutoWindow)
+			c.note(device.AutoWindow)
 		}
 		c.option("rewrite", "on")
 		return []candidate{c}
@@ -123,7 +123,7 @@ func (s *survey) directCandidates(device string) []candidate {
 		s.describePages(&plain, "")
 		s.describePages(&c, asked.Name)
 		if quirk.Confirms(s.id.name(), languages[0]) {
-			c.promise = promise.Confirmed
+			c.promise = device.PromiseConfirmed
 			if s.said.Counts {
 				c.option("count", "on")
 			}
@@ -146,7 +146,7 @@ func (s *survey) directCandidates(device string) []candidate {
 }
 
 func (s *survey) lpdCandidate() candidate {
-	c := candidate{uri: s.uri("lpd", s.ports.LPD) + "/lp", class: queue.Blind, promise: promise.Sent}
+	c := candidate{uri: s.uri("lpd", s.ports.LPD) + "/lp", class: queue.Blind, promise: device.PromiseSent}
 	s.describePages(&c, "")
 	c.note("The name of the queue, lp, is the usual one: the printer's manual may name another.")
 	return c
@@ -163,7 +163,7 @@ func (s *survey) describePages(c *candidate, status string) {
 	c.languages = slices.DeleteFunc(languages, func(l string) bool { return isOffice(l) != office })
 	if status != "" {
 		c.languages = slices.DeleteFunc(c.languages, func(l string) bool { return language.Named(l).Dialect != status })
-		c.promise = promise.Watched
+		c.promise = device.PromiseWatched
 		c.option("status", status)
 	}
 	if !slices.Equal(c.languages, []string{status}) {

@@ -24,8 +24,8 @@ import (
 	"strings"
 	"time"
 
-	"printq/printer/hostaddr"
 	"printq/printer/reach"
+	"printq/printer/uri"
 	"printq/queue"
 )
 
@@ -77,7 +77,7 @@ func (d *Detector) Detect(ctx context.Context, address string, devices map[strin
 
 // examine calls ask if the address may be contacted.
 func (d *Detector) examine(ctx context.Context, address string, devices map[string]string, ask func(*survey) (Result, error)) (Result, error) {
-	host, port, err := hostaddr.Parse(address)
+	host, port, err := uri.ParseAddress(address)
 	if err != nil {
 		return Result{}, refusal(err.Error())
 	}

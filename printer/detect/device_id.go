@@ -6,7 +6,7 @@ import (
 	"strings"
 	"unicode"
 
-	"printq/internal/text/clip"
+	"printq/internal/texts"
 	"printq/printer/codec/dialect"
 	"printq/printer/language"
 	"printq/printer/quirk"
@@ -42,14 +42,14 @@ func parseDeviceID(text string) (id deviceID) {
 }
 
 func keyword(text string) string {
-	text = clip.Remove(text, func(r rune) bool { return r > unicode.MaxASCII || !unicode.IsLetter(r) && !unicode.IsDigit(r) })
-	return clip.UTF8(strings.ToUpper(text), 32)
+	text = texts.Remove(text, func(r rune) bool { return r > unicode.MaxASCII || !unicode.IsLetter(r) && !unicode.IsDigit(r) })
+	return texts.Clip(strings.ToUpper(text), 32)
 }
 
 // clean returns a printer's text as one line of at most limit bytes, without characters that control a terminal or reorder text.
 func clean(text string, limit int) string {
-	text = clip.Replace(text, ' ', func(r rune) bool { return !unicode.IsGraphic(r) })
-	return strings.TrimSpace(clip.UTF8(strings.Join(strings.Fields(text), " "), limit))
+	text = texts.Replace(text, ' ', func(r rune) bool { return !unicode.IsGraphic(r) })
+	return strings.TrimSpace(texts.Clip(strings.Join(strings.Fields(text), " "), limit))
 }
 
 // name returns the maker and model, unless the model begins with the maker.

@@ -7,7 +7,6 @@ import (
 	"printq/integration/emulator"
 	"printq/printer"
 	"printq/printer/device"
-	"printq/printer/promise"
 )
 
 // TestDriverAgrees gives each proposed URI to the driver, which must make the same promise. Package check has the same test.
@@ -31,7 +30,7 @@ func TestDriverAgrees(t *testing.T) {
 				}
 				s, err := d.Open(t.Context(), device.Opening{})
 				want(t, "error", err, nil)
-				want(t, c.Device, string(promise.Of(s.Class, s.Confirms, s.Reports)), c.Promise)
+				want(t, c.Device, string(device.PromiseOf(s.Class, s.Confirms, s.Reports)), c.Promise)
 			}
 		})
 	}

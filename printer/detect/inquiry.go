@@ -10,9 +10,8 @@ import (
 	"strconv"
 	"strings"
 
-	"printq/internal/connect/sockerr"
+	"printq/internal/connect"
 	"printq/printer/device"
-	"printq/printer/hostaddr"
 	"printq/printer/ipp"
 	"printq/printer/language"
 	"printq/printer/profile"
@@ -78,7 +77,7 @@ func findingOf(d Result, q profile.Inquiry) profile.Finding {
 }
 
 func addressOf(device string) string {
-	host, _ := hostaddr.HostOf(device)
+	host, _ := uri.HostOf(device)
 	return net.JoinHostPort(host, strconv.Itoa(int(portOf(device))))
 }
 
@@ -125,7 +124,7 @@ func (s *survey) answer(ctx context.Context, q profile.Inquiry) (_ Result, uncha
 	}
 	// A printer that is turned on while describe waits would seem to have neither IPP nor SNMP. So the port has to answer first.
 	conn, err := s.dial(ctx, portOf(q.URI))
-	closed := sockerr.Refused(err)
+	closed := connect.IsRefused(err)
 	off := func() Result { return s.result(false, fmt.Sprintf("%s: %v", uri.Base(q.URI), err)) }
 	switch {
 	case err == nil && portOf(q.URI) == s.ports.Raw: // some printers refuse a connection that follows another one closely

@@ -13,7 +13,6 @@ import (
 
 	"golang.org/x/sync/errgroup"
 
-	"printq/printer/hostaddr"
 	"printq/printer/uri"
 )
 
@@ -21,9 +20,9 @@ import (
 // printer.
 func (d *Detector) owner(ctx context.Context, devices map[string]string, host string, ips []netip.Addr, port uint16) string {
 	printers := map[string]string{} // by host
-	for _, uri := range slices.Sorted(maps.Keys(devices)) {
-		if other, _ := hostaddr.HostOf(uri); other != "" && (port == 0 || d.samePrinter(port, portOf(uri))) {
-			printers[canonical(other)] = devices[uri]
+	for _, u := range slices.Sorted(maps.Keys(devices)) {
+		if other, _ := uri.HostOf(u); other != "" && (port == 0 || d.samePrinter(port, portOf(u))) {
+			printers[canonical(other)] = devices[u]
 		}
 	}
 	if printer := printers[canonical(host)]; printer != "" {
@@ -44,7 +43,7 @@ func (d *Detector) owner(ctx context.Context, devices map[string]string, host st
 func canonical(host string) string { return strings.ToLower(strings.TrimSuffix(host, ".")) }
 
 func portOf(device string) uint16 {
-	_, port := hostaddr.HostOf(device)
+	_, port := uri.HostOf(device)
 	n, _ := strconv.ParseUint(cmp.Or(port, uri.DefaultPort(uri.Scheme(device))), 10, 16)
 	return uint16(n)
 }

@@ -11,7 +11,7 @@ import (
 	"printq/printer/codec/dialect"
 	"printq/printer/codec/ql"
 	"printq/printer/codec/snmp"
-	"printq/printer/promise"
+	"printq/printer/device"
 	"printq/queue"
 )
 
@@ -28,7 +28,7 @@ func (s *survey) askQL(ctx context.Context) {
 
 // qlCandidate leaves the roll out of the URI, so that jobs take whichever is loaded.
 func (s *survey) qlCandidate() candidate {
-	c := candidate{uri: s.uri("socket", s.ports.Raw), class: queue.Blind, promise: promise.Watched, languages: []string{dialect.QL.Name}, dpi: ql.DPI}
+	c := candidate{uri: s.uri("socket", s.ports.Raw), class: queue.Blind, promise: device.PromiseWatched, languages: []string{dialect.QL.Name}, dpi: ql.DPI}
 	c.option("status", dialect.QL.Name)
 	if s.ports.SNMP != 161 || connect.IsLoopback(s.host) {
 		c.option("snmp", strconv.Itoa(int(s.ports.SNMP)))

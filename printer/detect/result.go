@@ -6,7 +6,7 @@ import (
 	"slices"
 	"strings"
 
-	"printq/printer/promise"
+	"printq/printer/device"
 )
 
 // A Result says what is at an address. Agents send it to the leader, so fields are only added. The API's Detection has the same
@@ -80,7 +80,7 @@ func (s *survey) candidates() (all []candidate) {
 		all = append(all, s.lpdCandidate())
 	}
 	slices.SortStableFunc(all, func(a, b candidate) int {
-		return cmp.Or(min(len(b.languages), 1)-min(len(a.languages), 1), promise.Compare(a.promise, b.promise))
+		return cmp.Or(min(len(b.languages), 1)-min(len(a.languages), 1), device.ComparePromises(a.promise, b.promise))
 	})
 	return all
 }

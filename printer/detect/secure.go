@@ -11,10 +11,10 @@ import (
 	"strings"
 	"sync"
 
-	"printq/internal/connect/sockerr"
+	"printq/internal/connect"
 	"printq/printer/codec/dialect"
-	"printq/printer/pin"
 	"printq/printer/quirk"
+	"printq/printer/reach"
 	"printq/printer/uri"
 )
 
@@ -101,7 +101,7 @@ func (s *survey) postEPOS(ctx context.Context, scheme string, port uint16) int {
 	}
 	r.Header.Set("Content-Type", "text/xml; charset=utf-8")
 	transport := &http.Transport{ // which follows no redirect, and uses no proxy
-		DialContext: s.policy.Dialer(connectTimeout).DialContext, TLSClientConfig: pin.Pin(nil).Config(),
+		DialContext: s.policy.Dialer(connectTimeout).DialContext, TLSClientConfig: reach.Pin(nil).Config(),
 		DisableKeepAlives: true, MaxResponseHeaderBytes: maxAnswers, TLSHandshakeTimeout: webTimeout,
 	}
 	response, err := transport.RoundTrip(r)
@@ -128,23 +128,23 @@ func (s *survey) askByTLS(ctx context.Context) {
 	ctx, cancel := context.WithTimeout(ctx, queryTimeout)
 	defer cancel()
 	socket, err := s.dial(ctx, s.ports.TLS)
-	if s.secure == secureUnknown && sockerr.Refused(err) { // Secure Printing would have opened this port
+	if s.secure == secureUnknown && connect.IsRefused(err) { // Secure Printing would have opened this port
 		s.secure = secureOff
 	}
 	if !s.noteConnection("raw TLS", s.ports.TLS, err) {
 		return
 	}
 	defer socket.Close()
-	conn := tls.Client(socket, pin.Pin(nil).Config())
+	conn := tls.Client(socket, reach.Pin(nil).Config())
 	if err := conn.HandshakeContext(ctx); err != nil {
-		s.note("TLS handshake", clean(err.Error()+pin.Remedy(err, "turn on port 9100"), 400))
+		s.note("TLS handshake", clean(err.Error()+reach.PinRemedy(err, "turn on port 9100"), 400))
 		return
 	}
 	defer conn.Close()
 	defer context.AfterFunc(ctx, func() { _ = socket.Close() })()
 	certificate := conn.ConnectionState().PeerCertificates[0]
 	// An agent may not use the web ports by default. Owners of Epson's office printers report the subject O=SEIKO EPSON CORP.
-	s.key = pin.Of(certificate)
+	s.key = reach.PinOf(certificate)
 	if s.isUnknown() && strings.Contains(keyword(strings.Join(certificate.Subject.Organization, "")), someEpson.maker) {
 		s.assumeEpson()
 	}

@@ -10,12 +10,11 @@ import (
 	"strings"
 	"sync"
 
-	"printq/internal/connect/sockerr"
+	"printq/internal/connect"
 	"printq/printer/codec/dialect"
 	"printq/printer/codec/ql"
 	"printq/printer/codec/snmp"
 	"printq/printer/ipp"
-	"printq/printer/pin"
 	"printq/printer/reach"
 	"printq/printer/ticket"
 )
@@ -44,8 +43,8 @@ type survey struct {
 	raw, lpd bool   // the port is open, and is not to be avoided
 	facts
 
-	key     pin.Pin // of the TLS port; nil without a handshake
-	overTLS bool    // the printer has answered a query there
+	key     reach.Pin // of the TLS port; nil without a handshake
+	overTLS bool      // the printer has answered a query there
 	secure  securePrinting
 }
 
@@ -230,9 +229,9 @@ func (s *survey) noteConnection(protocol string, port uint16, err error) bool {
 		return false
 	case err == nil:
 		s.alive, result = true, "open"
-	case sockerr.Refused(err):
+	case connect.IsRefused(err):
 		s.alive, result = true, "closed"
-	case sockerr.Reset(err):
+	case connect.IsReset(err):
 		s.alive, result = true, "the connection was reset: the printer may be serving another host"
 	}
 	s.contacted = true

@@ -7,9 +7,8 @@ import (
 	"strconv"
 	"strings"
 
-	"printq/printer/hostaddr"
+	"printq/printer/device"
 	"printq/printer/language"
-	"printq/printer/promise"
 	"printq/printer/quirk"
 	"printq/printer/uri"
 	"printq/queue"
@@ -67,14 +66,14 @@ func addQuirks(c *Candidate, model string) bool {
 		return false
 	}
 	needs, _ := quirk.Needs(model, l.Keyword)
-	device, notes := quirk.Apply(uri.WithAll(c.Device, needs...), model, l.Keyword)
-	if device == c.Device {
+	dev, notes := quirk.Apply(uri.WithAll(c.Device, needs...), model, l.Keyword)
+	if dev == c.Device {
 		return false
 	}
-	if !uri.Has(device, "media") {
+	if !uri.Has(dev, "media") {
 		notes = append(notes, rollAssumed)
 	}
-	c.Device, c.Note = device, strings.Join(append([]string{promise.Promise(c.Promise).Sentence()}, notes...), " ")
+	c.Device, c.Note = dev, strings.Join(append([]string{device.Promise(c.Promise).Sentence()}, notes...), " ")
 	return true
 }
 
@@ -82,17 +81,17 @@ func firstOf[T any](list []T) []T { return list[:min(len(list), maxItems)] }
 
 // fits reports whether a candidate is at the host of an address, names no user and no place, and promises what its kind can.
 func fits(c Candidate, address string) bool {
-	host, _, _ := hostaddr.Parse(address) // the agent has refused a bad one
+	host, _, _ := uri.ParseAddress(address) // the agent has refused a bad one
 	u, err := url.Parse(c.Device)
 	if err != nil || clean(c.Device, queue.MaxText) != c.Device || strings.ContainsAny(c.Device, "# ") || u.User != nil ||
 		canonical(u.Hostname()) != canonical(host) || uri.Has(c.Device, "site") || uri.Has(c.Device, "member") {
 		return false
 	}
-	switch p := promise.Promise(c.Promise); u.Scheme {
+	switch p := device.Promise(c.Promise); u.Scheme {
 	case "socket": // behind the agent's print head
-		return c.Class == queue.Fenced.String() && (p == promise.Exact || p == promise.Relayed)
+		return c.Class == queue.Fenced.String() && (p == device.PromiseExact || p == device.PromiseRelayed)
 	case "ipp", "ipps", "lpd":
-		return c.Class == queue.WholeJob.String() && p == promise.WholeJob || c.Class == queue.Blind.String() && p == promise.Sent
+		return c.Class == queue.WholeJob.String() && p == device.PromiseWholeJob || c.Class == queue.Blind.String() && p == device.PromiseSent
 	}
 	return false
 }

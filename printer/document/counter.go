@@ -3,7 +3,7 @@ package document
 import (
 	"io"
 
-	"printq/internal/text/lazy"
+	"printq/internal/texts"
 	"printq/printer/codec/ql"
 	"printq/printer/language"
 )
@@ -104,7 +104,7 @@ func (c *Counter) Write(p []byte) (int, error) {
 	return len(p), nil
 }
 
-var pjlCopies = lazy.Compile(`(?i)@PJL[^\r\n]*\b(?:COPIES|QTY)\s*=\s*0*([0-9]+)`)
+var pjlCopies = texts.LazyRegexp(`(?i)@PJL[^\r\n]*\b(?:COPIES|QTY)\s*=\s*0*([0-9]+)`)
 
 // Pages returns the number of pages or labels that the document prints, or 0 if it is not known for certain. A document
 // that asks for copies of its own, in a PJL header, has an unknown number.

@@ -8,7 +8,7 @@ import (
 	"strings"
 	"unicode/utf8"
 
-	"printq/internal/text/lazy"
+	"printq/internal/texts"
 	"printq/printer/codec/ql"
 	"printq/printer/language"
 )
@@ -50,7 +50,7 @@ type detector struct {
 	wide     bool // text has several bytes for each character, so any byte may occur in it
 }
 
-var wideCharset = lazy.Compile(`(?i)^(?:utf|ucs)[-_]?(?:16|32|2|4)`)
+var wideCharset = texts.LazyRegexp(`(?i)^(?:utf|ucs)[-_]?(?:16|32|2|4)`)
 
 func newDetector(h Hints) detector {
 	d := detector{
@@ -209,8 +209,8 @@ func (d detector) check(format string) error {
 
 // postScriptBeginning and pdfMention tell these formats from a text that begins with the same characters.
 var (
-	postScriptBeginning = lazy.Compile(`^%!(?: ?PS|[ \t]*[\r\n%/])`)
-	pdfMention          = lazy.Compile(`^%PDF-\S*(?: +\pL+){2}`)
+	postScriptBeginning = texts.LazyRegexp(`^%!(?: ?PS|[ \t]*[\r\n%/])`)
+	pdfMention          = texts.LazyRegexp(`^%PDF-\S*(?: +\pL+){2}`)
 )
 
 // sniff returns the format that head looks like. It has no PJL header.
@@ -291,7 +291,7 @@ func isLinePrinterText(head []byte) bool {
 }
 
 // base64Text is base64 as an API returns it: bare, quoted, or as a data URL.
-var base64Text = lazy.Compile(`^\s*(?:b?["'])?(?:data:[\w/.+;=-]*base64,)?([\w+/-]{16}[\w+/\\\r\n-]*)=*["']?\s*$`)
+var base64Text = texts.LazyRegexp(`^\s*(?:b?["'])?(?:data:[\w/.+;=-]*base64,)?([\w+/-]{16}[\w+/\\\r\n-]*)=*["']?\s*$`)
 
 var base64Variants = strings.NewReplacer("-", "+", "_", "/", `\/`, "/", `\r`, "", `\n`, "")
 

@@ -5,7 +5,7 @@ import (
 	"cmp"
 	"strings"
 
-	"printq/internal/text/lazy"
+	"printq/internal/texts"
 )
 
 // The languages of label and receipt printers have no signature, so they are recognized by their grammar. Less evidence is
@@ -19,23 +19,23 @@ const (
 
 var (
 	// zplLead is what programs put before ZPL: control characters, tags, comments, a quote, or the mark for passing through a driver.
-	zplLead = lazy.Compile(`^(?:[\x00-\x20"']|\$\{|<[^<>^]*>|(?:[#;]|//|/\*|--)[^\n^]*\n)*`)
+	zplLead = texts.LazyRegexp(`^(?:[\x00-\x20"']|\$\{|<[^<>^]*>|(?:[#;]|//|/\*|--)[^\n^]*\n)*`)
 	// zplCommands is a beginning that a sentence about a command does not have.
-	zplCommands = lazy.Compile(`^(?:CT~~C|! U1? +(?:[sg]etvar|do) +"|\{\}\{"|~C[CDT][[:punct:]\x10\x1e\x1f]|(?i:~D[BEGSTUY][\w:. -]+,)|` +
+	zplCommands = texts.LazyRegexp(`^(?:CT~~C|! U1? +(?:[sg]etvar|do) +"|\{\}\{"|~C[CDT][[:punct:]\x10\x1e\x1f]|(?i:~D[BEGSTUY][\w:. -]+,)|` +
 		`(?:[~^][A-Z]{2}[A-Z\d,-]*\s*)+~DG[\w:.]+,\d+,\d+,|` + // a driver's settings before its bitmap
 		`(?:(?i:\^FX)[^^]*|[~^][A-Za-z]{2}[^\s^~]*\s*)*(?:(?i:\^XA)(?:[^\s^~]*\s*|\s*[\n;/][^^]*)[~^][A-Za-z]|\^XA\s*$)|` +
 		`(?:~(?:[HJPRW][A-Z]|SD|TA|EG|KB)[A-Z\d,.-]{0,4}\s*)+$)`)
 	// textAfterZPL matches words after the last label that are no comment.
-	textAfterZPL = lazy.Compile(`(?i:\^XZ)\s*\pL[^^~]*$`)
-	zplLabelLine = lazy.Compile(`\n\^XA\s*[~^][A-Z]`)
+	textAfterZPL = texts.LazyRegexp(`(?i:\^XZ)\s*\pL[^^~]*$`)
+	zplLabelLine = texts.LazyRegexp(`\n\^XA\s*[~^][A-Z]`)
 
-	cpclBeginning = lazy.Compile(`^! +\d+ +\d+ +\d+ +\d+ +\d+\s`)
+	cpclBeginning = texts.LazyRegexp(`^! +\d+ +\d+ +\d+ +\d+ +\d+\s`)
 	// otherLabels begins a label in Printronix's IGP, Datamax's DPL, SATO's SBPL or Intermec's IPL.
-	otherLabels = lazy.Compile(`^(?:(?:[~^][A-Z]+\S*\s+)*[~^](?:CREATE|EXECUTE);\w|(?:[\x01\x02]\w+\s*)*\x02L\s*[A-Z\d]\d|\x02?\x1bA\s*\x1b|<STX><ESC>)`)
+	otherLabels = texts.LazyRegexp(`^(?:(?:[~^][A-Z]+\S*\s+)*[~^](?:CREATE|EXECUTE);\w|(?:[\x01\x02]\w+\s*)*\x02L\s*[A-Z\d]\d|\x02?\x1bA\s*\x1b|<STX><ESC>)`)
 )
 
 // xpmlTags surround the commands of Seagull's drivers, in every language.
-var xpmlTags = lazy.Compile(`<xpml>.*?</xpml>`)
+var xpmlTags = texts.LazyRegexp(`<xpml>.*?</xpml>`)
 
 // labelLanguage returns the label language in which head is written, or "".
 func (d detector) labelLanguage(head []byte) string {
@@ -143,13 +143,13 @@ func (l *lineSyntax) matches(head []byte, spoken bool) bool {
 }
 
 var (
-	printCommand = lazy.Compile(`^P(?:RINT +)?\d+(?:, *\d+)?$`)
+	printCommand = texts.LazyRegexp(`^P(?:RINT +)?\d+(?:, *\d+)?$`)
 	// pclSequence is a parameterized escape sequence. Those of ESC/P and ESC/POS have binary parameters instead of digits.
-	pclSequence = lazy.Compile(`^(?:\x1b[E9]\s*)*\x1b(?:[&*][a-z][-+]?[\d.]*|[()]s?[\d.]+|%-?\d+)[A-Za-z]`)
+	pclSequence = texts.LazyRegexp(`^(?:\x1b[E9]\s*)*\x1b(?:[&*][a-z][-+]?[\d.]*|[()]s?[\d.]+|%-?\d+)[A-Za-z]`)
 	// escposCommand is any command, and escposOnly one that ESC/P does not have: a cut, an image, a barcode, a character size,
 	// bold with a parameter, or a pulse for the drawer.
-	escposCommand = lazy.Compile(`^(?:\x1b[ -Z\\a-{]|\x1d[!$(*/:BHILPVW\\abfhkrvw]|\x1d8L|\x1c[!&(.CSWpq-]|\x10[\x04\x05\x14])`)
-	escposOnly    = lazy.Compile(`\x1d(?:V[\x00\x0101AB]|v0|\([kL]|8L|k[\x00-\x06A-I]|![\x00\x01\x10\x11])|\x1bE[\x00\x01]|\x1b[im]\s*$|\x1bp[\x00\x0101](?s:..)$`)
+	escposCommand = texts.LazyRegexp(`^(?:\x1b[ -Z\\a-{]|\x1d[!$(*/:BHILPVW\\abfhkrvw]|\x1d8L|\x1c[!&(.CSWpq-]|\x10[\x04\x05\x14])`)
+	escposOnly    = texts.LazyRegexp(`\x1d(?:V[\x00\x0101AB]|v0|\([kL]|8L|k[\x00-\x06A-I]|![\x00\x01\x10\x11])|\x1bE[\x00\x01]|\x1b[im]\s*$|\x1bp[\x00\x0101](?s:..)$`)
 )
 
 // escapeLanguage returns the language of the first control sequence in head, or "" if there is none or it may be part of a text.

@@ -6,7 +6,7 @@ import (
 	"io"
 	"slices"
 
-	"printq/internal/text/lazy"
+	"printq/internal/texts"
 )
 
 // joinWords ask for something that involves several pages.
@@ -33,7 +33,7 @@ func joinsPages(line []byte) bool {
 	return false
 }
 
-var copies = lazy.Compile(`(?i)(?:numcopies|#copies)[\s(]*(\w*)`)
+var copies = texts.LazyRegexp(`(?i)(?:numcopies|#copies)[\s(]*(\w*)`)
 
 // asksForCopies reports whether a line asks for more than one copy.
 func asksForCopies(line []byte) bool {

@@ -4,7 +4,7 @@ import (
 	"bytes"
 	"slices"
 
-	"printq/internal/text/lazy"
+	"printq/internal/texts"
 )
 
 // A psCode finds out whether PostScript uses one of the joinWords or only mentions it. Prologs mention them in comments, and in
@@ -69,10 +69,10 @@ func (c *psCode) readPageLine(line []byte) {
 }
 
 // request matches the comments that a printer or a spooler acts on.
-var request = lazy.Compile(`^%(?:%(?:(?:Page)?Requirements|(?:Include|Begin|BeginNonPPD)?Feature|OID_)|RBI|XRX|cupsJobTicket)`)
+var request = texts.LazyRegexp(`^%(?:%(?:(?:Page)?Requirements|(?:Include|Begin|BeginNonPPD)?Feature|OID_)|RBI|XRX|cupsJobTicket)`)
 
 // turnedOff matches a mention that asks for nothing, in a comment or a string.
-var turnedOff = lazy.Compile(`(?i)copies[:(\s]*1\b|(?:duplex|tumble|collate|staple|booklet)\w*[:=\s]+(?:false|none|off)\b`)
+var turnedOff = texts.LazyRegexp(`(?i)copies[:(\s]*1\b|(?:duplex|tumble|collate|staple|booklet)\w*[:=\s]+(?:false|none|off)\b`)
 
 func asksInWords(text []byte) bool {
 	return joinsPages(text) && joinsPages(turnedOff().ReplaceAll(text, nil))

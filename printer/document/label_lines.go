@@ -7,77 +7,77 @@ import (
 	"math"
 	"strconv"
 
-	"printq/internal/text/lazy"
+	"printq/internal/texts"
 )
 
 // A lineSyntax describes a label language with one command on each line. The patterns match from the beginning of a line.
 type lineSyntax struct {
-	command lazy.Regexp // a line that may be a command
-	sure    lazy.Regexp // a line that is hardly anything else
-	ends    string      // the characters that end a line
+	command texts.Regexp // a line that may be a command
+	sure    texts.Regexp // a line that is hardly anything else
+	ends    string       // the characters that end a line
 	// data is a command up to its binary data, whose size is the product of the groups.
-	data lazy.Regexp
+	data texts.Regexp
 	// print is a print command. Its groups are its numbers together, the sets, and the copies of each.
-	print lazy.Regexp
-	clear lazy.Regexp // empties the image buffer
+	print texts.Regexp
+	clear texts.Regexp // empties the image buffer
 	// plain commands draw or set something, and do no harm if they are repeated without printing.
-	plain        lazy.Regexp
-	serial, rfid lazy.Regexp
+	plain        texts.Regexp
+	serial, rfid texts.Regexp
 	// opaque commands make the number of labels unknown: programs, forms, and data of unknown size.
-	opaque lazy.Regexp
-	flash  lazy.Regexp // stores or deletes something in flash memory
-	erase  lazy.Regexp // may remove other programs' files from RAM; nil: none does
+	opaque texts.Regexp
+	flash  texts.Regexp // stores or deletes something in flash memory
+	erase  texts.Regexp // may remove other programs' files from RAM; nil: none does
 	// After a store command, the printer saves all lines up to endStore.
-	store    lazy.Regexp
+	store    texts.Regexp
 	endStore string
 }
 
 // From Zebra's EPL2 Programmer's Manual. Counters exist only in forms.
 var eplLines = &lineSyntax{
-	command: lazy.Compile(`^(?:;|EPL2$|[A-Za-z^?@]{1,3}(?:$|[\d,+"-]\S*$)|[VC]\d+,\d)`),
-	sure:    lazy.Compile(`^(?:[AB] ?\d+, ?\d+, ?[0-7], ?\w+, ?\d+, ?\d+,.*["VCT]|b\d+,\d+,[ADMPQ],|(?:GW|L[OEWS]|X)\d+,\d+,\d+,\d|GG\d+,\d+,"|(?:F[KRS]|G[KM])"[^"]+"\d*$)`),
+	command: texts.LazyRegexp(`^(?:;|EPL2$|[A-Za-z^?@]{1,3}(?:$|[\d,+"-]\S*$)|[VC]\d+,\d)`),
+	sure:    texts.LazyRegexp(`^(?:[AB] ?\d+, ?\d+, ?[0-7], ?\w+, ?\d+, ?\d+,.*["VCT]|b\d+,\d+,[ADMPQ],|(?:GW|L[OEWS]|X)\d+,\d+,\d+,\d|GG\d+,\d+,"|(?:F[KRS]|G[KM])"[^"]+"\d*$)`),
 	ends:    "\n",
-	store:   lazy.Compile(`^FS *"`), endStore: "FE",
-	data:   lazy.Compile(`^(?:GW ?\d+, ?\d+, ?(\d{1,9}), ?(\d{1,9})[^\d\r]|GW ?\d+, ?\d+, ?(\d{1,9}), ?(\d{1,9})\r\n|GM"[^"]*",?(\d{1,9})\r?\n)$`),
-	print:  lazy.Compile(`^P *((\d{1,9})(?: *, *(\d{1,9}))?)\s*$`),
-	clear:  lazy.Compile(`^N\s*$`),
-	plain:  lazy.Compile(`^(?:[ABbDfIiJLOoQqRrSXZ;]|G[GK]|U[NS])`),
-	serial: lazy.Compile(`^C\d+,`),
-	rfid:   lazy.Compile(`^RF`),
-	opaque: lazy.Compile(`^(?:P|F[RS]|ES|G[MW]|\?)`),
-	flash:  lazy.Compile(`^(?:[EF][KS]|G[KM]) *"`),
+	store:   texts.LazyRegexp(`^FS *"`), endStore: "FE",
+	data:   texts.LazyRegexp(`^(?:GW ?\d+, ?\d+, ?(\d{1,9}), ?(\d{1,9})[^\d\r]|GW ?\d+, ?\d+, ?(\d{1,9}), ?(\d{1,9})\r\n|GM"[^"]*",?(\d{1,9})\r?\n)$`),
+	print:  texts.LazyRegexp(`^P *((\d{1,9})(?: *, *(\d{1,9}))?)\s*$`),
+	clear:  texts.LazyRegexp(`^N\s*$`),
+	plain:  texts.LazyRegexp(`^(?:[ABbDfIiJLOoQqRrSXZ;]|G[GK]|U[NS])`),
+	serial: texts.LazyRegexp(`^C\d+,`),
+	rfid:   texts.LazyRegexp(`^RF`),
+	opaque: texts.LazyRegexp(`^(?:P|F[RS]|ES|G[MW]|\?)`),
+	flash:  texts.LazyRegexp(`^(?:[EF][KS]|G[KM]) *"`),
 }
 
 // From TSC's TSPL/TSPL2 Programming Manual. A counter is named @0 to @55.
 var tsplLines = &lineSyntax{
-	command: lazy.Compile(`(?i)^(?:(?:SIZE|GAP|BLINE|OFFSET|SPEED|DENSITY|DIRECTION|REFERENCE|SHIFT|COUNTRY|(?:BACK|LIMIT)?FEED|SOUND|PRINT) +[\d.-]|` +
+	command: texts.LazyRegexp(`(?i)^(?:(?:SIZE|GAP|BLINE|OFFSET|SPEED|DENSITY|DIRECTION|REFERENCE|SHIFT|COUNTRY|(?:BACK|LIMIT)?FEED|SOUND|PRINT) +[\d.-]|` +
 		`(?:SET|CODEPAGE|REM|KILL) |(?:CLS|HOME|CUT|FORMFEED)$|\x1b!|;)`),
-	sure: lazy.Compile(`(?i)^(?:(?:TEXT|BARCODE|PUTBMP|PUTPCX) +[\d.]+ *, *[\d.]+ *, *"|QRCODE +\d+ *, *\d+ *, *[LMQH] *,|` +
+	sure: texts.LazyRegexp(`(?i)^(?:(?:TEXT|BARCODE|PUTBMP|PUTPCX) +[\d.]+ *, *[\d.]+ *, *"|QRCODE +\d+ *, *\d+ *, *[LMQH] *,|` +
 		`(?:BITMAP|BLOCK|DMATRIX|PDF417) +(?:\d+ *, *){4}|DOWNLOAD +(?:[FE] *, *)?"[^"]+\.\w+"|(?:GAP|BLINE) +[\d.]+ *(?:mm|dot)? *, *[\d.]+ *(?:mm|dot)?$)`),
 	ends:  "\r\n",
-	store: lazy.Compile(`(?i)^DOWNLOAD +(?:\w *, *)?"[^"]*\.BAS"\s*$`), endStore: "EOP",
-	data:  lazy.Compile(`(?i)^(?:BITMAP +\d+ *, *\d+ *, *(\d{1,9}) *, *(\d{1,9}) *, *[0-2] *,|DOWNLOAD +(?:\w *, *)?"[^"]*" *, *(\d{1,9}) *,)$`),
-	print: lazy.Compile(`(?i)^PRINT +((\d{1,9})(?: *, *(\d{1,9}))?)\s*$`),
-	clear: lazy.Compile(`(?i)^CLS\s*$`),
-	plain: lazy.Compile(`(?i)^(?:SIZE|GAP|BLINE|OFFSET|SPEED|DENSITY|DIRECTION|REFERENCE|SHIFT|COUNTRY|CODEPAGE|LIMITFEED|SET|SOUND|REM|KILL|` +
+	store: texts.LazyRegexp(`(?i)^DOWNLOAD +(?:\w *, *)?"[^"]*\.BAS"\s*$`), endStore: "EOP",
+	data:  texts.LazyRegexp(`(?i)^(?:BITMAP +\d+ *, *\d+ *, *(\d{1,9}) *, *(\d{1,9}) *, *[0-2] *,|DOWNLOAD +(?:\w *, *)?"[^"]*" *, *(\d{1,9}) *,)$`),
+	print: texts.LazyRegexp(`(?i)^PRINT +((\d{1,9})(?: *, *(\d{1,9}))?)\s*$`),
+	clear: texts.LazyRegexp(`(?i)^CLS\s*$`),
+	plain: texts.LazyRegexp(`(?i)^(?:SIZE|GAP|BLINE|OFFSET|SPEED|DENSITY|DIRECTION|REFERENCE|SHIFT|COUNTRY|CODEPAGE|LIMITFEED|SET|SOUND|REM|KILL|` +
 		`BAR|BARCODE|BOX|CIRCLE|ELLIPSE|DIAGONAL|ERASE|REVERSE|TEXT|BLOCK|PUTBMP|PUTPCX|QRCODE|DMATRIX|PDF417|MPDF417|MAXICODE|AZTEC|CODABLOCK|RSS|TLC39|EOJ|END)\b`),
-	serial: lazy.Compile(`^(?:[^"]|"[^"]*")*@\d`),
-	rfid:   lazy.Compile(`(?i)^RFID`),
-	opaque: lazy.Compile(`(?i)^(?:PRINT|BITMAP|DOWNLOAD|RUN|FOR|WHILE|DO|IF|GOTO|GOSUB|SELFTEST)\b`),
-	flash:  lazy.Compile(`(?i)^(?:(?:DOWNLOAD|KILL) +[EF] *,|MOVE\s*$)`),
-	erase:  lazy.Compile(`(?i)^(?:KILL +(?:"\*(?:\.\*)?"|[A-Z]\w*\$)|MOVE\s*$|INITIALPRINTER|.*\x1b![CQR])`),
+	serial: texts.LazyRegexp(`^(?:[^"]|"[^"]*")*@\d`),
+	rfid:   texts.LazyRegexp(`(?i)^RFID`),
+	opaque: texts.LazyRegexp(`(?i)^(?:PRINT|BITMAP|DOWNLOAD|RUN|FOR|WHILE|DO|IF|GOTO|GOSUB|SELFTEST)\b`),
+	flash:  texts.LazyRegexp(`(?i)^(?:(?:DOWNLOAD|KILL) +[EF] *,|MOVE\s*$)`),
+	erase:  texts.LazyRegexp(`(?i)^(?:KILL +(?:"\*(?:\.\*)?"|[A-Z]\w*\$)|MOVE\s*$|INITIALPRINTER|.*\x1b![CQR])`),
 }
 
-var anyPrint = lazy.Compile(`^(?:P *\d[\d ,]*\s*$|(?i:PRINT)\b)`)
+var anyPrint = texts.LazyRegexp(`^(?:P *\d[\d ,]*\s*$|(?i:PRINT)\b)`)
 
 // tsplSize is TSPL's SIZE. Its groups are the length and its unit.
-var tsplSize = lazy.Compile(`(?i)^SIZE +[^,]+, *([\d.]{1,9}) *(mm|dot|)\s*$`)
+var tsplSize = texts.LazyRegexp(`(?i)^SIZE +[^,]+, *([\d.]{1,9}) *(mm|dot|)\s*$`)
 
 // perInch has the units of SIZE. A dot is that of the finest printers.
 var perInch = map[string]float64{"": 1, "mm": 25.4, "dot": 600}
 
 // linePrefix is what may precede a command: blanks, and the markup of Seagull's Windows drivers.
-var linePrefix = lazy.Compile(`^(?:[\s\x00]|<xpml>.*?</xpml>)*`)
+var linePrefix = texts.LazyRegexp(`^(?:[\s\x00]|<xpml>.*?</xpml>)*`)
 
 const (
 	// maxLine is how much of a line is looked at, and maxDataCommand how far into it binary data may begin.

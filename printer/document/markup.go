@@ -3,7 +3,7 @@ package document
 import (
 	"bytes"
 
-	"printq/internal/text/lazy"
+	"printq/internal/texts"
 )
 
 // A markup says how much of a text is HTML or XML.
@@ -17,10 +17,10 @@ const (
 
 var (
 	// markupProlog is what may precede the first element: comments, and declarations other than HTML's.
-	markupProlog = lazy.Compile(`^(?:\s|(?s:<!--.*?-->)|<\?[^>]*>)*`)
+	markupProlog = texts.LazyRegexp(`^(?:\s|(?s:<!--.*?-->)|<\?[^>]*>)*`)
 	// pageBeginning captures the first character after the tag.
-	pageBeginning = lazy.Compile(`^(?i)<(?:!doctype\s+html|html|head|body)(?:\s[^<>]*)?>\s*(\S?)`)
-	firstTag      = lazy.Compile(`^<(?:(?i:!doctype)\s|[A-Za-z][\w:.-]*(?:\s[^<>]*)?/?>)`)
+	pageBeginning = texts.LazyRegexp(`^(?i)<(?:!doctype\s+html|html|head|body)(?:\s[^<>]*)?>\s*(\S?)`)
+	firstTag      = texts.LazyRegexp(`^<(?:(?i:!doctype)\s|[A-Za-z][\w:.-]*(?:\s[^<>]*)?/?>)`)
 )
 
 // markupOf examines a text that begins with head. A sentence may begin with a tag, but it does not also end with one.

@@ -7,7 +7,7 @@ import (
 	"testing"
 	"testing/iotest"
 
-	"printq/printer/codec/pjlline"
+	"printq/printer/codec/pjl"
 )
 
 // xl returns a session of PCL XL with a page for each number of copies. Its values and data are full of the operator EndPage.
@@ -17,13 +17,13 @@ func xl(order binary.AppendByteOrder, copies ...uint16) string {
 	doc := map[bool]string{true: "(", false: ")"}[order == binary.BigEndian] + " HP-PCL XL;2;0;Comment DDD\r\n\xd1" + ends(4) + "\xf8\x89\x41"
 	for _, n := range copies {
 		doc += "\x43 \xc5" + ends(4) + "\xf8\x44\xe1" + ends(8) + "\xf9" + ends(2) + "\xc9\xc1" + u16(258) + ends(516) + "\xf8\xab\xc8\xc0\x02" + ends(2) +
-			"\xf8\xab\xb1\xfa" + string(order.AppendUint32(nil, 300)) + ends(291) + pjlline.UEL + "\xb1\xfb\x03" + ends(3) + "\xc1" + u16(n) + "\xf8\x31\x44"
+			"\xf8\xab\xb1\xfa" + string(order.AppendUint32(nil, 300)) + ends(291) + pjl.UEL + "\xb1\xfb\x03" + ends(3) + "\xc1" + u16(n) + "\xf8\x31\x44"
 	}
 	return doc + "\x42"
 }
 
 func TestPCLXLPages(t *testing.T) {
-	const enter, end = pjlline.UEL + "@PJL ENTER LANGUAGE = PCLXL\r\n", pjlline.UEL + "@PJL EOJ\r\n" + pjlline.UEL
+	const enter, end = pjl.UEL + "@PJL ENTER LANGUAGE = PCLXL\r\n", pjl.UEL + "@PJL EOJ\r\n" + pjl.UEL
 	for _, order := range []binary.AppendByteOrder{binary.LittleEndian, binary.BigEndian} {
 		three := xl(order, 1, 1, 1)
 		for name, c := range map[string]struct {
@@ -35,11 +35,11 @@ func TestPCLXLPages(t *testing.T) {
 			"two jobs":             {enter + three + end + enter + xl(order, 1) + end, 4},
 			"copies of a page":     {xl(order, 1, 2, 1), 0},
 			"256 copies":           {xl(order, 256), 0},
-			"copies in PJL":        {pjlline.UEL + "@PJL SET QTY=2\n" + enter + three + end, 0},
-			"copies of a next job": {three + pjlline.UEL + "@PJL SET COPIES=2\n" + enter + three, 0},
+			"copies in PJL":        {pjl.UEL + "@PJL SET QTY=2\n" + enter + three + end, 0},
+			"copies of a next job": {three + pjl.UEL + "@PJL SET COPIES=2\n" + enter + three, 0},
 			"cut short":            {three[:len(three)-1], 0},
 			"cut in its data":      {three[:len(three)-100] + end, 0},
-			"another language":     {three + pjlline.UEL + "@PJL ENTER LANGUAGE=PCL\nText\f", 0},
+			"another language":     {three + pjl.UEL + "@PJL ENTER LANGUAGE=PCL\nText\f", 0},
 			"an unknown tag":       {strings.Replace(three, "\x43 ", "\x43\xfe", 1), 0},
 			"a stored page":        {strings.Replace(three, "\x43 ", "\x5e\x43", 1), 0},
 			"a maker's data":       {strings.Replace(three, "\x43 ", "\x43\xc0\x02\xf8\x92\x46\x44\x43", 1), 0},

@@ -5,7 +5,7 @@ import (
 	"io"
 	"strings"
 
-	"printq/internal/text/lazy"
+	"printq/internal/texts"
 	"printq/printer/codec/escpos"
 	"printq/printer/codec/star"
 )
@@ -41,8 +41,8 @@ func PieceText(format string, document io.Reader, piece int) (text []byte, piece
 
 var (
 	// lineContent matches an EPL or TSPL command for a text or barcode. Its group is the content. Some first name a font or a type.
-	lineContent = lazy.Compile(`^(?:[ABb] ?\d|(?i:TEXT|BLOCK|BARCODE|RSS) [^"]*"[^"]*"|(?i:QRCODE|DMATRIX|M?PDF417|AZTEC|MAXICODE) )[^"]*"(.*)"`)
-	lineImage   = lazy.Compile(`^(?:G[GW]|(?i:BITMAP|PUTBMP|PUTPCX) )`)
+	lineContent = texts.LazyRegexp(`^(?:[ABb] ?\d|(?i:TEXT|BLOCK|BARCODE|RSS) [^"]*"[^"]*"|(?i:QRCODE|DMATRIX|M?PDF417|AZTEC|MAXICODE) )[^"]*"(.*)"`)
+	lineImage   = texts.LazyRegexp(`^(?:G[GW]|(?i:BITMAP|PUTBMP|PUTPCX) )`)
 	lineEscapes = strings.NewReplacer(`\"`, `"`, `\\`, `\`, `\["]`, `"`, `\[R]`, "", `\[L]`, "\n")
 )
 

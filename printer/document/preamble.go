@@ -4,8 +4,8 @@ import (
 	"bytes"
 	"slices"
 
-	"printq/internal/text/lazy"
-	"printq/printer/codec/pjlline"
+	"printq/internal/texts"
+	"printq/printer/codec/pjl"
 )
 
 // A preamble is what some drivers put before their PJL, for the printers of one maker. Any other printer takes it for text, and so
@@ -24,14 +24,14 @@ var preambles = [...]struct{ begins, ends string }{
 
 // preambleLen returns the length of the preamble with which head begins, or 0. PJL, PostScript or a PDF follows it.
 func preambleLen(head []byte) int {
-	head = head[:min(len(head), maxPreamble+len(pjlline.UEL))]
+	head = head[:min(len(head), maxPreamble+len(pjl.UEL))]
 	rest := bytes.TrimLeft(bytes.TrimPrefix(head, []byte(utf8Mark)), pjlPadding)
 	for _, p := range preambles {
 		if !hasPrefix(rest, p.begins) {
 			continue
 		}
 		end := len(rest)
-		for _, next := range []string{pjlline.UEL, "%!PS-Adobe-", "%PDF-1.", "%PDF-2."} {
+		for _, next := range []string{pjl.UEL, "%!PS-Adobe-", "%PDF-1.", "%PDF-2."} {
 			if at := bytes.Index(rest[:end], []byte(next)); at >= 0 {
 				end = at
 			}
@@ -76,7 +76,7 @@ func dropsPreamble(format string, framed bool) bool {
 func HasPreamble(edition uint32, head []byte) bool { return edition >= 2 && preambleLen(head) > 0 }
 
 var (
-	ticketCopies = lazy.Compile(`(?:<copies\b[^>]*>|%XRXcopyCount:)\s*0*(?:[2-9]|[1-9]\d)`)
+	ticketCopies = texts.LazyRegexp(`(?:<copies\b[^>]*>|%XRXcopyCount:)\s*0*(?:[2-9]|[1-9]\d)`)
 	// ticketWaits matches a PIN, or a time other than no-hold.
-	ticketWaits = lazy.Compile(`<job-password[\s>]|<job-hold-until[^>]*>\s*(?:night|[^n\s<])`)
+	ticketWaits = texts.LazyRegexp(`<job-password[\s>]|<job-hold-until[^>]*>\s*(?:night|[^n\s<])`)
 )

@@ -6,12 +6,12 @@ import (
 	"strings"
 	"testing"
 
-	"printq/printer/codec/pjlline"
+	"printq/printer/codec/pjl"
 )
 
 const (
 	aTicket         = "<?xml version=\"1.0\"?>\n<xpif version=\"1.0\"><copies syntax=\"integer\">1</copies></xpif>\n"
-	enterPostScript = pjlline.UEL + "@PJL JOB\r\n@PJL ENTER LANGUAGE=POSTSCRIPT\r\n"
+	enterPostScript = pjl.UEL + "@PJL JOB\r\n@PJL ENTER LANGUAGE=POSTSCRIPT\r\n"
 )
 
 func payload(t *testing.T, edition uint32, format string, framed bool, doc string) string {
@@ -24,7 +24,7 @@ func payload(t *testing.T, edition uint32, format string, framed bool, doc strin
 }
 
 func TestPreambles(t *testing.T) {
-	job, framed := enterPostScript+ps()+pjlline.UEL, on(PostScript, PCL, OctetStream).latest()
+	job, framed := enterPostScript+ps()+pjl.UEL, on(PostScript, PCL, OctetStream).latest()
 	framed.Framed = true
 	for _, preamble := range []string{
 		aTicket, utf8Mark + strings.ReplaceAll(aTicket, "\n", "\r\n"), "%XRXbegin: 001.0300\n%XRXtitle: memo\n%XRXend\n", "!R! SEM6; EXIT;",
@@ -52,10 +52,10 @@ func TestPreambles(t *testing.T) {
 	}{
 		{aTicket + ps(), ps(), Info{PostScript, 2, 1}},
 		{strings.Replace(aTicket, ">1<", ">3<", 1) + job, job, Info{PostScript, 0, 1}},
-		{aTicket + pjlline.UEL + "@PJL ENTER LANGUAGE=PDF\n" + pdf + pjlline.UEL, pdf, Info{PDF, 6, 1}},
-		{aTicket + pjlline.UEL + "\x1bEa\fb\f", pjlline.UEL + "\x1bEa\fb\f", Info{PCL, 2, 1}},
-		{pjlline.UEL + "!R!CRES;EXIT;" + job, "", Info{PostScript, 2, 1}},
-		{"!R! TEXT 'a'; EXIT;" + pjlline.UEL, "", Info{PCL, 1, 1}},
+		{aTicket + pjl.UEL + "@PJL ENTER LANGUAGE=PDF\n" + pdf + pjl.UEL, pdf, Info{PDF, 6, 1}},
+		{aTicket + pjl.UEL + "\x1bEa\fb\f", pjl.UEL + "\x1bEa\fb\f", Info{PCL, 2, 1}},
+		{pjl.UEL + "!R!CRES;EXIT;" + job, "", Info{PostScript, 2, 1}},
+		{"!R! TEXT 'a'; EXIT;" + pjl.UEL, "", Info{PCL, 1, 1}},
 		{"<b>It begins with</b>\n" + ps(), "", Info{Text, 1, 1}},
 	} {
 		got, sent := mustRead(t, c.doc, framed), c.sent

@@ -10,7 +10,7 @@ import (
 	"strings"
 	"sync"
 
-	"printq/internal/text/lazy"
+	"printq/internal/texts"
 )
 
 // ErrUnreadable means that the printer would print garbage, or nothing. The error that wraps it names the cause and the remedy.
@@ -201,7 +201,7 @@ func (d detector) finish(format string, pjl header, count *Counter, tail []byte)
 }
 
 // openPrintCommand is the end of a document in EPL or TSPL whose last print command has no line end.
-var openPrintCommand = lazy.Compile(`[\r\n] *P(?:RINT +)?\d+(?:, *\d+)? *$`)
+var openPrintCommand = texts.LazyRegexp(`[\r\n] *P(?:RINT +)?\d+(?:, *\d+)? *$`)
 
 // isFigure reports whether a document is Encapsulated PostScript, which is made to be placed on the page of another.
 func isFigure(head []byte) bool {

@@ -15,7 +15,7 @@ import (
 	"testing/iotest"
 
 	"printq/integration/field"
-	"printq/printer/codec/pjlline"
+	"printq/printer/codec/pjl"
 )
 
 const aLabel = "^XA^FO9,9^FDa^FS^XZ"
@@ -62,8 +62,8 @@ func TestReadLanguages(t *testing.T) {
 			strings.Repeat("Tea 2.50\n", 9000) + "\x1dV\x00",
 		}},
 		{Info{PostScript, 3, 1}, []string{in("office/pjl-long-ps.prn")}},
-		{Info{PCLXL, 0, 1}, []string{"\x00\x00" + pjlline.UEL + strings.Repeat("@PJL XCPT <a b=\"c\"/>\n", 9000) + "@PJL enter\tlanguage=pclxl\n) HP-PCL XL;"}},
-		{Info{PCL, 0, 1}, []string{pjlline.UEL + strings.Repeat("@PJL COMMENT\n", 9000) + "@PJL SET QTY=2\n\x1bEone\f"}},
+		{Info{PCLXL, 0, 1}, []string{"\x00\x00" + pjl.UEL + strings.Repeat("@PJL XCPT <a b=\"c\"/>\n", 9000) + "@PJL enter\tlanguage=pclxl\n) HP-PCL XL;"}},
+		{Info{PCL, 0, 1}, []string{pjl.UEL + strings.Repeat("@PJL COMMENT\n", 9000) + "@PJL SET QTY=2\n\x1bEone\f"}},
 	} {
 		for _, doc := range c.docs {
 			own := on(c.want.Format, OctetStream)
@@ -128,7 +128,7 @@ func TestReadHints(t *testing.T) {
 		{"\x1b@\x1bx\x01\x0fList\r\n", on(PostScript), Info{Text, 1, 1}},
 		{"\x1b@Tea\n", on(ESCPOS), Info{ESCPOS, 0, 1}},
 		{"\x0c\x01a\x00", Hints{Edition: 1, Charset: "UTF-16LE"}, Info{Text, 0, 1}},
-		{pjlline.UEL + "@PJL ENTER LANGUAGE=HBP\n\x01\x02", on(PCL), Info{OctetStream, 0, 1}},
+		{pjl.UEL + "@PJL ENTER LANGUAGE=HBP\n\x01\x02", on(PCL), Info{OctetStream, 0, 1}},
 		{in("labels/init.escpos"), on(PWG, OctetStream), Info{OctetStream, 0, 1}},
 		{igp, on(), Info{OctetStream, 0, 1}},
 	} {
@@ -154,7 +154,7 @@ func TestReadRefuses(t *testing.T) {
 		{"! 0 200 200 210 1\r\nPRINT\r\n", "", "CPCL"},
 		{string(noise), "", "no format"},
 		{strings.Repeat(in("office/pjl-pdf-settings.prn"), 2), "", "several PDFs"},
-		{pjlline.UEL + strings.Repeat("@PJL COMMENT and so on\n", maxHeader/20), "", "PJL header"},
+		{pjl.UEL + strings.Repeat("@PJL COMMENT and so on\n", maxHeader/20), "", "PJL header"},
 	} {
 		_, _, err := Read(strings.NewReader(c.doc), on(ZPL).as(c.declared), io.ReadAll)
 		if !errors.Is(err, ErrUnreadable) || !strings.Contains(err.Error(), c.want) {
@@ -259,7 +259,7 @@ func FuzzRead(f *testing.F) {
 		f.Add(inputs(f)(name))
 	}
 	f.Add("~CC++XA+LH1+FDa+ISA+TOA,B+XZ~JA~DYA,B,G,1,1,x+XA+ID*+FDb+XZ")
-	f.Add(xl(binary.BigEndian, 1, 1) + pjlline.UEL)
+	f.Add(xl(binary.BigEndian, 1, 1) + pjl.UEL)
 	f.Add(aTicket + enterPostScript + ps())
 	f.Add(ps("%%EndProlog", "/both { <</Duplex true>> setpagedevice } def (a\\)) false both\n%%EndProlog"))
 	f.Fuzz(func(t *testing.T, doc string) {

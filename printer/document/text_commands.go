@@ -5,7 +5,7 @@ import (
 	"slices"
 	"unicode/utf8"
 
-	"printq/internal/text/lazy"
+	"printq/internal/texts"
 	"printq/printer/codec/escpos"
 )
 
@@ -27,13 +27,13 @@ const (
 
 var (
 	// HarmfulCommand matches the commands with which a text would print labels, change a printer's settings or open a cash drawer.
-	HarmfulCommand = lazy.Compile(printableCommands + `|` + lastingPCL + `|` + escposPulse)
+	HarmfulCommand = texts.LazyRegexp(printableCommands + `|` + lastingPCL + `|` + escposPulse)
 
-	leadingCommand = lazy.Compile(`^(?:` + printableCommands + `)`)
+	leadingCommand = texts.LazyRegexp(`^(?:` + printableCommands + `)`)
 	// cutAndPulse is how a till ends a sale, in ESC/POS or at a Star.
-	cutAndPulse = lazy.Compile(`(?s)(?:\x1dV[AB]?.|\x1b[im]|\x1bd.)(?:(?:` + escposPulse + `)..?|(?:\x1b\a..?)?[\a\x19\x1a\x1c])$`)
+	cutAndPulse = texts.LazyRegexp(`(?s)(?:\x1dV[AB]?.|\x1b[im]|\x1bd.)(?:(?:` + escposPulse + `)..?|(?:\x1b\a..?)?[\a\x19\x1a\x1c])$`)
 	// hiddenCommand also matches the commands of ESC/POS that switch the printer off or change its setup.
-	hiddenCommand = lazy.Compile(`^(?:` + escposPulse + `|\x10\x14\x02|\x1d\(E)`)
+	hiddenCommand = texts.LazyRegexp(`^(?:` + escposPulse + `|\x10\x14\x02|\x1d\(E)`)
 )
 
 // BeginsWithText reports whether a document begins with a visible character that does not begin ZPL or PJL.

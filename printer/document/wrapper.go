@@ -7,8 +7,8 @@ import (
 	"slices"
 	"strings"
 
-	"printq/internal/text/lazy"
-	"printq/printer/codec/pjlline"
+	"printq/internal/texts"
+	"printq/printer/codec/pjl"
 )
 
 const (
@@ -54,16 +54,16 @@ const pjlPadding = "\x00\x04 \t\r\n"
 func parseHeader(head []byte) (h header) {
 	for rest := bytes.TrimPrefix(head, []byte(pclReset)); h.language == ""; h.size = len(head) - len(rest) {
 		var exit bool
-		if rest, exit = bytes.CutPrefix(bytes.TrimLeft(rest, pjlPadding), []byte(pjlline.UEL)); exit {
+		if rest, exit = bytes.CutPrefix(bytes.TrimLeft(rest, pjlPadding), []byte(pjl.UEL)); exit {
 			h.exits = true
 			continue
 		}
-		if !hasPrefix(rest, pjlline.Prefix) {
+		if !hasPrefix(rest, pjl.Prefix) {
 			break
 		}
 		var line []byte
 		line, rest, _ = bytes.Cut(rest, []byte("\n"))
-		switch c, _ := pjlline.Parse(string(line)); c.Name {
+		switch c, _ := pjl.ParseCommand(string(line)); c.Name {
 		case "ENTER":
 			h.language = strings.ToUpper(c.Value("LANGUAGE"))
 		case "SET":
@@ -89,10 +89,10 @@ func unwraps(format string) bool {
 }
 
 // pdfBeginning is a PDF up to its first object, which a text that mentions PDF does not have.
-var pdfBeginning = lazy.Compile(`%PDF-\d\.\d[^\r\n]{0,32}[\r\n]\s*(?:%[^\r\n]*\s+)*\d+\s+\d+\s+obj`)
+var pdfBeginning = texts.LazyRegexp(`%PDF-\d\.\d[^\r\n]{0,32}[\r\n]\s*(?:%[^\r\n]*\s+)*\d+\s+\d+\s+obj`)
 
 // headerlessPDF is a PDF that has only comments before its first object.
-var headerlessPDF = lazy.Compile(`^\s*(?:%[^\r\n]*\s+)*\d+\s+\d+\s+obj\s*<<`)
+var headerlessPDF = texts.LazyRegexp(`^\s*(?:%[^\r\n]*\s+)*\d+\s+\d+\s+obj\s*<<`)
 
 // pdfStart returns where a PDF begins in head, or -1.
 func pdfStart(head []byte) int {
@@ -116,7 +116,7 @@ func payloadStart(format string, head []byte, h header) int {
 // trailerLen returns the length of the PJL with which tail ends.
 func trailerLen(tail []byte) int {
 	for {
-		at := bytes.Index(tail, []byte(pjlline.UEL))
+		at := bytes.Index(tail, []byte(pjl.UEL))
 		if at < 0 {
 			return 0
 		}

@@ -8,7 +8,7 @@ import (
 	"strconv"
 	"strings"
 
-	"printq/internal/text/lazy"
+	"printq/internal/texts"
 )
 
 // serialEdition is the first edition in which a batch with decimal serial numbers can be continued.
@@ -22,7 +22,7 @@ const (
 )
 
 // serialValue matches a start value of ^SN, and finds its last number. A hexadecimal escape (^FH) could hide digits.
-var serialValue = lazy.Compile(`^(?:[^_\\\r\n]*[^_\\\r\n\d])?(\d{1,12})[^_\\\d]*$`)
+var serialValue = texts.LazyRegexp(`^(?:[^_\\\r\n]*[^_\\\r\n\d])?(\d{1,12})[^_\\\d]*$`)
 
 // A serial is the counting part of a ^SN field.
 type serial struct {

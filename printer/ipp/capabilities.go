@@ -11,10 +11,9 @@ import (
 
 	"github.com/OpenPrinting/goipp"
 
-	"printq/internal/text/clip"
+	"printq/internal/texts"
 	"printq/printer/device"
 	"printq/printer/document"
-	"printq/printer/promise"
 	"printq/printer/ticket"
 	"printq/queue"
 )
@@ -51,7 +50,7 @@ func (p *Printer) Open(ctx context.Context, o device.Opening) (device.State, err
 	s.Mark = device.Mark{Closed: true}
 	s.Identity = c.text("printer-uuid")
 	s.Copies = c.maxCopies()
-	s.About, s.Capabilities = clip.UTF8(p.describe(c), 1023), c.encoded
+	s.About, s.Capabilities = texts.Clip(p.describe(c), 1023), c.encoded
 	if o.Recall != nil && s.Class == queue.WholeJob {
 		s.Traces, err = p.recall(ctx, o.Recall)
 	} else if o.Printable {
@@ -153,7 +152,7 @@ func (p *Printer) describe(c *capabilities) string {
 	case p.address.Blind:
 		return fmt.Sprintf("%s: driven with class=blind, so %s", model, blind)
 	case c.forwardsBlindly():
-		return model + ": keeps a list of jobs, " + promise.ServerOnlySends
+		return model + ": keeps a list of jobs, " + device.ServerOnlySends
 	}
 	return model + ": keeps a list of jobs, in which each job is found again (Create-Job, Get-Jobs)"
 }
@@ -182,7 +181,7 @@ func (c *capabilities) spell(format string) string {
 func (c *capabilities) listedFormats() (formats []string) {
 	for _, f := range c.texts("document-format-supported") {
 		if len(formats) < 100 {
-			formats = append(formats, clip.UTF8(f, 255))
+			formats = append(formats, texts.Clip(f, 255))
 		}
 	}
 	return formats
@@ -198,7 +197,7 @@ func (c *capabilities) maxCopies() int {
 func (c *capabilities) check(j device.Job) error {
 	formats := c.formats()
 	if j.Format != "" && len(formats) > 0 && document.Listed(formats, j.Format) == "" {
-		return fmt.Errorf("%w: it is %s, the printer supports %s", device.ErrFormat, j.Format, clip.UTF8(strings.Join(formats, ", "), 700))
+		return fmt.Errorf("%w: it is %s, the printer supports %s", device.ErrFormat, j.Format, texts.Clip(strings.Join(formats, ", "), 700))
 	}
 	if copies, _ := remaining(j); copies > c.maxCopies() {
 		return fmt.Errorf("%w in %d copies: the printer makes at most %d", device.ErrFormat, copies, c.maxCopies())

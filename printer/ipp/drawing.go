@@ -10,7 +10,7 @@ import (
 
 	"printq/printer/device"
 	"printq/printer/document"
-	"printq/printer/internal/collate"
+	"printq/printer/internal/setting"
 	"printq/printer/render/encode"
 )
 
@@ -48,7 +48,7 @@ func (c *capabilities) drawing() device.Drawing {
 		d.DPI = better(d.DPI, dpi)
 	}
 	d.Media, d.Width, d.Height, d.Margin = c.defaultMedia()
-	if !collate.IsRaster(l.format) {
+	if !setting.IsRaster(l.format) {
 		d.Margin, d.Ticket = max(d.Margin, l.margin), true
 		if _, err := encode.New(d.Setup); err != nil { // PCL 5 knows few sizes
 			d, _ = d.Loaded(a4)

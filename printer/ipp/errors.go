@@ -7,7 +7,7 @@ import (
 
 	"github.com/OpenPrinting/goipp"
 
-	"printq/internal/text/clip"
+	"printq/internal/texts"
 	"printq/printer/device"
 )
 
@@ -60,7 +60,7 @@ func checkStatus(op goipp.Op, m *goipp.Message) error {
 	if m.Code < 0x0100 { // successful-*
 		return nil
 	}
-	return &StatusError{op, goipp.Status(m.Code), clip.UTF8(group(m.Operation).text("status-message"), 255)}
+	return &StatusError{op, goipp.Status(m.Code), texts.Clip(group(m.Operation).text("status-message"), 255)}
 }
 
 var (

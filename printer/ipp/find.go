@@ -16,7 +16,6 @@ import (
 	"github.com/OpenPrinting/goipp"
 
 	"printq/printer/device"
-	"printq/printer/pin"
 	"printq/printer/reach"
 	"printq/printer/uri"
 )
@@ -54,7 +53,7 @@ func Find(ctx context.Context, hostPort string, policy *reach.Policy, connect ti
 		}
 	}
 	if bad, ok := errors.AsType[*tls.CertificateVerificationError](err); ok && len(bad.UnverifiedCertificates) > 0 {
-		f.at.Pin = pin.Of(bad.UnverifiedCertificates[0])
+		f.at.Pin = reach.PinOf(bad.UnverifiedCertificates[0])
 		return f.find(ctx)
 	}
 	return found, err
@@ -74,7 +73,7 @@ func (p *Printer) FindTLS(ctx context.Context, trusts bool) (string, error) {
 		if given.TLS && given.Pin == nil && !trusts {
 			return "", nil
 		}
-		f.at.Pin = pin.Of(bad.UnverifiedCertificates[0])
+		f.at.Pin = reach.PinOf(bad.UnverifiedCertificates[0])
 		found, err = f.describe(ctx, given.Path)
 	}
 	dial, isNetwork := errors.AsType[*net.OpError](err)

@@ -9,7 +9,6 @@ import (
 
 	"printq/internal/wait"
 	"printq/printer/device"
-	"printq/printer/internal/motion"
 )
 
 // A monitor is one call of Follow or Cancel. It polls a job until the job has ended.
@@ -156,7 +155,7 @@ func (m *monitor) update(ctx context.Context, now *jobStatus) error {
 	}
 	if sent > m.lastSent || m.prints(now) {
 		m.moved = time.Now()
-		motion.Note(ctx)
+		device.NoteMotion(ctx)
 	}
 	m.last, m.lastSent = now, sent
 	if !now.gone {
@@ -180,7 +179,7 @@ func (m *monitor) prints(now *jobStatus) bool {
 	}
 	copies, units := remaining(m.remote.Job)
 	pages := copies * units * max(m.remote.Job.PagesPerUnit(), 1)
-	return now.state == processing && int(time.Since(m.begun)/motion.PageTime) < pages
+	return now.state == processing && int(time.Since(m.begun)/device.PageTime) < pages
 }
 
 const forgotten = "it was restarted, or keeps no history of jobs; if this happens to every job, turn on its job history " +

@@ -16,7 +16,7 @@ import (
 	"testing/iotest"
 	"time"
 
-	"printq/internal/connect/freeport"
+	"printq/internal/connect"
 	"printq/printer/device"
 	"printq/printer/reach"
 	"printq/queue"
@@ -42,7 +42,7 @@ func startIPPEvePrinter(t *testing.T, arguments ...string) (p *Printer, spool st
 	if _, err := os.Stat("/run/avahi-daemon/socket"); err != nil {
 		t.Skip("ippeveprinter needs avahi-daemon, which is not running")
 	}
-	port := netip.MustParseAddrPort(freeport.ForTest(t, 1)[0]).Port()
+	port := netip.MustParseAddrPort(connect.PortsForTest(t, 1)[0]).Port()
 	spool = t.TempDir()
 	c := exec.Command(program, append(arguments, "-k", "-v", "-r", "off", "-n", "localhost", "-d", spool,
 		"-f", "application/pdf,image/pwg-raster", "-p", fmt.Sprint(port), filepath.Base(spool)+fmt.Sprint(port))...)

@@ -7,7 +7,7 @@ import (
 
 	"github.com/OpenPrinting/goipp"
 
-	"printq/internal/text/clip"
+	"printq/internal/texts"
 )
 
 // A jobState is a value of job-state (RFC 8011 §5.3.7).
@@ -57,7 +57,7 @@ func newJobStatus(g group) *jobStatus {
 	at, found := g.integer("time-at-processing")
 	return &jobStatus{
 		id: count("job-id"), name: g.text("job-name"), state: jobState(count("job-state")),
-		reasons: g.reasons("job-state-reasons"), message: clip.UTF8(g.text("job-state-message"), 255),
+		reasons: g.reasons("job-state-reasons"), message: texts.Clip(g.text("job-state-message"), 255),
 		impressions: count("job-impressions-completed"), sheets: count("job-media-sheets-completed"),
 		kOctets: count("job-k-octets"), documents: count("number-of-documents"),
 		processed: found && at != 0, unprocessed: g.isNoValue("time-at-processing"),
@@ -140,5 +140,5 @@ func (s *jobStatus) detail() string {
 	if s.message != "" && detail != "" {
 		detail += ": "
 	}
-	return clip.UTF8(detail+s.message, 500)
+	return texts.Clip(detail+s.message, 500)
 }

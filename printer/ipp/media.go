@@ -6,7 +6,7 @@ import (
 
 	"github.com/OpenPrinting/goipp"
 
-	"printq/internal/text/clip"
+	"printq/internal/texts"
 	"printq/printer/ticket"
 )
 
@@ -39,7 +39,7 @@ func (c *capabilities) media(options map[string]string) goipp.Attributes {
 	case col != nil:
 		return goipp.Attributes{goipp.MakeAttr("media-col", goipp.TagBeginCollection, col)}
 	case size != "" && len(c.values("media-supported")) > 0:
-		return goipp.Attributes{keywords(ticket.Media, clip.UTF8(size, 255))}
+		return goipp.Attributes{keywords(ticket.Media, texts.Clip(size, 255))}
 	}
 	return nil
 }

@@ -9,8 +9,7 @@ import (
 	"printq/internal/wait"
 	"printq/printer/device"
 	"printq/printer/document"
-	"printq/printer/internal/collate"
-	"printq/printer/internal/motion"
+	"printq/printer/internal/setting"
 	"printq/queue"
 )
 
@@ -37,7 +36,7 @@ func (p *Printer) Ready(ctx context.Context, j device.Job) (device.Readiness, er
 
 // getsEveryCopy reports whether the printer is not asked to make the copies of a job.
 func getsEveryCopy(j device.Job) bool {
-	return j.Expanded || j.Frame != nil || collate.Needed(j.Format)
+	return j.Expanded || j.Frame != nil || setting.NeedsCollation(j.Format)
 }
 
 // Send implements device.Stream: it prints the window with one Print-Job request. The units count as out when the
@@ -73,7 +72,7 @@ func (p *Printer) Send(ctx context.Context, w device.Window) (device.Sent, error
 	} else if job.Expired() {
 		return sent, fmt.Errorf("%w: the job has expired before the printer was ready for it", device.ErrUnreachable)
 	}
-	body.Reader = motion.Reader(ctx, body.Reader)
+	body.Reader = device.MotionReader(ctx, body.Reader)
 	sending, cancel := untilStopped(ctx, w.Stop, 0)
 	defer cancel()
 	operation := goipp.Attributes{requestingUser(), name("job-name", job.Title()), boolean("ipp-attribute-fidelity", false)}
@@ -118,8 +117,8 @@ func joinUnits(ctx context.Context, w device.Window, units int) (*documentBody, 
 		all = all.Within(j.Frame, true, true)
 	case units == 1:
 		all = first
-	case collate.IsRaster(j.Format):
-		all.Body = collate.Raster(ctx, j, w.From, w.To, next)
+	case setting.IsRaster(j.Format):
+		all.Body = setting.CollateRaster(ctx, j, w.From, w.To, next)
 	}
 	return &documentBody{size: all.Size, Reader: all.Body}, nil
 }

@@ -8,7 +8,7 @@ import (
 	"strings"
 	"time"
 
-	"printq/internal/text/clip"
+	"printq/internal/texts"
 	"printq/printer/device"
 )
 
@@ -23,7 +23,7 @@ func (m *monitor) reportWaiting(reason, detail string) {
 	}
 	m.waiting = reason
 	if m.remote.Waits != nil {
-		m.remote.Waits(reason, clip.UTF8(detail, 500))
+		m.remote.Waits(reason, texts.Clip(detail, 500))
 	}
 }
 
@@ -114,7 +114,7 @@ func (p *Printer) checkReady(ctx context.Context) error {
 // troubleOf returns what may keep a printer from printing. The reason is empty if it reports nothing.
 func troubleOf(g group) device.Trouble {
 	const reasons = "printer-state-reasons"
-	t := device.Trouble{Reason: stoppingReason(g.reasons(reasons)), Detail: clip.UTF8(g.text("printer-state-message"), 255)}
+	t := device.Trouble{Reason: stoppingReason(g.reasons(reasons)), Detail: texts.Clip(g.text("printer-state-message"), 255)}
 	switch state, _ := g.integer("printer-state"); {
 	case t.Reason != "":
 	case state != printerStopped:
@@ -140,7 +140,7 @@ func stoppingReason(reasons []string) string {
 			continue
 		}
 		if r = strings.TrimSuffix(r, "-error"); !slices.Contains(harmless, r) && !strings.HasPrefix(r, "cups-") {
-			return clip.UTF8(r, 255)
+			return texts.Clip(r, 255)
 		}
 	}
 	return ""

@@ -6,7 +6,7 @@ import (
 
 	"github.com/OpenPrinting/goipp"
 
-	"printq/internal/text/clip"
+	"printq/internal/texts"
 )
 
 // Limits of the printer attributes that printq passes on to its own clients, in encoded bytes: all together, and each.
@@ -21,7 +21,7 @@ func encodePublic(printer goipp.Attributes) []byte {
 	m, left := goipp.NewResponse(goipp.DefaultVersion, goipp.StatusOk, 1), maxPublic-64
 	m.Operation = charsetAndLanguage()
 	if back := (&capabilities{group: group(printer)}).pwg().back; back != "" { // under its standard name
-		m.Printer.Add(keywords(sheetBack, clip.UTF8(back, 32)))
+		m.Printer.Add(keywords(sheetBack, texts.Clip(back, 32)))
 		left -= 128
 	}
 	for _, a := range printer {

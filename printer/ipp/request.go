@@ -3,7 +3,7 @@ package ipp
 import (
 	"github.com/OpenPrinting/goipp"
 
-	"printq/internal/text/clip"
+	"printq/internal/texts"
 )
 
 // A request is an operation with its attributes, except for those that every request has.
@@ -36,7 +36,7 @@ func charsetAndLanguage() goipp.Attributes {
 func requestingUser() goipp.Attribute { return name("requesting-user-name", "printq") }
 
 func name(attribute, value string) goipp.Attribute {
-	return goipp.MakeAttr(attribute, goipp.TagName, goipp.String(clip.UTF8(value, 255)))
+	return goipp.MakeAttr(attribute, goipp.TagName, goipp.String(texts.Clip(value, 255)))
 }
 
 func integer(attribute string, value int) goipp.Attribute {

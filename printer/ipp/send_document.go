@@ -8,7 +8,7 @@ import (
 
 	"github.com/OpenPrinting/goipp"
 
-	"printq/internal/text/clip"
+	"printq/internal/texts"
 	"printq/internal/wait"
 	"printq/printer/device"
 )
@@ -59,7 +59,7 @@ func (c *capabilities) documentAttributes(j device.Job) (attributes goipp.Attrib
 		attributes.Add(name("document-name", j.Name))
 	}
 	if j.Format != "" {
-		attributes.Add(goipp.MakeAttr("document-format", goipp.TagMimeType, goipp.String(clip.UTF8(j.Format, 255))))
+		attributes.Add(goipp.MakeAttr("document-format", goipp.TagMimeType, goipp.String(texts.Clip(j.Format, 255))))
 	}
 	return attributes
 }

@@ -11,7 +11,6 @@ import (
 
 	"printq/internal/wait"
 	"printq/printer/device"
-	"printq/printer/internal/unsent"
 )
 
 // untilStopped is device.UntilStopped for a request with a document. If the job was called off, the connection is reset: the
@@ -22,7 +21,7 @@ func untilStopped(ctx context.Context, stop <-chan struct{}, grace time.Duration
 	sending, cancel := context.WithCancel(context.WithoutCancel(ctx))
 	context.AfterFunc(wanted, func() {
 		if c := socket.Load(); c != nil && (wait.Closed(stop) || errors.Is(context.Cause(ctx), device.ErrCalledOff)) {
-			unsent.Drop(*c)
+			device.DropUnsent(*c)
 		}
 		cancel()
 	})

@@ -10,8 +10,7 @@ import (
 	"time"
 
 	"printq/internal/expiry"
-	"printq/internal/text/typed"
-	"printq/printer/pin"
+	"printq/internal/texts"
 	"printq/printer/reach"
 )
 
@@ -32,9 +31,9 @@ func handshake(ctx context.Context, conn net.Conn, config *tls.Config, limit tim
 func remedy(err error) string {
 	if bad, ok := errors.AsType[*tls.CertificateVerificationError](err); ok && len(bad.UnverifiedCertificates) > 0 {
 		return fmt.Sprintf("; if this is the right printer, add pin=%s to its URI, or ca=FILE with the certificate of its issuer, in a file that --device-path allows",
-			pin.Of(bad.UnverifiedCertificates[0]))
+			reach.PinOf(bad.UnverifiedCertificates[0]))
 	}
-	return pin.Remedy(err, "write ipp://")
+	return reach.PinRemedy(err, "write ipp://")
 }
 
 // maxCA is the size of the largest file of certificates, in bytes. The system's own has about 200 KiB.
@@ -50,13 +49,13 @@ func (a *Address) tlsConfig(policy *reach.Policy) (*tls.Config, error) {
 			return nil, fmt.Errorf("read the option ca: %w", err)
 		}
 		config.RootCAs = x509.NewCertPool()
-		if !config.RootCAs.AppendCertsFromPEM(typed.Text(file)) {
+		if !config.RootCAs.AppendCertsFromPEM(texts.Saved(file)) {
 			return nil, fmt.Errorf("read the option ca: %s contains no certificate in PEM", a.CA)
 		}
 	}
 	if a.Pin != nil {
 		config.InsecureSkipVerify = true // VerifyConnection is stricter: it checks the key itself
-		config.VerifyConnection = pin.Pin(a.Pin).Verify
+		config.VerifyConnection = reach.Pin(a.Pin).Verify
 	}
 	return config, nil
 }

@@ -10,7 +10,7 @@ import (
 	"strings"
 
 	"printq/printer/internal/setting"
-	"printq/printer/pin"
+	"printq/printer/reach"
 	"printq/printer/uri"
 )
 
@@ -85,7 +85,7 @@ func Parse(device string) (Address, error) {
 func (a *Address) option(name, value string) (err error) {
 	switch name {
 	case "pin":
-		if a.Pin, err = pin.Parse(value); err != nil {
+		if a.Pin, err = reach.ParsePin(value); err != nil {
 			return err
 		}
 	case "ca":

@@ -11,8 +11,6 @@ import (
 
 	"printq/internal/wait"
 	"printq/printer/device"
-	"printq/printer/internal/motion"
-	"printq/printer/internal/unsent"
 )
 
 const (
@@ -41,7 +39,7 @@ func (q *Queue) begin(ctx context.Context, waits func(reason, detail string)) (*
 		return nil, err
 	}
 	c := &conn{Conn: socket, queue: q, waits: waits}
-	c.release = context.AfterFunc(ctx, func() { unsent.Reset(socket) })
+	c.release = context.AfterFunc(ctx, func() { device.ResetConn(socket) })
 	if err = c.ask([]byte("\x02" + q.name + "\n")); err == nil {
 		return c, nil
 	}
@@ -83,7 +81,7 @@ func (c *conn) submit(ctx context.Context, suffix string, w device.Window, data 
 	}
 	p := &patient{Conn: c.Conn, waits: c.waits, detail: "the printer does not take the rest of the job: check that it has paper and is on line"}
 	defer p.report(false)
-	_, err := io.Copy(p, motion.Reader(ctx, data.reader()))
+	_, err := io.Copy(p, device.MotionReader(ctx, data.reader()))
 	if err == nil {
 		p.detail = "the whole job is sent, but the LPD server has not acknowledged it: check that the printer has paper and is on line"
 		err = exchange(p, []byte{0})
@@ -133,7 +131,7 @@ func (c *conn) finish() {
 
 func (c *conn) abort() {
 	c.release()
-	unsent.Reset(c.Conn)
+	device.ResetConn(c.Conn)
 }
 
 // A patient is a connection that waits for the server, and reports that it does. A printer without paper

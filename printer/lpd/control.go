@@ -6,7 +6,7 @@ import (
 	"strings"
 	"unicode"
 
-	"printq/internal/text/clip"
+	"printq/internal/texts"
 	"printq/printer/device"
 )
 
@@ -21,14 +21,14 @@ func controlFile(j device.Job, data string) []byte {
 
 // jobName returns a name as one line of at most 99 bytes. Each line of a control file is a command.
 func jobName(name string) string {
-	name = clip.Replace(name, ' ', clip.Unprintable)
+	name = texts.Replace(name, ' ', texts.Unprintable)
 	name = strings.TrimLeft(name, " -") // servers pass it to filters as an argument
-	return strings.TrimSpace(clip.UTF8(name, 99))
+	return strings.TrimSpace(texts.Clip(name, 99))
 }
 
 // userName returns a user as a login name of at most 31 bytes. Servers use it in file names and command lines.
 func userName(user string) string {
-	user = clip.Replace(user, '_', func(r rune) bool {
+	user = texts.Replace(user, '_', func(r rune) bool {
 		return r > unicode.MaxASCII || !unicode.IsLetter(r) && !unicode.IsDigit(r) && !strings.ContainsRune(".-@", r)
 	})
 	user = strings.TrimLeft(user, ".-")

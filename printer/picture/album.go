@@ -24,7 +24,7 @@ import (
 	"printq/internal/wait"
 	"printq/printer"
 	"printq/printer/document"
-	"printq/printer/preview/sketch"
+	"printq/printer/preview"
 	"printq/printer/render"
 )
 
@@ -76,7 +76,7 @@ func (a *Album) Page(ctx context.Context, d document.Stored, layout string, page
 }
 
 // Sketch returns the PNG of [render.Renderer.Sketch], or its error.
-func (a *Album) Sketch(ctx context.Context, d document.Stored, q sketch.Request) ([]byte, error) {
+func (a *Album) Sketch(ctx context.Context, d document.Stored, q preview.SketchRequest) ([]byte, error) {
 	return a.keptOrDrawn(ctx, d, fmt.Sprint(q), func() ([]byte, error) {
 		s, err := a.renderer.Sketch(ctx, d.File, d.Size, q)
 		return s.PNG, err

@@ -18,7 +18,6 @@ import (
 	"time"
 
 	"printq/printer/document"
-	"printq/printer/internal/testrenderer"
 	"printq/printer/picture"
 	"printq/printer/render"
 	"printq/printer/render/rendertest"
@@ -39,7 +38,7 @@ func (unreadable) ReadAt([]byte, int64) (int, error) { return 0, io.ErrClosedPip
 
 func TestPicturesAreKept(t *testing.T) {
 	dir := filepath.Join(t.TempDir(), "pictures")
-	album := picture.New(testrenderer.Borrow(t), dir, 1<<20, slog.New(slog.DiscardHandler))
+	album := picture.New(rendertest.Borrow(t), dir, 1<<20, slog.New(slog.DiscardHandler))
 	d := documentOf(rendertest.PDF("", "0 0 100 100 re f"))
 	first, err := album.Page(t.Context(), d, "", 2, 300)
 	if err != nil {
@@ -77,7 +76,7 @@ func (l late) ReadAt([]byte, int64) (int, error) {
 
 // However long the pictures take that people look at, a page is drawn for a printer.
 func TestPrintersDoNotWait(t *testing.T) {
-	r := testrenderer.Borrow(t)
+	r := rendertest.Borrow(t)
 	album := picture.New(r, t.TempDir(), 1<<20, slog.New(slog.DiscardHandler))
 	file := late{make(chan struct{}, 8), make(chan struct{})}
 	var looking sync.WaitGroup
@@ -97,7 +96,7 @@ func TestPrintersDoNotWait(t *testing.T) {
 
 // Page 2 of a text is what prints as page 2, also if page 1 has more than fits on a sheet.
 func TestTextIsDividedAsItPrints(t *testing.T) {
-	album := picture.New(testrenderer.Borrow(t), t.TempDir(), 1<<20, slog.New(slog.DiscardHandler))
+	album := picture.New(rendertest.Borrow(t), t.TempDir(), 1<<20, slog.New(slog.DiscardHandler))
 	page := func(text, layout string, number int) []byte {
 		t.Helper()
 		drawn, err := album.Page(t.Context(), documentOf([]byte(text)), layout, number, 200)
@@ -119,7 +118,7 @@ func TestTextIsDividedAsItPrints(t *testing.T) {
 // A full album gives up the pictures that nobody has looked at for the longest time.
 func TestSpace(t *testing.T) {
 	dir := t.TempDir()
-	album := picture.New(testrenderer.Borrow(t), dir, 1000, slog.New(slog.DiscardHandler))
+	album := picture.New(rendertest.Borrow(t), dir, 1000, slog.New(slog.DiscardHandler))
 	for i, name := range []string{"oldest", "old"} {
 		age := time.Now().Add(time.Duration(i-10) * time.Minute)
 		if err := errors.Join(os.WriteFile(filepath.Join(dir, name), make([]byte, 400), 0o600), os.Chtimes(filepath.Join(dir, name), age, age)); err != nil {

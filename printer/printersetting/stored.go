@@ -7,7 +7,7 @@ import (
 	"strings"
 	"time"
 
-	"printq/internal/text/typed"
+	"printq/internal/texts"
 	"printq/printer/ticket"
 	"printq/queue"
 	"printq/queue/queuepb"
@@ -37,7 +37,7 @@ func Parse(request any) (*queuepb.PrinterSettings, error) {
 func (s *Setting) parse(request any) (any, error) {
 	switch s.Kind {
 	case Text:
-		return get[string](s, request), typed.CheckText(s.Name, get[string](s, request), queue.MaxText)
+		return get[string](s, request), texts.CheckText(s.Name, get[string](s, request), queue.MaxText)
 	case Keyword:
 		return s.ParseKeyword(get[string](s, request))
 	case Duration:
@@ -76,13 +76,13 @@ func (s *Setting) ParseKeyword(text string) (string, error) {
 }
 
 func (s *Setting) parseDuration(text string) (time.Duration, error) {
-	if d, err := typed.Duration(text); text == "" || err == nil && d == 0 {
+	if d, err := texts.Duration(text); text == "" || err == nil && d == 0 {
 		return 0, nil
 	}
 	if s.None != 0 && strings.EqualFold(text, "none") {
 		return s.None, nil
 	}
-	return typed.DurationUpTo(s.Name, text, s.Max)
+	return texts.DurationUpTo(s.Name, text, s.Max)
 }
 
 // Format is the inverse of [Parse]. The stored settings must not be nil.

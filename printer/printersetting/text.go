@@ -9,7 +9,7 @@ import (
 	"strings"
 	"unicode"
 
-	"printq/internal/text/typed"
+	"printq/internal/texts"
 	"printq/printer/ticket"
 )
 
@@ -165,7 +165,7 @@ func (s *Setting) IsCell(text string, printer any) bool {
 func (s *Setting) durationCell(text string, printer any) string {
 	usual := s.Usual
 	if s.AtLeast != "" {
-		other, _ := typed.Duration(get[string](Find(s.AtLeast), printer))
+		other, _ := texts.Duration(get[string](Find(s.AtLeast), printer))
 		usual = max(usual, other)
 	}
 	if text == usual.String() {

@@ -6,7 +6,7 @@ import (
 	"slices"
 	"strings"
 
-	"printq/internal/text/lazy"
+	"printq/internal/texts"
 	"printq/printer/language"
 	"printq/printer/uri"
 )
@@ -15,7 +15,7 @@ import (
 type row struct {
 	models string // for the manual
 	// match finds them by maker and model, as in a device ID or the name of a driver; nil: all models.
-	match lazy.Regexp
+	match texts.Regexp
 	// speaks has the languages for which the fact holds. The first is that of a driver whose name has none.
 	speaks []string
 
@@ -28,7 +28,7 @@ type row struct {
 	fact, source string
 }
 
-func named(pattern string) lazy.Regexp { return lazy.Compile(`(?i)` + pattern) }
+func named(pattern string) texts.Regexp { return texts.LazyRegexp(`(?i)` + pattern) }
 
 func (r row) fits(name, speaks string) bool {
 	return slices.Contains(r.speaks, speaks) && (r.match == nil || r.match().MatchString(name))

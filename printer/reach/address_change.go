@@ -4,7 +4,7 @@ import (
 	"net"
 	"time"
 
-	"printq/printer/internal/unsent"
+	"printq/printer/device"
 )
 
 // When this host gets another address, the system keeps retrying the connections from the old one for about 15 minutes.
@@ -41,7 +41,7 @@ func (p *Policy) watchAddress(conn *net.TCPConn, shared bool) {
 			failures = 0
 		}
 		if failures == addressChecks {
-			unsent.Reset(conn)
+			device.ResetConn(conn)
 			return
 		}
 		time.AfterFunc(addressInterval, check)

@@ -9,7 +9,7 @@ import (
 	"syscall"
 	"time"
 
-	"printq/internal/connect/sockerr"
+	"printq/internal/connect"
 )
 
 // Ports is a range of local TCP ports.
@@ -40,7 +40,7 @@ func (p *Policy) dialDirectly(ctx context.Context, source netip.Addr, from Ports
 	for i := range min(from.Count, maxPortTries) {
 		d.LocalAddr = &net.TCPAddr{IP: source.AsSlice(), Port: from.First + (start+i)%from.Count}
 		conn, err = d.DialContext(ctx, "tcp", address)
-		if !sockerr.PortTaken(err) {
+		if !connect.IsPortTaken(err) {
 			return conn, err
 		}
 	}

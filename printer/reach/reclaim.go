@@ -6,7 +6,7 @@ import (
 	"net/netip"
 	"time"
 
-	"printq/internal/connect/sockerr"
+	"printq/internal/connect"
 	"printq/internal/wait"
 )
 
@@ -47,7 +47,7 @@ func (p *Policy) DialReclaimable(ctx context.Context, address string) (net.Conn,
 		if err == nil {
 			p.watchAddress(conn.(*net.TCPConn), r.shared)
 		}
-		if !sockerr.PortTaken(err) {
+		if !connect.IsPortTaken(err) {
 			return conn, err
 		}
 	}

@@ -8,7 +8,7 @@ import (
 	"net/url"
 	"strings"
 
-	"printq/internal/text/typed"
+	"printq/internal/texts"
 )
 
 // ports are the default ports of the devices and mail servers that have passwords.
@@ -28,7 +28,7 @@ func DefaultPort(scheme string) string { return ports[scheme] }
 // Empty lines and those that begin with # are skipped. The result has the passwords by SCHEME://[USER@]HOST:PORT. Errors
 // contain no password.
 func ReadSecrets(path string) (map[string]string, error) {
-	raw, err := typed.ReadFile(path)
+	raw, err := texts.ReadFile(path)
 	if err != nil {
 		return nil, fmt.Errorf("--device-secrets: %w", err)
 	}

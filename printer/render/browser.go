@@ -5,7 +5,7 @@ import (
 	"slices"
 	"strings"
 
-	"printq/internal/text/lazy"
+	"printq/internal/texts"
 	"printq/printer/render/internal/display"
 )
 
@@ -21,7 +21,7 @@ type browser struct {
 	// The entry key of their information dictionary begins with name.
 	key, name string
 	// The group in header is the beginning of the document's title. A program that drives a browser can put its own text there.
-	header, footer lazy.Regexp
+	header, footer texts.Regexp
 }
 
 var browsers = []browser{
@@ -30,7 +30,7 @@ var browsers = []browser{
 	{"Producer", "Skia/PDF", wholeLine(dateAndTime + `(?: (.*?)…?)?`), wholeLine(pageURL + ` ?\d+/\d+`)}, // Chrome; last, because other browsers may use Skia too
 }
 
-func wholeLine(pattern string) lazy.Regexp { return lazy.Compile(`^` + pattern + `$`) }
+func wholeLine(pattern string) texts.Regexp { return texts.LazyRegexp(`^` + pattern + `$`) }
 
 // browserBody returns the part of a page's picture between the header and the footer that a browser has added, or else all of it.
 // The page must be the one that was drawn last, and scale is in pixels per point.

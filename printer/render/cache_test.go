@@ -8,7 +8,6 @@ import (
 	"testing"
 
 	"printq/integration/testsize"
-	"printq/printer/internal/testrenderer"
 	"printq/printer/render"
 	"printq/printer/render/rendertest"
 )
@@ -17,7 +16,7 @@ func TestDamagedCache(t *testing.T) {
 	t.Parallel()
 	testsize.NeedFull(t, "it compiles PDFium")
 	pdf := rendertest.PDF(half)
-	if _, err := open(testrenderer.Borrow(t), pdf).Pages(t.Context()); err != nil { // fills the user's cache
+	if _, err := open(rendertest.Borrow(t), pdf).Pages(t.Context()); err != nil { // fills the user's cache
 		t.Fatal(err)
 	}
 	names, _ := fs.Glob(os.DirFS(rendertest.Command(t)[2]), "*/*")

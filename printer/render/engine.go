@@ -10,7 +10,7 @@ import (
 
 	"github.com/klippa-app/go-pdfium"
 
-	"printq/internal/text/lazy"
+	"printq/internal/texts"
 	"printq/printer/document"
 	"printq/printer/render/failure"
 	"printq/printer/render/internal/display"
@@ -101,7 +101,7 @@ func (e *engine) warmUp() {
 }
 
 // pdfObjects matches the header of a PDF and its first object, which a text that only mentions %PDF lacks.
-var pdfObjects = lazy.Compile(`(?s)%PDF.*?\d\s+\d+\s*obj\b`)
+var pdfObjects = texts.LazyRegexp(`(?s)%PDF.*?\d\s+\d+\s*obj\b`)
 
 // formatOf returns the format in which a document is read. The signature of an image outweighs the declared format, which often
 // comes from a wrong file name.

@@ -5,13 +5,12 @@ import (
 	"testing"
 
 	"printq/printer/document"
-	"printq/printer/internal/testrenderer"
 	"printq/printer/render/rendertest"
 )
 
 func TestFormat(t *testing.T) {
 	t.Parallel()
-	r := testrenderer.Borrow(t)
+	r := rendertest.Borrow(t)
 	pdf := string(rendertest.PDF("", "", ""))
 	for _, c := range []struct {
 		name, format, data string

@@ -7,7 +7,6 @@ import (
 	"testing"
 
 	"printq/integration/testsize"
-	"printq/printer/internal/testrenderer"
 	"printq/printer/render"
 	"printq/printer/render/rendertest"
 )
@@ -16,7 +15,7 @@ import (
 func TestExtractOmitsFieldsOfOtherPages(t *testing.T) {
 	testsize.NeedFull(t, "its document is long")
 	t.Parallel()
-	r, look := testrenderer.Borrow(t), render.Look{DPI: 72, Gray: true}
+	r, look := rendertest.Borrow(t), render.Look{DPI: 72, Gray: true}
 	whole := open(r, longForm(60))
 	short, long := extracted(t, whole, 55), extracted(t, open(r, longForm(600)), 55)
 	if len(long) > len(short)*11/10 {
@@ -36,7 +35,7 @@ func TestExtractOmitsFieldsOfOtherPages(t *testing.T) {
 func TestExtractKeepsFieldsThatMayPrint(t *testing.T) {
 	testsize.NeedFull(t, "it opens many documents")
 	t.Parallel()
-	r := testrenderer.Borrow(t)
+	r := rendertest.Borrow(t)
 	// Object 5 is on the extracted page, and 6 is not. Object 7 is a parent, and 8 is always the first field.
 	for name, c := range map[string]struct {
 		form, shown, other, parent string

@@ -8,7 +8,6 @@ import (
 	"testing"
 
 	"printq/integration/testsize"
-	"printq/printer/internal/testrenderer"
 	"printq/printer/render"
 	"printq/printer/render/rendertest"
 )
@@ -17,7 +16,7 @@ func TestExtractKeepsOnlyUsedResources(t *testing.T) {
 	testsize.NeedFull(t, "it opens many documents")
 	t.Parallel()
 	const form, annotation = "/Subtype /Form /BBox [0 0 50 50] ", "/Annots [<< /F 4 /Rect [0 0 50 50] /Subtype "
-	user, r := pdfStream(form, "/X Do"), testrenderer.Borrow(t)
+	user, r := pdfStream(form, "/X Do"), rendertest.Borrow(t)
 	// Object 7 is the XObject X, 8 the font F, and 9 the other object of a case.
 	for name, c := range map[string]struct{ content, filter, page, catalog, resources, other, want string }{
 		"nothing":               {content: "0 0 9 9 re f"},
@@ -76,7 +75,7 @@ func TestExtractKeepsOnlyUsedResources(t *testing.T) {
 func TestExtractedSizeDoesNotDependOnOtherPages(t *testing.T) {
 	testsize.NeedFull(t, "its document is long")
 	t.Parallel()
-	r := testrenderer.Borrow(t)
+	r := rendertest.Borrow(t)
 	for _, length := range []int{60, 600} {
 		data := illustrated(length)
 		d := open(r, data)

@@ -20,7 +20,6 @@ import (
 	"github.com/makiuchi-d/gozxing/qrcode"
 
 	"printq/printer/document"
-	"printq/printer/internal/testrenderer"
 	"printq/printer/render"
 	"printq/printer/render/encode"
 	"printq/printer/render/rendertest"
@@ -76,7 +75,7 @@ func pictureWith(size image.Point, modules *image.Gray, module float64) *image.G
 
 func TestBarcodesInImages(t *testing.T) {
 	t.Parallel()
-	r, modules := testrenderer.Borrow(t), modulesOf(t, oned.NewCode128Writer(), gozxing.BarcodeFormat_CODE_128)
+	r, modules := rendertest.Borrow(t), modulesOf(t, oned.NewCode128Writer(), gozxing.BarcodeFormat_CODE_128)
 	for name, write := range map[string]func(io.Writer, image.Image) error{
 		"PNG":  png.Encode,
 		"GIF":  func(w io.Writer, p image.Image) error { return gif.Encode(w, p, nil) },
@@ -120,7 +119,7 @@ func labelWith(picture *image.Gray, width, height float64, more string) []byte {
 
 func TestFineBarsGrowOrAreReported(t *testing.T) {
 	t.Parallel()
-	r, modules := testrenderer.Borrow(t), modulesOf(t, oned.NewCode128Writer(), gozxing.BarcodeFormat_CODE_128)
+	r, modules := rendertest.Borrow(t), modulesOf(t, oned.NewCode128Writer(), gozxing.BarcodeFormat_CODE_128)
 	for _, dots := range []float64{1.3, 1.36, 1.52, 1.65} {
 		free := open(r, labelWith(modules, dots, 100, ""))
 		if !hasBars(labelDots(t, free), modules, 2) || free.Flaws().TooFine != 0 {
@@ -135,7 +134,7 @@ func TestFineBarsGrowOrAreReported(t *testing.T) {
 
 func TestSmallTwoDimensionalCodes(t *testing.T) {
 	t.Parallel()
-	r := testrenderer.Borrow(t)
+	r := rendertest.Borrow(t)
 	for name, modules := range map[string]*image.Gray{
 		"Data Matrix": modulesOf(t, datamatrix.NewDataMatrixWriter(), gozxing.BarcodeFormat_DATA_MATRIX),
 		"QR":          modulesOf(t, qrcode.NewQRCodeWriter(), gozxing.BarcodeFormat_QR_CODE),
@@ -157,7 +156,7 @@ func TestSmallTwoDimensionalCodes(t *testing.T) {
 // A module of 10 mil has three pixels at 300 dpi, and two dots at 203 dpi. Each position gives the dots another phase.
 func TestDataMatrixInScaledImage(t *testing.T) {
 	t.Parallel()
-	r, modules := testrenderer.Borrow(t), modulesOf(t, datamatrix.NewDataMatrixWriter(), gozxing.BarcodeFormat_DATA_MATRIX)
+	r, modules := rendertest.Borrow(t), modulesOf(t, datamatrix.NewDataMatrixWriter(), gozxing.BarcodeFormat_DATA_MATRIX)
 	n := modules.Rect.Dx()
 	for at := 100; at < 106; at++ {
 		picture := image.NewGray(image.Rect(0, 0, 1200, 600))
@@ -187,7 +186,7 @@ func TestDataMatrixInScaledImage(t *testing.T) {
 
 func TestWidePageTurnsForItsBarcode(t *testing.T) {
 	t.Parallel()
-	r, modules := testrenderer.Borrow(t), modulesOf(t, oned.NewCode128Writer(), gozxing.BarcodeFormat_CODE_128)
+	r, modules := rendertest.Borrow(t), modulesOf(t, oned.NewCode128Writer(), gozxing.BarcodeFormat_CODE_128)
 	picture := func(width, height int, module float64) []byte {
 		var b bytes.Buffer
 		if err := png.Encode(&b, pictureWith(image.Pt(width, height), modules, module)); err != nil {
@@ -223,7 +222,7 @@ func TestWidePageTurnsForItsBarcode(t *testing.T) {
 
 func TestCroppedLabelTurnsOnANarrowRoll(t *testing.T) {
 	t.Parallel()
-	d := open(testrenderer.Borrow(t), officePDF("612 792", placed("0 1 -1 0 500 450", framedLabel)+placed("1 0 0 1 0 390", instructions)))
+	d := open(rendertest.Borrow(t), officePDF("612 792", placed("0 1 -1 0 500 450", framedLabel)+placed("1 0 0 1 0 390", instructions)))
 	s := thermal(document.ZPL, 6000, 0)
 	s.TurnsForBarcodes = true
 	s.Label = true

@@ -9,7 +9,6 @@ import (
 	"github.com/makiuchi-d/gozxing"
 	"github.com/makiuchi-d/gozxing/oned"
 
-	"printq/printer/internal/testrenderer"
 	"printq/printer/render/rendertest"
 )
 
@@ -40,7 +39,7 @@ func framedBars(widths []float64, dots float64) []byte {
 
 func TestFineBarsWithoutRoom(t *testing.T) {
 	t.Parallel()
-	r := testrenderer.Borrow(t)
+	r := rendertest.Borrow(t)
 	check := func(w gozxing.Writer, reader gozxing.Reader, format gozxing.BarcodeFormat, text string, dots float64, held bool) {
 		t.Helper()
 		code, err := w.Encode(text, format, 0, 0, nil)

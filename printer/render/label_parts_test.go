@@ -12,7 +12,6 @@ import (
 	"github.com/boombuler/barcode/qr"
 
 	"printq/printer/document"
-	"printq/printer/internal/testrenderer"
 	"printq/printer/render"
 	"printq/printer/render/rendertest"
 )
@@ -59,7 +58,7 @@ var labelAboveCutLine = placed("0 1 -1 0 500 450", framedLabel) + placed("1 0 0 
 
 func TestSmallCodeBeyondCutLine(t *testing.T) {
 	t.Parallel()
-	r := testrenderer.Borrow(t)
+	r := rendertest.Borrow(t)
 	alone := defaultLabels(t, open(r, officePDF("612 792", labelAboveCutLine)))[0]
 	must := func(code barcode.Barcode, err error) barcode.Barcode {
 		if err != nil {
@@ -96,7 +95,7 @@ func TestIconsBeyondCutLine(t *testing.T) {
 	for size := 5; size < 14; size += 2 {
 		icons += lineOfText(size, 40, 20*size+40, `ABCDEFGHIJKLMNOPQRSTUVWXYZ 0123456789 #@%&\251\256 weekly mailbox`)
 	}
-	if labels := defaultLabels(t, open(testrenderer.Borrow(t), officePDF("612 792", labelAboveCutLine+icons))); len(labels) != 1 {
+	if labels := defaultLabels(t, open(rendertest.Borrow(t), officePDF("612 792", labelAboveCutLine+icons))); len(labels) != 1 {
 		t.Errorf("%d labels, want 1", len(labels))
 	}
 }
@@ -109,7 +108,7 @@ func TestCaptionedPictureIsNoBarcode(t *testing.T) {
 		figure += fmt.Sprintf("0 0 %f rg 2 %d 246 10 re f ", float64(i)/32, 10*i)
 	}
 	page := lineOfText(14, 40, 760, "Color samples") + placed("1 0 0 1 30 390", figure) + placed("1 0 0 1 320 30", figure)
-	if labels := defaultLabels(t, open(testrenderer.Borrow(t), officePDF("612 792", page))); len(labels) != 1 {
+	if labels := defaultLabels(t, open(rendertest.Borrow(t), officePDF("612 792", page))); len(labels) != 1 {
 		t.Errorf("%d labels, want 1", len(labels))
 	}
 }
@@ -130,7 +129,7 @@ func TestBrowserHeaderAndFooter(t *testing.T) {
 	titleFirst := func(title, date string) string {
 		return lineOfText(8, 18, 766, title) + lineOfText(8, 520, 766, date) + lineOfText(8, 18, 20, url) + lineOfText(8, 545, 20, "Page 1 of 1")
 	}
-	r := testrenderer.Borrow(t)
+	r := rendertest.Borrow(t)
 	printed := func(info, content string) []*image.Gray {
 		return defaultLabels(t, open(r, pdfWithInfo(info, "612 792", content)))
 	}
@@ -183,7 +182,7 @@ func TestFineCodeGrowsBelowBoldText(t *testing.T) {
 	for line := range 4 {
 		page += lineOfText(8, 10, 130-12*line, "Fold the page here. Keep this receipt. B 8 S e a g B 8 S e a g")
 	}
-	dots := labelDots(t, open(testrenderer.Borrow(t), officePDF("288 144", page)))
+	dots := labelDots(t, open(rendertest.Borrow(t), officePDF("288 144", page)))
 	lower := dots.SubImage(image.Rect(0, dots.Rect.Dy()/2, dots.Rect.Dx(), dots.Rect.Dy())).(*image.Gray)
 	if got, want := rendertest.Ink(lower).Size(), code.Bounds().Size().Mul(2); got != want {
 		t.Errorf("the code has %v dots, want %v", got, want)
@@ -201,7 +200,7 @@ func TestFineCodeGrowsBelowLargeText(t *testing.T) {
 	for line := range 3 {
 		page += lineOfText(14, 10, 120-18*line, "e a s e a s e a s e a s e a s e a s")
 	}
-	dots := labelDots(t, open(testrenderer.Borrow(t), officePDF("270 140", page)))
+	dots := labelDots(t, open(rendertest.Borrow(t), officePDF("270 140", page)))
 	lower := dots.SubImage(image.Rect(0, dots.Rect.Dy()/2, dots.Rect.Dx(), dots.Rect.Dy())).(*image.Gray)
 	if got, want := rendertest.Ink(lower).Size(), code.Bounds().Size().Mul(2); got != want {
 		t.Errorf("the code has %v dots, want %v", got, want)
@@ -211,7 +210,7 @@ func TestFineCodeGrowsBelowLargeText(t *testing.T) {
 // A freight carrier prints a label for each pallet, on sheets with six labels of 4 by 3 1/3 inches.
 func TestSheetOfSmallLabels(t *testing.T) {
 	t.Parallel()
-	r := testrenderer.Borrow(t)
+	r := rendertest.Borrow(t)
 	pallet := func(n int) string {
 		return lineOfText(12, 0, 150, "FROM: Example Works") + lineOfText(12, 0, 120, "TO: Jane Doe") + lineOfText(12, 0, 62, fmt.Sprint("Pallet ", n+1)) +
 			placed("1.5 0 0 1 0 20", someBars(170, 36)) + lineOfText(12, 0, 0, "NOTES:")
@@ -241,7 +240,7 @@ func TestSheetOfSmallLabels(t *testing.T) {
 
 func TestLegiblePagePrintsWhole(t *testing.T) {
 	t.Parallel()
-	d := open(testrenderer.Borrow(t), officePDF("612 792", lineOfText(11, 50, 740, "Take one tablet with water")+lineOfText(11, 480, 50, "Do not drive")))
+	d := open(rendertest.Borrow(t), officePDF("612 792", lineOfText(11, 50, 740, "Take one tablet with water")+lineOfText(11, 480, 50, "Do not drive")))
 	labels := defaultLabels(t, d)
 	if ink := rendertest.Ink(labels[0]); len(labels) != 1 || ink.Dy() < 1000 || d.Flaws().TooSmall != 0 {
 		t.Errorf("%d labels, and the ink of the first covers %v; too small: page %d", len(labels), ink, d.Flaws().TooSmall)

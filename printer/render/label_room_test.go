@@ -15,7 +15,6 @@ import (
 	"golang.org/x/image/draw"
 
 	"printq/printer/document"
-	"printq/printer/internal/testrenderer"
 	"printq/printer/render"
 	"printq/printer/render/encode"
 	"printq/printer/render/rendertest"
@@ -33,7 +32,7 @@ func tightPage(picture *image.Gray, width, height float64) []byte {
 
 func TestFineCodesGrowBeyondTheirPage(t *testing.T) {
 	t.Parallel()
-	r, bars := testrenderer.Borrow(t), modulesOf(t, oned.NewCode128Writer(), gozxing.BarcodeFormat_CODE_128)
+	r, bars := rendertest.Borrow(t), modulesOf(t, oned.NewCode128Writer(), gozxing.BarcodeFormat_CODE_128)
 
 	// At 300 dpi, two pixels are 1.35 dots. The chunk states 11,811 pixels per meter.
 	picture := pictureWith(image.Pt(1200, 200), bars, 2).SubImage(image.Rect(196, 0, 204+2*bars.Rect.Dx(), 200))
@@ -70,7 +69,7 @@ func TestFineCodesGrowBeyondTheirPage(t *testing.T) {
 
 func TestFineBarsGrowOnContinuousMedia(t *testing.T) {
 	t.Parallel()
-	r, bars := testrenderer.Borrow(t), modulesOf(t, oned.NewCode128Writer(), gozxing.BarcodeFormat_CODE_128)
+	r, bars := rendertest.Borrow(t), modulesOf(t, oned.NewCode128Writer(), gozxing.BarcodeFormat_CODE_128)
 	const roll, head = 5800, 10400 // the labels may be narrower than the head
 	for width, grows := range map[int]bool{roll: true, head: false} {
 		d, s := open(r, tightPage(bars, 1.4, 100)), defaultLabel()
@@ -89,7 +88,7 @@ func TestFineBarsGrowOnContinuousMedia(t *testing.T) {
 // On a label, a JPEG prints like a PNG with the same pixels. Other paper still gets the compressed data afterwards.
 func TestJPEGLabelPrintsLikePNG(t *testing.T) {
 	t.Parallel()
-	r, modules := testrenderer.Borrow(t), modulesOf(t, oned.NewCode128Writer(), gozxing.BarcodeFormat_CODE_128)
+	r, modules := rendertest.Borrow(t), modulesOf(t, oned.NewCode128Writer(), gozxing.BarcodeFormat_CODE_128)
 	picture := pictureWith(image.Pt(1203, 601), modules, 3)
 	for i := range 100 * picture.Stride {
 		picture.Pix[i] = byte(i % picture.Stride / 5)
@@ -124,7 +123,7 @@ func TestJPEGLabelPrintsLikePNG(t *testing.T) {
 // The modules of a code in a scan or a screenshot have soft edges and round corners.
 func TestFineCodeInJPEGGrows(t *testing.T) {
 	t.Parallel()
-	r, squares := testrenderer.Borrow(t), modulesOf(t, qrcode.NewQRCodeWriter(), gozxing.BarcodeFormat_QR_CODE)
+	r, squares := rendertest.Borrow(t), modulesOf(t, qrcode.NewQRCodeWriter(), gozxing.BarcodeFormat_QR_CODE)
 	const finer = 8
 	for _, pixels := range []float64{2.25, 2.6, 3.3} { // in a module, which shrinks to between 1 and 1.4 dots
 		side := int(finer * pixels * float64(squares.Rect.Dx()))

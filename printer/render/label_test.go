@@ -15,7 +15,6 @@ import (
 	"github.com/boombuler/barcode/datamatrix"
 
 	"printq/printer/document"
-	"printq/printer/internal/testrenderer"
 	"printq/printer/render"
 	"printq/printer/render/rendertest"
 )
@@ -96,7 +95,7 @@ func checkLabel(t *testing.T, d *render.Document, tolerance int) {
 
 func TestCropToLabel(t *testing.T) {
 	t.Parallel()
-	r := testrenderer.Borrow(t)
+	r := rendertest.Borrow(t)
 	for name, label := range map[string]string{"framed": framedLabel, "bare": bareLabel} {
 		for layout, content := range map[string]string{
 			"upright":  placed("1 0 0 1 60 350", label) + placed("1 0 0 1 0 330", instructions),
@@ -112,7 +111,7 @@ func TestCropToLabel(t *testing.T) {
 
 func TestCropImageToLabel(t *testing.T) {
 	t.Parallel()
-	r := testrenderer.Borrow(t)
+	r := rendertest.Borrow(t)
 	pdf := officePDF("612 792", placed("0 1 -1 0 500 450", framedLabel)+placed("1 0 0 1 0 425", instructions))
 	page, err := open(r, pdf).Draw(t.Context(), 1, render.Look{DPI: 100, Gray: true})
 	if err != nil {
@@ -142,7 +141,7 @@ func TestCropImageToLabel(t *testing.T) {
 
 func TestInkOutsideLabel(t *testing.T) {
 	t.Parallel()
-	r, first := testrenderer.Borrow(t), placed("0 1 -1 0 500 450", framedLabel)
+	r, first := rendertest.Borrow(t), placed("0 1 -1 0 500 450", framedLabel)
 	var stacked string // as in a PDF417, a space and a bar run through all rows after every 17 modules
 	random := rand.New(rand.NewPCG(5, 6))
 	for i := range 10 * 102 {
@@ -174,7 +173,7 @@ func TestDataMatrixOutsideLabel(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	r, side, modules := testrenderer.Borrow(t), symbol.Bounds().Dx(), ""
+	r, side, modules := rendertest.Borrow(t), symbol.Bounds().Dx(), ""
 	for i := range side * side {
 		if red, _, _, _ := symbol.At(i%side, i/side).RGBA(); red == 0 {
 			modules += fmt.Sprintf("%d %d 1 1 re ", i%side, -i/side)
@@ -192,7 +191,7 @@ func TestDataMatrixOutsideLabel(t *testing.T) {
 // Two close lines of bold capitals, as in a carrier's logo, are as dark as a two-dimensional code.
 func TestBoldTextOutsideLabel(t *testing.T) {
 	t.Parallel()
-	r, page := testrenderer.Borrow(t), placed("0 1 -1 0 500 450", framedLabel)
+	r, page := rendertest.Borrow(t), placed("0 1 -1 0 500 450", framedLabel)
 	logo := lineOfText(12, 0, 11, "EXPRESS MEMBER") + lineOfText(12, 0, 0, "PARCEL SERVICES")
 	for _, matrix := range []string{"1 0 0 1 100 100", "1 0 0 1 101 103", "0 1 -1 0 100 100"} {
 		d := open(r, officePDF("612 792", page+placed("1 0 0 1 0 420", instructions)+placed(matrix, logo)))
@@ -204,7 +203,7 @@ func TestBoldTextOutsideLabel(t *testing.T) {
 
 func TestPagesWithoutLabelStayWhole(t *testing.T) {
 	t.Parallel()
-	r, ink := testrenderer.Borrow(t), thermal(document.TSPL, 10160, 15240)
+	r, ink := rendertest.Borrow(t), thermal(document.TSPL, 10160, 15240)
 	label := ink
 	ink.Crop, label.Label = true, true
 	heading := lineOfText(20, 50, 740, "Packing slip") + placed("1 0 0 1 380 705", someBars(170, 40)) + lineOfText(11, 50, 625, "Jane Doe")
@@ -238,7 +237,7 @@ func TestPagesWithoutLabelStayWhole(t *testing.T) {
 func TestLongLabelOnOfficePage(t *testing.T) {
 	t.Parallel()
 	label := "0 0 280 560 re S " + placed("1 0 0 1 20 30", someBars(240, 90)) + placed("1 0 0 1 20 160", someBars(240, 90))
-	d := open(testrenderer.Borrow(t), officePDF("595 842", placed("1 0 0 1 60 250", label)+placed("1 0 0 1 0 200", instructions)))
+	d := open(rendertest.Borrow(t), officePDF("595 842", placed("1 0 0 1 60 250", label)+placed("1 0 0 1 0 200", instructions)))
 	for length, want := range map[int]int{15240: 0, 7620: 1} {
 		s := thermal(document.ZPL, 10160, length)
 		s.Label = true
@@ -250,7 +249,7 @@ func TestLongLabelOnOfficePage(t *testing.T) {
 
 func TestA6OnLabel(t *testing.T) {
 	t.Parallel()
-	r := testrenderer.Borrow(t)
+	r := rendertest.Borrow(t)
 	for _, c := range []struct {
 		size, content string
 		trims         bool

@@ -9,7 +9,6 @@ import (
 	"testing"
 
 	"printq/printer/document"
-	"printq/printer/internal/testrenderer"
 	"printq/printer/render"
 	"printq/printer/render/encode"
 	"printq/printer/render/rendertest"
@@ -50,7 +49,7 @@ func stripes(t *testing.T, width, height int) []byte {
 
 func TestThermalDots(t *testing.T) {
 	t.Parallel()
-	r, label := testrenderer.Borrow(t), thermal(document.TSPL, 8008, 4004) // 640 by 320 dots
+	r, label := rendertest.Borrow(t), thermal(document.TSPL, 8008, 4004) // 640 by 320 dots
 	unscaled, biLevel := label, label
 	unscaled.Scaling, biLevel.BiLevel = "none", true
 	for name, c := range map[string]struct {
@@ -76,7 +75,7 @@ func TestThermalDots(t *testing.T) {
 
 func TestPreviewOfSheet(t *testing.T) {
 	t.Parallel()
-	d := open(testrenderer.Borrow(t), rendertest.PDF("0.5 g "+black, "1 0 0 rg "+black))
+	d := open(rendertest.Borrow(t), rendertest.PDF("0.5 g "+black, "1 0 0 rg "+black))
 	label := thermal(document.TSPL, 4004, 8008)
 	p, _, err := d.Preview(t.Context(), label, 0, 0)
 	if err != nil || !bytes.Equal(p.(*image.Gray).Pix, tsplDots(t, d, label).Pix) {
@@ -99,7 +98,7 @@ func TestPreviewOfSheet(t *testing.T) {
 
 func TestPlacement(t *testing.T) {
 	t.Parallel()
-	r := testrenderer.Borrow(t)
+	r := rendertest.Borrow(t)
 	receipt, cropped := thermal(document.ESCPOS, 7200, 0), thermal(document.ZPL, 10400, 0)
 	twoUp := thermal(document.ZPL, 5080, 2540)
 	cropped.Crop, twoUp.Crop, twoUp.PerSide, twoUp.Pages = true, true, 2, []int{1, 1}

@@ -11,7 +11,6 @@ import (
 
 	"printq/integration/testsize"
 	"printq/printer/document"
-	"printq/printer/preview/listtest"
 	"printq/printer/render/internal/display"
 	"printq/printer/render/rendertest"
 )
@@ -41,7 +40,7 @@ func kindsOf(items []display.Item) (kinds string) {
 func TestList(t *testing.T) {
 	t.Parallel()
 	s := newStamper(t)
-	for _, c := range listtest.Objects() {
+	for _, c := range rendertest.Objects() {
 		if _, err := s.Open(c.PDF); err != nil {
 			t.Fatal(c.Name, err)
 		}

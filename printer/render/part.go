@@ -6,7 +6,7 @@ import (
 
 	"github.com/klippa-app/go-pdfium/requests"
 
-	"printq/internal/text/lazy"
+	"printq/internal/texts"
 )
 
 // A part is a PDF with some pages of a document: those that follow the first ones.
@@ -76,7 +76,7 @@ func (d *pdf) cutPart(from part, first, n int) []byte {
 }
 
 // fieldOrLayer finds the types of their dictionaries, as PDFium writes them. A match inside a stream only costs time.
-var fieldOrLayer = lazy.Compile(`/(?:Subtype/Widget|Type/OC(?:G|MD))\b`)
+var fieldOrLayer = texts.LazyRegexp(`/(?:Subtype/Widget|Type/OC(?:G|MD))\b`)
 
 // copyPart returns a PDF with copies of n pages from first on, or nil if they are better cut out. Copies lose the document's
 // form and the states of its layers, so they must have neither fields nor layers.

@@ -15,9 +15,9 @@ import (
 
 	"printq/integration/testsize"
 	"printq/printer/document"
-	"printq/printer/internal/testrenderer"
 	"printq/printer/render"
 	"printq/printer/render/encode"
+	"printq/printer/render/rendertest"
 )
 
 // inkPDF returns a page with color spaces for inks and graphics states for overprinting. form is the content of /X and of the pattern /P.
@@ -46,7 +46,7 @@ func inkPDF(content, form string) []byte {
 func TestBlackInk(t *testing.T) {
 	t.Parallel()
 	const fill = " 0 0 200 100 re f"
-	r := testrenderer.Borrow(t)
+	r := rendertest.Borrow(t)
 	for content, want := range map[string][3]byte{
 		"0 0 0 1 k" + fill:           {},
 		".3 0 0 1 k" + fill:          {},
@@ -84,7 +84,7 @@ func TestBlackInk(t *testing.T) {
 // In every language, a printer gets the same bytes for black ink as for the black of DeviceGray.
 func TestBlackInkPrintsAsGray(t *testing.T) {
 	t.Parallel()
-	r := testrenderer.Borrow(t)
+	r := rendertest.Borrow(t)
 	for _, format := range []string{document.PostScript, document.PCLXL, document.PCL, document.PWG} {
 		for _, inColor := range []bool{false, format != document.PCL} {
 			s := render.Sheet{Setup: encode.Setup{Format: format, DPI: 300, Width: 10500, Height: 14800, Color: inColor}, Pages: []int{1}, PerSide: 1}
@@ -105,7 +105,7 @@ func TestBlackInkPrintsAsGray(t *testing.T) {
 func TestBlackInkScans(t *testing.T) {
 	testsize.NeedFull(t, "it runs Ghostscript and zbarimg")
 	t.Parallel()
-	d := open(testrenderer.Borrow(t), testFile(t, "process-black.pdf"))
+	d := open(rendertest.Borrow(t), testFile(t, "process-black.pdf"))
 	s := render.Sheet{Setup: encode.Setup{Format: document.PostScript, DPI: 600, Width: 21000, Height: 29700, Color: true}, Pages: []int{1}, PerSide: 1}
 	var out bytes.Buffer
 	if err := d.Print(t.Context(), s, &out); err != nil {
@@ -123,7 +123,7 @@ func TestBlackInkScans(t *testing.T) {
 func TestOverprint(t *testing.T) {
 	t.Parallel()
 	const text, bar, yellow = " BT /F 30 Tf 10 40 Td (Dose) Tj ET ", " 5 30 150 40 re f ", " 0 0 1 0 k 0 0 1 0 K "
-	r := testrenderer.Borrow(t)
+	r := rendertest.Borrow(t)
 	for _, c := range []struct {
 		name, content string
 		want          int

@@ -5,7 +5,6 @@ import (
 	"io"
 	"testing"
 
-	"printq/printer/internal/testrenderer"
 	"printq/printer/render"
 	"printq/printer/render/rendertest"
 )
@@ -65,7 +64,7 @@ func TestInspectionOfLongPDF(t *testing.T) {
 	contents := make([]string, 23)
 	contents[20] = "/Absent Do"
 	contents[22] = "BI /W 8 /H 8 /BPC 8 /F /AHx /CS /Absent ID 00> EI"
-	d, late := open(testrenderer.Borrow(t), stampsPDF("", contents...)), defaultLabel()
+	d, late := open(rendertest.Borrow(t), stampsPDF("", contents...)), defaultLabel()
 	late.Pages = []int{21}
 	if _, err := d.Inspect(t.Context()); err != nil || d.Flaws() != (render.Flaws{Picture: 23}) {
 		t.Errorf("after the inspection: %+v, %v", d.Flaws(), err)

@@ -8,7 +8,7 @@ import (
 	"github.com/klippa-app/go-pdfium"
 	"github.com/klippa-app/go-pdfium/requests"
 
-	"printq/internal/text/lazy"
+	"printq/internal/texts"
 )
 
 // A page may measure in another unit than the point: its UserUnit (ISO 32000-1 §8.3.2.3). PDFium neither applies nor reports
@@ -63,7 +63,7 @@ func (d *pdf) wrongUnit(page int) bool {
 	return err != nil || math.Abs(d.inPoints(page, Size{s.Width, s.Height}).Width/s.Width/unit-1) > 0.001
 }
 
-var unitEntry = lazy.Compile(`/UserUnit ([\d.]+)( 0 R)?`)
+var unitEntry = texts.LazyRegexp(`/UserUnit ([\d.]+)( 0 R)?`)
 
 // userUnit returns the unit in the result of saveCopies, or 1.
 func userUnit(saved []byte) float64 {

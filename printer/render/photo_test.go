@@ -14,7 +14,6 @@ import (
 	"testing"
 
 	"printq/integration/testsize"
-	"printq/printer/internal/testrenderer"
 	"printq/printer/render"
 	"printq/printer/render/failure"
 	"printq/printer/render/rendertest"
@@ -32,7 +31,7 @@ func TestPhoto(t *testing.T) {
 	if err := png.Encode(&b, photo); err != nil {
 		t.Fatal(err)
 	}
-	d := open(testrenderer.Borrow(t), b.Bytes())
+	d := open(rendertest.Borrow(t), b.Bytes())
 	if s, err := d.Size(t.Context(), 1); s != (render.Size{Width: 48, Height: 24}) || err != nil {
 		t.Errorf("size %v, %v", s, err)
 	}
@@ -62,7 +61,7 @@ func TestPhotoUpright(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	r := testrenderer.Borrow(t)
+	r := rendertest.Borrow(t)
 	for name, photo := range map[string][]byte{"baseline": b.Bytes(), "progressive": progressive} {
 		t.Run(name, func(t *testing.T) { testUpright(t, r, photo) })
 	}
@@ -132,7 +131,7 @@ func TestDamagedPhoto(t *testing.T) {
 	if err := jpeg.Encode(&b, image.NewGray(image.Rect(0, 0, 100, 100)), nil); err != nil {
 		t.Fatal(err)
 	}
-	if _, err := open(testrenderer.Borrow(t), b.Bytes()[:b.Len()-10]).Pages(t.Context()); !errors.Is(err, failure.Damaged) {
+	if _, err := open(rendertest.Borrow(t), b.Bytes()[:b.Len()-10]).Pages(t.Context()); !errors.Is(err, failure.Damaged) {
 		t.Error(err)
 	}
 }

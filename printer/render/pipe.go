@@ -8,7 +8,7 @@ import (
 	"io"
 	"time"
 
-	"printq/printer/preview/sketch"
+	"printq/printer/preview"
 	"printq/printer/render/failure"
 	"printq/printer/render/text"
 )
@@ -41,7 +41,7 @@ type request struct {
 	// CheckFonts is how long a PDF is searched for a letter without a font.
 	CheckFonts time.Duration `json:",omitempty"`
 	// Sketch is always about a new document.
-	Sketch *sketch.Request `json:",omitempty"`
+	Sketch *preview.SketchRequest `json:",omitempty"`
 }
 
 // pages returns the pages that are asked for.

@@ -7,8 +7,8 @@ import (
 	"sync/atomic"
 	"testing"
 
-	"printq/printer/internal/testrenderer"
 	"printq/printer/render/raster"
+	"printq/printer/render/rendertest"
 )
 
 type meteredFile struct {
@@ -33,7 +33,7 @@ func TestRasterBackwards(t *testing.T) {
 		data = append(append(data, header[:]...), bytes.Repeat(line, shortest+page)...)
 	}
 	file := &meteredFile{ReaderAt: bytes.NewReader(data)}
-	d := testrenderer.Borrow(t).Document(file, int64(len(data)))
+	d := rendertest.Borrow(t).Document(file, int64(len(data)))
 	for page := pages; page > 0; page-- {
 		if size, err := d.Size(t.Context(), page); err != nil || int(size.Height) != shortest+page-1 {
 			t.Fatalf("page %d: %v, %v", page, size, err)

@@ -17,7 +17,6 @@ import (
 	"time"
 
 	"printq/integration/testsize"
-	"printq/printer/internal/testrenderer"
 	"printq/printer/render"
 	"printq/printer/render/failure"
 	"printq/printer/render/rendertest"
@@ -34,7 +33,7 @@ const half = "1 0 0 rg 0 0 100 100 re f"
 
 func TestDraw(t *testing.T) {
 	t.Parallel()
-	d := open(testrenderer.Borrow(t), rendertest.PDF("", half))
+	d := open(rendertest.Borrow(t), rendertest.PDF("", half))
 	if n, err := d.Pages(t.Context()); n != 2 || err != nil {
 		t.Errorf("%d pages, %v", n, err)
 	}
@@ -67,7 +66,7 @@ func TestDraw(t *testing.T) {
 // Many PDFs from East Asia do not bring their fonts. Their text is there nevertheless, whatever fonts the system has.
 func TestFontNotEmbedded(t *testing.T) {
 	t.Parallel()
-	r := testrenderer.Borrow(t)
+	r := rendertest.Borrow(t)
 	for collection, encoding := range map[string]string{"Japan1": "UniJIS-UCS2-H", "GB1": "UniGB-UCS2-H", "CNS1": "UniCNS-UCS2-H", "Korea1": "UniKS-UCS2-H"} {
 		const content = "BT /F 90 Tf 5 15 Td <4E2D56FD> Tj ET"
 		d := open(r, rendertest.Assemble("/Root 1 0 R",
@@ -89,7 +88,7 @@ func TestFontNotEmbedded(t *testing.T) {
 
 func TestText(t *testing.T) {
 	t.Parallel()
-	d := open(testrenderer.Borrow(t), []byte("田中 直樹\n\fمحمد"))
+	d := open(rendertest.Borrow(t), []byte("田中 直樹\n\fمحمد"))
 	if n, err := d.Pages(t.Context()); n != 2 || err != nil {
 		t.Errorf("%d pages, %v", n, err)
 	}
@@ -257,7 +256,7 @@ func (brokenDisk) ReadAt([]byte, int64) (int, error) { return 0, io.ErrNoProgres
 // An error of the document's disk is not one of the document.
 func TestReadError(t *testing.T) {
 	t.Parallel()
-	r := testrenderer.Borrow(t)
+	r := rendertest.Borrow(t)
 	if _, err := r.Document(brokenDisk{}, 1000).Pages(t.Context()); !errors.Is(err, io.ErrNoProgress) {
 		t.Error(err)
 	}

@@ -6,7 +6,7 @@ import (
 	"slices"
 	"strconv"
 
-	"printq/internal/text/lazy"
+	"printq/internal/texts"
 	"printq/printer/render/failure"
 )
 
@@ -18,11 +18,11 @@ import (
 const maxTreeDepth = 32
 
 var (
-	rootEntry  = lazy.Compile(`/Root (\d+) 0 R`)
-	pagesEntry = lazy.Compile(`(?s).*/Pages (\d+) 0 R`) // the last one: keys are sorted, and Names may have one, too
-	kidsEntry  = lazy.Compile(`/Kids(?:\[[^\]]*\]| (\d+) 0 R)`)
-	offEntry   = lazy.Compile(`/OFF\[? \d+ 0 R`)
-	reference  = lazy.Compile(`(\d+) 0 R`)
+	rootEntry  = texts.LazyRegexp(`/Root (\d+) 0 R`)
+	pagesEntry = texts.LazyRegexp(`(?s).*/Pages (\d+) 0 R`) // the last one: keys are sorted, and Names may have one, too
+	kidsEntry  = texts.LazyRegexp(`/Kids(?:\[[^\]]*\]| (\d+) 0 R)`)
+	offEntry   = texts.LazyRegexp(`/OFF\[? \d+ 0 R`)
+	reference  = texts.LazyRegexp(`(\d+) 0 R`)
 )
 
 // repeatWithLayers returns a document of the pages with these indexes, or nil if copies of them will do. It fails if a layer is
@@ -109,7 +109,7 @@ func readSaved(data []byte) *savedPDF {
 }
 
 // referenceIn returns the object number that a pattern finds, or 0.
-func referenceIn(text []byte, pattern lazy.Regexp) (number int) {
+func referenceIn(text []byte, pattern texts.Regexp) (number int) {
 	if m := pattern().FindSubmatch(text); m != nil {
 		number, _ = strconv.Atoi(string(m[1]))
 	}

@@ -8,9 +8,9 @@ import (
 	"testing"
 
 	"printq/printer/document"
-	"printq/printer/internal/testrenderer"
 	"printq/printer/render"
 	"printq/printer/render/failure"
+	"printq/printer/render/rendertest"
 )
 
 // The pages of codings.tif show the same picture, which has short and long runs. libtiff has compressed the first one with
@@ -21,7 +21,7 @@ func TestFaxCodings(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	r, look := testrenderer.Borrow(t), render.Look{DPI: 200, Gray: true}
+	r, look := rendertest.Borrow(t), render.Look{DPI: 200, Gray: true}
 	d := open(r, file)
 	want, err := d.Draw(t.Context(), 1, look)
 	if err != nil {

@@ -8,9 +8,9 @@ import (
 	"os"
 	"testing"
 
-	"printq/printer/internal/testrenderer"
 	"printq/printer/render"
 	"printq/printer/render/failure"
+	"printq/printer/render/rendertest"
 )
 
 // The pages of layouts.tif show the same picture of 50 by 37 pixels, whose quarters are red, green, blue and white. libtiff has
@@ -21,7 +21,7 @@ func TestTIFFLayouts(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	r, look := testrenderer.Borrow(t), render.Look{DPI: 72}
+	r, look := rendertest.Borrow(t), render.Look{DPI: 72}
 	d := open(r, file)
 	quarters := map[image.Point]color.Color{
 		{2, 2}: color.RGBA{255, 0, 0, 255}, {47, 2}: color.RGBA{0, 160, 0, 255}, {2, 35}: color.RGBA{0, 0, 255, 255}, {47, 35}: color.White,

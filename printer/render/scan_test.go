@@ -9,9 +9,9 @@ import (
 	"os"
 	"testing"
 
-	"printq/printer/internal/testrenderer"
 	"printq/printer/render"
 	"printq/printer/render/failure"
+	"printq/printer/render/rendertest"
 )
 
 // A fax has two pages of 100 by 50 points, with twice as many dots across as down. The left half of the first page is black, and
@@ -22,7 +22,7 @@ func TestFax(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	r := testrenderer.Borrow(t)
+	r := rendertest.Borrow(t)
 	d := open(r, fax)
 	if n, err := d.Pages(t.Context()); n != 2 || err != nil {
 		t.Errorf("%d pages, %v", n, err)

@@ -13,7 +13,6 @@ import (
 
 	"printq/integration/testsize"
 	"printq/printer/document"
-	"printq/printer/internal/testrenderer"
 	"printq/printer/render"
 	"printq/printer/render/encode"
 	"printq/printer/render/failure"
@@ -55,7 +54,7 @@ func printSheet(t *testing.T, d *render.Document, s render.Sheet) (sides []image
 // 100 or 100 by 200 points, and says where it expects ink.
 func TestArrange(t *testing.T) {
 	t.Parallel()
-	d := open(testrenderer.Borrow(t), rendertest.PDF(black, black, black, black, black))
+	d := open(rendertest.Borrow(t), rendertest.PDF(black, black, black, black, black))
 	high, wide := encode.Setup{DPI: 72, Width: 3528, Height: 7056}, encode.Setup{DPI: 72, Width: 7056, Height: 3528}
 	for name, c := range map[string]struct {
 		render.Sheet
@@ -107,7 +106,7 @@ func checkInk(t *testing.T, name string, side image.Image, want []image.Rectangl
 
 func TestTwoSides(t *testing.T) {
 	t.Parallel()
-	d := open(testrenderer.Borrow(t), rendertest.PDF(black, "", black))
+	d := open(rendertest.Borrow(t), rendertest.PDF(black, "", black))
 	setup := encode.Setup{DPI: 72, Width: 7056, Height: 3528, Sides: "two-sided-long-edge"}
 	left := []image.Rectangle{image.Rect(0, 0, 100, 100)}
 	for _, c := range []struct {
@@ -129,7 +128,7 @@ func TestTwoSides(t *testing.T) {
 
 func TestRoll(t *testing.T) {
 	t.Parallel()
-	d := open(testrenderer.Borrow(t), rendertest.PDF(black))
+	d := open(rendertest.Borrow(t), rendertest.PDF(black))
 	for width, want := range map[int]image.Point{
 		10000: {200, 100}, // the page fits: 200 by 100 points
 		5000:  {100, 200}, // only if it is turned
@@ -145,7 +144,7 @@ func TestRoll(t *testing.T) {
 // A raster document comes out as it is, page by page in any order.
 func TestRaster(t *testing.T) {
 	t.Parallel()
-	r := testrenderer.Borrow(t)
+	r := rendertest.Borrow(t)
 	setup := encode.Setup{Format: document.PWG, DPI: 72, Width: 7056, Height: 3528}
 	encoder, err := encode.New(setup)
 	if err != nil {
@@ -169,7 +168,7 @@ func TestRaster(t *testing.T) {
 
 func TestExtract(t *testing.T) {
 	t.Parallel()
-	r := testrenderer.Borrow(t)
+	r := rendertest.Borrow(t)
 	d := open(r, rendertest.PDF("", black, half))
 	look := func(d *render.Document, page int) []byte {
 		picture, err := d.Draw(t.Context(), page, render.Look{DPI: 72, Gray: true})
@@ -214,7 +213,7 @@ func TestLongExtract(t *testing.T) {
 	if err := d.Extract(t.Context(), rest, &b); err != nil {
 		t.Fatal(err)
 	}
-	if n, err := open(testrenderer.Borrow(t), b.Bytes()).Pages(t.Context()); n != len(rest) || err != nil {
+	if n, err := open(rendertest.Borrow(t), b.Bytes()).Pages(t.Context()); n != len(rest) || err != nil {
 		t.Errorf("%d pages, %v", n, err)
 	}
 }
@@ -271,7 +270,7 @@ func barOf(page int) int { return (page-1)%170 + 1 }
 // Pages in another order are copies. They keep their size and what was filled into a form.
 func TestExtractCopiesForm(t *testing.T) {
 	t.Parallel()
-	r := testrenderer.Borrow(t)
+	r := rendertest.Borrow(t)
 	var b bytes.Buffer
 	if err := open(r, layered(2)).Extract(t.Context(), []int{2, 1}, &b); err != nil {
 		t.Fatal(err)
@@ -287,7 +286,7 @@ func TestExtractCopiesForm(t *testing.T) {
 
 func TestRepeatedPagesKeepTheirLayers(t *testing.T) {
 	t.Parallel()
-	r, pages := testrenderer.Borrow(t), []int{30, 10, 0, 30, 10}
+	r, pages := rendertest.Borrow(t), []int{30, 10, 0, 30, 10}
 	data := extracted(t, open(r, layered(30)), pages...)
 	for i, page := range pages {
 		var want []image.Rectangle

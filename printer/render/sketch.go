@@ -12,15 +12,15 @@ import (
 	"unicode/utf8"
 
 	"printq/printer/document"
-	"printq/printer/preview/sketch"
+	"printq/printer/preview"
 	"printq/printer/render/failure"
 	"printq/printer/render/internal/zpldraw"
 	"printq/printer/render/text"
 )
 
 // Sketch returns an approximate picture of a label or receipt in a printer's own language. It is no method of [Document], so
-// that nothing can print it. Its errors are a sketch.Error, the context's error, or an error from reading the document.
-func (r *Renderer) Sketch(ctx context.Context, file io.ReaderAt, size int64, q sketch.Request) (sketch.Result, error) {
+// that nothing can print it. Its errors are a preview.SketchError, the context's error, or an error from reading the document.
+func (r *Renderer) Sketch(ctx context.Context, file io.ReaderAt, size int64, q preview.SketchRequest) (preview.Sketch, error) {
 	var pixels, encoded bytes.Buffer
 	var picture image.Image
 	a, err := r.ask(ctx, r.Document(file, size), request{Sketch: &q}, &pixels)
@@ -30,21 +30,21 @@ func (r *Renderer) Sketch(ctx context.Context, file io.ReaderAt, size int64, q s
 		picture, err = Look{Fit: q.Fit, Gray: true}.picture(a.Picture, pixels.Bytes())
 	}
 	if code, ok := errors.AsType[failure.Code](err); ok {
-		err = sketch.Error{Code: code}
+		err = preview.SketchError{Code: code}
 	}
 	if err != nil {
-		return sketch.Result{}, err
+		return preview.Sketch{}, err
 	}
 	err = (&png.Encoder{CompressionLevel: png.BestSpeed}).Encode(&encoded, picture)
 	hundredths := func(length float64) int { return int(math.Round(length / points(1))) }
-	return sketch.Result{PNG: encoded.Bytes(), Width: hundredths(a.Paper.Width), Height: hundredths(a.Paper.Height), Pieces: a.Pages}, err
+	return preview.Sketch{PNG: encoded.Bytes(), Width: hundredths(a.Paper.Width), Height: hundredths(a.Paper.Height), Pieces: a.Pages}, err
 }
 
 // serveSketch answers a request for a sketch. Its error is that of the pipe.
-func serveSketch(p pipe, doc *io.SectionReader, q sketch.Request) error {
+func serveSketch(p pipe, doc *io.SectionReader, q preview.SketchRequest) error {
 	defer collectGarbage()()
 	draw := sketchText
-	if sketch.KindOf(q.Format) == sketch.Drawing {
+	if preview.SketchKind(q.Format) == preview.Drawing {
 		draw = sketchZPL
 	}
 	picture, a, err := draw(doc, q)
@@ -78,7 +78,7 @@ func shrinkToFit(picture *image.Gray, limit image.Point) image.Point {
 // sketchDPI is the resolution of most label and receipt printers.
 const sketchDPI = 203
 
-func sketchZPL(doc *io.SectionReader, q sketch.Request) (_ *image.Gray, a answer, err error) {
+func sketchZPL(doc *io.SectionReader, q preview.SketchRequest) (_ *image.Gray, a answer, err error) {
 	unit, units := document.Span{Len: doc.Size()}, document.Split(q.Edition, q.Format, document.MaxUnits, doc, doc.Size())
 	for range q.Unit {
 		if unit, err = units.Next(); err != nil {
@@ -100,7 +100,7 @@ func sketchZPL(doc *io.SectionReader, q sketch.Request) (_ *image.Gray, a answer
 }
 
 // sketchText sets the text of a label or receipt on an 80 mm roll. Short lines get larger letters.
-func sketchText(doc *io.SectionReader, q sketch.Request) (_ *image.Gray, a answer, err error) {
+func sketchText(doc *io.SectionReader, q preview.SketchRequest) (_ *image.Gray, a answer, err error) {
 	const minColumns, maxColumns = 24, 64
 	content, pieces, err := document.PieceText(q.Format, doc, q.Piece)
 	if err != nil {

@@ -21,8 +21,8 @@ import (
 	"go.etcd.io/bbolt"
 	berrors "go.etcd.io/bbolt/errors"
 
+	"printq/internal/disk"
 	"printq/internal/disk/boltfile"
-	"printq/internal/disk/durable"
 	"printq/internal/wait"
 	"printq/printer/site/tunnel"
 )
@@ -69,7 +69,7 @@ func (e enrolment) write(path string) error {
 	if err != nil {
 		return err
 	}
-	return durable.WritePrivate(path, ".site-", append(b, '\n'), durable.Replace)
+	return disk.WritePrivate(path, ".site-", append(b, '\n'), disk.Replace)
 }
 
 // dialer returns what makes tunnels with the site's key.

@@ -6,7 +6,7 @@ import (
 	"strconv"
 	"strings"
 
-	"printq/internal/text/lazy"
+	"printq/internal/texts"
 )
 
 // papers are the names of PWG 5101.1 with what people, PPD files and PJL call them. The name in PPD files comes first.
@@ -43,9 +43,9 @@ var papers = spellings{
 
 var (
 	// A size or a width with a unit: 4x6in, 100 x 50 mm, Custom.10x15cm, 4"x6", 58mm.
-	sizePattern = lazy.Compile(`^(?:custom\.)?([\d.,]+)(?:(mm|cm|in|)x([\d.,]+))?(mm|cm|in)$`)
+	sizePattern = texts.LazyRegexp(`^(?:custom\.)?([\d.,]+)(?:(mm|cm|in|)x([\d.,]+))?(mm|cm|in)$`)
 	// A size in points, as in PPD files: w288h432, Custom.288x432.
-	pointsPattern = lazy.Compile(`^(?:w|custom\.)([\d.]+)[hx]([\d.]+)(?:pt)?$`)
+	pointsPattern = texts.LazyRegexp(`^(?:w|custom\.)([\d.]+)[hx]([\d.]+)(?:pt)?$`)
 	sizeSigns     = strings.NewReplacer(" ", "", "×", "x", `"`, "in", "inches", "in", "inch", "in")
 )
 

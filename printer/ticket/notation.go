@@ -4,7 +4,7 @@ import (
 	"encoding/csv"
 	"strings"
 
-	"printq/internal/text/lazy"
+	"printq/internal/texts"
 )
 
 // A Notation is a way to write several options in one text. Values contain commas too, so it must say where an option ends.
@@ -49,14 +49,14 @@ func csvFields(list string) []string {
 
 func lpdWords(list string) []string { return words(strings.ReplaceAll(list, ",", " ")) }
 
-var spacedEquals = lazy.Compile(`\s+=\s*`)
+var spacedEquals = texts.LazyRegexp(`\s+=\s*`)
 
 // cellWord matches the text between spaces, commas and semicolons. These do not separate in a quoted value, and neither does
 // the space in Tray 2.
-var cellWord = func() lazy.Regexp {
+var cellWord = func() texts.Regexp {
 	const numbered = `(?i:tray|bin) \d+\b`
 	const part = `="(?:[^"\\]|\\.)*"|=` + numbered + `|[^\s\v\x85\pZ,;]`
-	return lazy.Compile(`(?:` + numbered + `|` + part + `)(?:` + part + `)*`)
+	return texts.LazyRegexp(`(?:` + numbered + `|` + part + `)(?:` + part + `)*`)
 }()
 
 func cellWords(list string) []string {

@@ -10,7 +10,7 @@ import (
 
 	"github.com/OpenPrinting/goipp"
 
-	"printq/internal/text/clip"
+	"printq/internal/texts"
 )
 
 // A Stage is the step on a document's way to paper at which an option takes effect.
@@ -83,7 +83,7 @@ func fold(word string) string {
 	if !strings.ContainsFunc(word, unicode.IsLetter) {
 		return word
 	}
-	return strings.ToLower(clip.Remove(word, func(r rune) bool { return r == ' ' || r == '-' || r == '_' }))
+	return strings.ToLower(texts.Remove(word, func(r rune) bool { return r == ' ' || r == '-' || r == '_' }))
 }
 
 // byName has the rows by their names, and by their folded names, aliases and flags.

@@ -4,7 +4,7 @@ import (
 	"bytes"
 	"fmt"
 
-	"printq/internal/text/lazy"
+	"printq/internal/texts"
 	"printq/printer/document"
 	"printq/printer/language"
 	"printq/queue"
@@ -13,24 +13,24 @@ import (
 // ownCommands are those by which a document in a printer's language sets an option itself.
 var ownCommands = []struct {
 	format, option string
-	command        lazy.Regexp
+	command        texts.Regexp
 }{
-	{document.ZPL, Darkness, lazy.Compile(`\^MD`)},
-	{document.ZPL, Speed, lazy.Compile(`\^PR`)},
-	{document.EPL, Darkness, lazy.Compile(`(?m)^D\d`)},
-	{document.EPL, Speed, lazy.Compile(`(?m)^S\d`)},
-	{document.TSPL, Darkness, lazy.Compile(`(?m)^DENSITY `)},
-	{document.TSPL, Speed, lazy.Compile(`(?m)^SPEED `)},
-	{document.PCL, Sides, lazy.Compile(`\x1b&l(\d*[a-z])*\d+[sS]|SET DUPLEX`)},
-	{document.PCL, Media, lazy.Compile(`\x1b&l(\d*[a-z])*\d+[aA]|SET PAPER`)},
-	{document.PCL, MediaSource, lazy.Compile(`\x1b&l(\d*[a-z])*[1-9]\d*[hH]|SET MEDIASOURCE`)},
-	{document.PostScript, Sides, lazy.Compile(`/Duplex\s+(true|false)|true pdfSetup\b|SET DUPLEX`)},
-	{document.PostScript, Media, lazy.Compile(`/PageSize\s*\[|SET PAPER`)},
-	{document.PostScript, MediaSource, lazy.Compile(`/MediaPosition\s+\d|SET MEDIASOURCE`)},
+	{document.ZPL, Darkness, texts.LazyRegexp(`\^MD`)},
+	{document.ZPL, Speed, texts.LazyRegexp(`\^PR`)},
+	{document.EPL, Darkness, texts.LazyRegexp(`(?m)^D\d`)},
+	{document.EPL, Speed, texts.LazyRegexp(`(?m)^S\d`)},
+	{document.TSPL, Darkness, texts.LazyRegexp(`(?m)^DENSITY `)},
+	{document.TSPL, Speed, texts.LazyRegexp(`(?m)^SPEED `)},
+	{document.PCL, Sides, texts.LazyRegexp(`\x1b&l(\d*[a-z])*\d+[sS]|SET DUPLEX`)},
+	{document.PCL, Media, texts.LazyRegexp(`\x1b&l(\d*[a-z])*\d+[aA]|SET PAPER`)},
+	{document.PCL, MediaSource, texts.LazyRegexp(`\x1b&l(\d*[a-z])*[1-9]\d*[hH]|SET MEDIASOURCE`)},
+	{document.PostScript, Sides, texts.LazyRegexp(`/Duplex\s+(true|false)|true pdfSetup\b|SET DUPLEX`)},
+	{document.PostScript, Media, texts.LazyRegexp(`/PageSize\s*\[|SET PAPER`)},
+	{document.PostScript, MediaSource, texts.LazyRegexp(`/MediaPosition\s+\d|SET MEDIASOURCE`)},
 	// An attribute's number follows the byte F8, which is not UTF-8: SimplexPageMode, DuplexPageMode, MediaSize, MediaSource.
-	{document.PCLXL, Sides, lazy.Compile(`[\x00\x01]\x{fffd}[\x34\x35]`)},
-	{document.PCLXL, Media, lazy.Compile(`\x{fffd}\x25`)},
-	{document.PCLXL, MediaSource, lazy.Compile(`[\x01-\x1f]\x{fffd}\x26`)},
+	{document.PCLXL, Sides, texts.LazyRegexp(`[\x00\x01]\x{fffd}[\x34\x35]`)},
+	{document.PCLXL, Media, texts.LazyRegexp(`\x{fffd}\x25`)},
+	{document.PCLXL, MediaSource, texts.LazyRegexp(`[\x01-\x1f]\x{fffd}\x26`)},
 }
 
 // Overrides warns of the options that a document which begins with head sets itself. Its commands come after printq's.
@@ -55,15 +55,15 @@ const (
 )
 
 var (
-	pjlCopies = lazy.Compile(`@PJL +SET +(?:COPIES|QTY) *= *` + several)
+	pjlCopies = texts.LazyRegexp(`@PJL +SET +(?:COPIES|QTY) *= *` + several)
 	// ownCopies are the commands by which a document asks for copies. In PCL XL it is the attribute PageCopies.
-	ownCopies = map[string]lazy.Regexp{
-		document.PostScript: lazy.Compile(`(?:NumCopies|#copies)\s+` + several),
-		document.PCL:        lazy.Compile(`\x1b&l(?:\d*[a-z])*` + several + `\d*[xX]`),
-		document.PCLXL:      lazy.Compile(`\x{fffd}[\x02-\x7f]\x00\x{fffd}\x31`),
-		document.ZPL:        lazy.Compile(`\^[Pp][Qq] *` + several),
-		document.EPL:        lazy.Compile(`[\r\n] *PA? *` + severalLabels),
-		document.TSPL:       lazy.Compile(`[\r\n] *(?i:PRINT) +` + severalLabels),
+	ownCopies = map[string]texts.Regexp{
+		document.PostScript: texts.LazyRegexp(`(?:NumCopies|#copies)\s+` + several),
+		document.PCL:        texts.LazyRegexp(`\x1b&l(?:\d*[a-z])*` + several + `\d*[xX]`),
+		document.PCLXL:      texts.LazyRegexp(`\x{fffd}[\x02-\x7f]\x00\x{fffd}\x31`),
+		document.ZPL:        texts.LazyRegexp(`\^[Pp][Qq] *` + several),
+		document.EPL:        texts.LazyRegexp(`[\r\n] *PA? *` + severalLabels),
+		document.TSPL:       texts.LazyRegexp(`[\r\n] *(?i:PRINT) +` + severalLabels),
 	}
 )
 

@@ -5,12 +5,12 @@ import (
 	"strconv"
 	"strings"
 
-	"printq/internal/text/lazy"
+	"printq/internal/texts"
 	"printq/printer/document"
 )
 
 // pjlRemarks are the variables of a PJL header that describe the job, or tune the printer's own interpreter.
-var pjlRemarks = lazy.Compile(`^(JOB|USER|HOST|STRINGCODESET$|RESOLUTION$|BITSPERPIXEL$|RET$|PAGEPROTECT$|TIMEOUT$)`)
+var pjlRemarks = texts.LazyRegexp(`^(JOB|USER|HOST|STRINGCODESET$|RESOLUTION$|BITSPERPIXEL$|RET$|PAGEPROTECT$|TIMEOUT$)`)
 
 // FromPJL returns what the settings of a PJL header ask for a document in that format (HP, PJL Technical Reference, chapter 6).
 // A warning names the settings that are not options, without their values: one may be a PIN.

@@ -8,7 +8,7 @@ import (
 	"strconv"
 	"strings"
 
-	"printq/internal/text/lazy"
+	"printq/internal/texts"
 )
 
 // A Range is the pages from First to Last, numbered from 1.
@@ -51,7 +51,7 @@ func parseRange(part string) (Range, bool) {
 	return Range{int(first), int(min(last, lastPage))}, low+high != "" && errFirst == nil && errLast == nil && 1 <= first && first <= last
 }
 
-var plainRanges = lazy.Compile(`^[1-9]\d{0,8}(-\d{1,9})?( *, *[1-9]\d{0,8}(-\d{1,9})?)*$`)
+var plainRanges = texts.LazyRegexp(`^[1-9]\d{0,8}(-\d{1,9})?( *, *[1-9]\d{0,8}(-\d{1,9})?)*$`)
 
 // pageRanges keeps a value that the queue reads correctly as it is: idempotency keys of older members cover its spelling.
 func pageRanges(typed string) string {

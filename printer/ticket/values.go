@@ -8,8 +8,8 @@ import (
 	"unicode"
 	"unicode/utf8"
 
-	"printq/internal/text/charset"
-	"printq/internal/text/lazy"
+	"printq/internal/texts"
+	"printq/internal/texts/charset"
 )
 
 // The functions in this file are those of Option.parse.
@@ -55,7 +55,7 @@ func characterSet(typed string) string {
 	return ""
 }
 
-var trayPattern = lazy.Compile(`(?i)^(?:tray[ _-]?)?([1-9]\d?)$`)
+var trayPattern = texts.LazyRegexp(`(?i)^(?:tray[ _-]?)?([1-9]\d?)$`)
 
 func tray(typed string) string {
 	if m := trayPattern().FindStringSubmatch(typed); m != nil {
@@ -64,7 +64,7 @@ func tray(typed string) string {
 	return keyword(typed)
 }
 
-var speedPattern = lazy.Compile(`^([\d.,]+) ?(ips|in|in/s|mm|mm/s|)$`)
+var speedPattern = texts.LazyRegexp(`^([\d.,]+) ?(ips|in|in/s|mm|mm/s|)$`)
 
 // speed returns hundredths of a millimeter per second, as in IPP. A small number without a unit is in inches per second,
 // as on a label printer's panel.
@@ -83,7 +83,7 @@ func speed(typed string) string {
 	return integer(1000, 20*2540)(fmt.Sprintf("%.0f", n))
 }
 
-var resolutionPattern = lazy.Compile(`(?i)^([1-9]\d{0,3})(?:x([1-9]\d{0,3}))? ?(?:dpi)?$`)
+var resolutionPattern = texts.LazyRegexp(`(?i)^([1-9]\d{0,3})(?:x([1-9]\d{0,3}))? ?(?:dpi)?$`)
 
 func resolution(typed string) string {
 	switch m := resolutionPattern().FindStringSubmatch(typed); {

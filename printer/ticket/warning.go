@@ -4,7 +4,7 @@ import (
 	"slices"
 	"unicode"
 
-	"printq/internal/text/clip"
+	"printq/internal/texts"
 	"printq/queue"
 	"printq/queue/queuepb"
 )
@@ -28,7 +28,7 @@ const (
 // Record returns warnings for a command: each once, and within the queue's limits.
 func Record(warnings []Warning) (list []*queuepb.Warning) {
 	clean := func(s string) string {
-		return clip.Remove(clip.UTF8(s, queue.MaxText), unicode.IsControl) // warnings quote senders, and are shown in terminals
+		return texts.Remove(texts.Clip(s, queue.MaxText), unicode.IsControl) // warnings quote senders, and are shown in terminals
 	}
 	for i, w := range warnings {
 		if len(list) < queue.MaxWarnings && !slices.Contains(warnings[:i], w) {

@@ -12,7 +12,7 @@ import (
 const idName = "id"
 
 // makeDirs creates directories of the tray if they do not exist, and makes their names durable.
-func (d disk) makeDirs(root *os.Root, subs ...string) error {
+func (d syncer) makeDirs(root *os.Root, subs ...string) error {
 	dir, made := root.Name(), false
 	for _, sub := range subs {
 		if info, err := root.Lstat(sub); err == nil && info.IsDir() {
@@ -33,7 +33,7 @@ func (d disk) makeDirs(root *os.Root, subs ...string) error {
 
 // identity returns the content of DIR/id and creates the file if it does not exist. Processes that do so at the
 // same time get the same identity.
-func (d disk) identity(root *os.Root) (string, error) {
+func (d syncer) identity(root *os.Root) (string, error) {
 	b, err := root.ReadFile(idName)
 	if errors.Is(err, os.ErrNotExist) {
 		if err := d.makeIdentity(root); err != nil {
@@ -51,7 +51,7 @@ func (d disk) identity(root *os.Root) (string, error) {
 	return id, nil
 }
 
-func (d disk) makeIdentity(root *os.Root) error {
+func (d syncer) makeIdentity(root *os.Root) error {
 	name := ".id-" + rand.Text()
 	temp, err := root.OpenFile(name, os.O_RDWR|os.O_CREATE|os.O_EXCL, 0o600)
 	if err != nil {

@@ -6,17 +6,17 @@ import (
 	"io"
 	"os"
 
-	"printq/internal/disk/durable"
+	"printq/internal/disk"
 )
 
-// A disk makes durable what was written. Tests replace it to cut the power.
-type disk struct {
+// A syncer makes durable what was written. Tests replace it to cut the power.
+type syncer struct {
 	sync    func(*os.File) error   // a file's content
 	syncDir func(dir string) error // the names in a directory
 	rewrite func(f *os.File, from, to int64) error
 }
 
-var osDisk = disk{(*os.File).Sync, durable.SyncDir, rewrite}
+var osDisk = syncer{(*os.File).Sync, disk.SyncDir, rewrite}
 
 // rewrite writes a part of a file again, in place, and makes it durable. A sync alone is not enough after one that
 // failed: the kernel then takes the data for written.

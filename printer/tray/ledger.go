@@ -21,7 +21,7 @@ var errLost = errors.New("the record is not in the ledger")
 type ledgerFile struct {
 	path   string
 	root   *os.Root // the tray's directory; nil: it is not open
-	disk   disk
+	disk   syncer
 	f      *os.File    // nil: not open
 	info   os.FileInfo // of f when it was opened, to notice that path names another file
 	state  state

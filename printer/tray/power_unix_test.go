@@ -121,7 +121,7 @@ func (p *powerDisk) syncDir(dir string) error {
 }
 
 func (p *powerDisk) tray() *Tray {
-	t := newTray(disk{p.sync, p.syncDir, p.rewrite}, p.root, Options{})
+	t := newTray(syncer{p.sync, p.syncDir, p.rewrite}, p.root, Options{})
 	t.before = func(string) error {
 		p.seen() // before an inode is used again
 		p.moment()

@@ -5,7 +5,7 @@ import (
 	"fmt"
 	"os"
 
-	"printq/internal/text/typed"
+	"printq/internal/texts"
 )
 
 // ReadRoots returns the certificate authorities in a file. For an empty path it returns nil, which stands for those of the system.
@@ -20,7 +20,7 @@ func ReadRoots(path string) (*x509.CertPool, error) {
 	pool := x509.NewCertPool()
 	if cert, err := x509.ParseCertificate(saved); err == nil { // Windows exports DER by default
 		pool.AddCert(cert)
-	} else if !pool.AppendCertsFromPEM(typed.Text(saved)) {
+	} else if !pool.AppendCertsFromPEM(texts.Saved(saved)) {
 		return nil, fmt.Errorf("%s holds no certificate in PEM or DER", path)
 	}
 	return pool, nil

@@ -16,7 +16,7 @@ import (
 
 	"printq/http/access/directory"
 	"printq/internal/expiry"
-	"printq/internal/text/typed"
+	"printq/internal/texts"
 )
 
 // maxServers keeps each server's share of the timeout above a second.
@@ -132,7 +132,7 @@ func (c *Config) secret() (secret, error) {
 	if err = cmp.Or(err, errStat); err != nil {
 		return secret{}, fmt.Errorf("--ldap-password-file: %w", err)
 	}
-	password := typed.Word(saved)
+	password := texts.Word(saved)
 	if !isPassword(password) || strings.Contains(password, "\n") {
 		return secret{}, fmt.Errorf("--ldap-password-file %s must hold one line, the password of --ldap-user", c.PasswordFile)
 	}

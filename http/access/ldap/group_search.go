@@ -9,7 +9,7 @@ import (
 	goldap "github.com/go-ldap/ldap/v3"
 
 	"printq/http/access/directory"
-	"printq/internal/text/typed"
+	"printq/internal/texts"
 )
 
 const (
@@ -120,7 +120,7 @@ func (s *session) similarGroup(name string) (near string) {
 	slices.SortFunc(candidates, func(a, b entry) int { return cmp.Compare(a.DN, b.DN) })   // so that members agree
 	least := max(2, len(cn)/4) + 1
 	for _, g := range candidates {
-		if d := typed.Distance(cn, directory.Fold(namesOf(g)[0])); d < least {
+		if d := texts.Distance(cn, directory.Fold(namesOf(g)[0])); d < least {
 			near, least = namesOf(g)[0], d
 			if strings.Contains(name, "=") {
 				near = g.DN

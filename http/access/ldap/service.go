@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"printq/http/access/directory"
-	"printq/internal/wait/retry"
+	"printq/internal/wait"
 )
 
 // slowBind is how long a bind of the service account holds up the next one. A server that hangs must not block the others.
@@ -100,7 +100,7 @@ func (g *lockoutGuard) note(url string, s secret, answer error) error {
 	if url == g.acceptedBy {
 		g.acceptedBy = ""
 	}
-	g.retryAt = time.Now().Add(new(retry.Schedule).Pause(retry.Refused(answer)))
+	g.retryAt = time.Now().Add(new(wait.Retries).Pause(wait.Refused(answer)))
 	details := fmt.Sprintf("(%v): check --ldap-user and --ldap-password-file; to avoid a lockout, the password is not tried again before %s "+
 		"unless that file is saved again", answer, g.retryAt.UTC().Format("15:04:05 MST"))
 	g.refusal = fmt.Errorf("%s has rejected the service account %s", url, details)

@@ -12,7 +12,7 @@ import (
 
 	"printq/http/access/directory"
 	"printq/http/access/ldap/ldaptest"
-	"printq/internal/wait/retry"
+	"printq/internal/wait"
 )
 
 func TestOutdatedPasswordFileLocksNoAccount(t *testing.T) {
@@ -99,8 +99,8 @@ func TestLockoutGuard(t *testing.T) {
 			{0, "a", "old", directory.ErrUnreachable, true}, // no refusal
 			{0, "a", "old", directory.ErrPassword, true},
 			{0, "b", "old", nil, false},
-			{retry.RefusalPause - time.Second, "a", "old", nil, false},
-			{retry.RefusalPause / 2, "b", "old", directory.ErrPassword, true},
+			{wait.RefusalPause - time.Second, "a", "old", nil, false},
+			{wait.RefusalPause / 2, "b", "old", directory.ErrPassword, true},
 			{0, "a", "old", nil, false},
 			{0, "a", "new", nil, true},
 			{0, "b", "new", directory.ErrPassword, true}, // a replica that lags

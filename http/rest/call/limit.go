@@ -6,7 +6,7 @@ import (
 	nethttp "net/http"
 	"sync/atomic"
 
-	"printq/http/admission"
+	"printq/http/wire"
 	"printq/node"
 )
 
@@ -15,12 +15,12 @@ import (
 type Limit struct {
 	atomic.Int64
 	max     int64
-	callers *admission.Callers
+	callers *wire.Callers
 }
 
 // NewLimit returns a limit of max requests, of which one caller may have half.
 func NewLimit(max int) *Limit {
-	return &Limit{max: int64(max), callers: admission.NewCallers((max + 1) / 2)}
+	return &Limit{max: int64(max), callers: wire.NewCallers((max + 1) / 2)}
 }
 
 // Hold takes a place for r until release is called. Unlike the request's own place, it is kept while the body arrives.
@@ -33,13 +33,13 @@ func (l *Limit) Hold(r *nethttp.Request) (release func(), err error) {
 }
 
 // callerOf returns whom a request counts for.
-func callerOf(r *nethttp.Request) string { return admission.AddressOf(r.RemoteAddr) }
+func callerOf(r *nethttp.Request) string { return wire.AddressOf(r.RemoteAddr) }
 
 // A place is what a request takes up of the limits.
 type place struct {
 	limit  *Limit // nil: none, or the request was refused
 	caller string
-	guest  *admission.Guest // its connection
+	guest  *wire.Guest // its connection
 }
 
 // enter takes the place, or returns why the request is refused.

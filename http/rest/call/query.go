@@ -8,8 +8,8 @@ import (
 	"strings"
 	"time"
 
-	"printq/internal/text/typed"
-	"printq/node/audit/period"
+	"printq/internal/texts"
+	"printq/node/audit"
 	"printq/queue"
 )
 
@@ -94,8 +94,8 @@ func (q *Query) Duration(name string, longest time.Duration) time.Duration {
 }
 
 // Period returns what the parameters since, until and tz say.
-func (q *Query) Period(now time.Time) (period.Period, *time.Location) {
-	p, zone, err := period.FromQuery(q.Values, now)
+func (q *Query) Period(now time.Time) (audit.Period, *time.Location) {
+	p, zone, err := audit.PeriodFromQuery(q.Values, now)
 	q.Fail(AsInvalid(err))
 	return p, zone
 }
@@ -130,19 +130,19 @@ func ParseFlag(name, value string) (bool, error) {
 
 // ParseDuration parses a positive duration.
 func ParseDuration(name, value string, longest time.Duration) (time.Duration, error) {
-	d, err := typed.DurationUpTo(name, value, longest)
+	d, err := texts.DurationUpTo(name, value, longest)
 	return d, AsInvalid(err)
 }
 
 // IsZero reports whether value is a duration of 0, in any unit.
 func IsZero(value string) bool {
-	d, err := typed.Duration(value)
+	d, err := texts.Duration(value)
 	return err == nil && d == 0
 }
 
 // CheckText rejects text that cannot be stored (invalid UTF-8) or displayed (control characters).
 func CheckText(name, value string) error {
-	return AsInvalid(typed.CheckText(name, value, queue.MaxText))
+	return AsInvalid(texts.CheckText(name, value, queue.MaxText))
 }
 
 const (

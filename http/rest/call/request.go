@@ -10,7 +10,7 @@ import (
 	"time"
 
 	"printq/http/api"
-	"printq/internal/text/typed"
+	"printq/internal/texts"
 	"printq/queue/queuepb"
 )
 
@@ -43,7 +43,7 @@ func (m *Member) ReadBodyOf(limit, values int, w *Response, r *nethttp.Request, 
 	if len(body) <= maxJSON { // a larger one is a document, whose job has the key
 		identifyRequest(r, body)
 	}
-	if body = typed.Text(body); len(body) == 0 {
+	if body = texts.Saved(body); len(body) == 0 {
 		return nil
 	}
 	return DecodeJSON(bytes.NewReader(body), values, v)

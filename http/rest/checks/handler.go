@@ -8,10 +8,9 @@ import (
 
 	"printq/http/access"
 	"printq/http/api"
-	"printq/http/checksession"
 	"printq/http/rest/call"
 	"printq/http/rest/view"
-	"printq/internal/text/typed"
+	"printq/internal/texts"
 	"printq/node"
 	"printq/queue"
 	"printq/queue/queuepb"
@@ -30,11 +29,11 @@ type Node interface {
 type Handler struct {
 	*call.Member
 	node   Node
-	leader checksession.Asker
+	leader Asker
 }
 
 // New returns a Handler.
-func New(m *call.Member, n Node, leader checksession.Asker) *Handler {
+func New(m *call.Member, n Node, leader Asker) *Handler {
 	return &Handler{Member: m, node: n, leader: leader}
 }
 
@@ -62,7 +61,7 @@ func (h *Handler) poll(w *call.Response, r *nethttp.Request) error {
 	ctx, cancel := context.WithCancel(r.Context())
 	defer cancel()
 	defer context.AfterFunc(h.Stopping, cancel)()
-	state, err := checksession.Poll(ctx, h.leader, job.Id, int(after))
+	state, err := Poll(ctx, h.leader, job.Id, int(after))
 	if err != nil && ctx.Err() != nil {
 		return node.ErrStopping
 	} else if err != nil {
@@ -95,14 +94,14 @@ func (h *Handler) answer(w *call.Response, r *nethttp.Request) error {
 	if err := h.ReadJSON(w, r, &body); err != nil {
 		return err
 	}
-	if err := typed.CheckText("text", body.Text, maxAnswer); err != nil {
+	if err := texts.CheckText("text", body.Text, maxAnswer); err != nil {
 		return call.AsInvalid(err)
 	}
 	job, err := h.ownCheck(w, r)
 	if err != nil {
 		return err
 	}
-	if err := checksession.Send(r.Context(), h.leader, job.Id, body); err != nil {
+	if err := Send(r.Context(), h.leader, job.Id, body); err != nil {
 		return err
 	}
 	return show(w, nethttp.StatusOK, job, api.Check{})

@@ -5,8 +5,7 @@ import (
 	"slices"
 	"strings"
 
-	"printq/node/audit/logline"
-	"printq/node/audit/search"
+	"printq/node/audit"
 	"printq/queue"
 )
 
@@ -19,8 +18,8 @@ type Person struct {
 
 // NewPerson returns the Person that a text names, without regard to case and accents. Several people may have that name.
 func NewPerson(typed string) *Person {
-	folded := search.Fold(typed)
-	return &Person{typed, func(name string) bool { return name != "" && search.Fold(name) == folded }}
+	folded := audit.Fold(typed)
+	return &Person{typed, func(name string) bool { return name != "" && audit.Fold(name) == folded }}
 }
 
 // ExactPerson returns the Person whose name is spelled exactly like a text, which must not be empty.
@@ -96,8 +95,8 @@ func (t *Trail) Sieve() *Sieve {
 
 // appendTerms appends the terms of all names that Has looks at. They do not depend on the Trail's person.
 func (t *Trail) appendTerms(terms []uint32, l queue.Line) []uint32 {
-	term := func(field string) uint32 { return nameTerm(logline.Text(l.JSON, field)) }
-	switch kind := logline.Type(l.JSON); {
+	term := func(field string) uint32 { return nameTerm(audit.Text(l.JSON, field)) }
+	switch kind := audit.Type(l.JSON); {
 	case kind == "usage":
 		return append(terms, term("owner"), term("user"), term("owner_name"), term("login"))
 	case strings.HasPrefix(kind, "person-"):
@@ -112,13 +111,13 @@ func (t *Trail) appendTerms(terms []uint32, l queue.Line) []uint32 {
 
 // causeTerms returns the terms of the names that caused looks at.
 func causeTerms(line []byte) [3]uint32 {
-	return [...]uint32{nameTerm(logline.Text(line, "by")), nameTerm(logline.Text(line, "for")), nameTerm(logline.Text(line, "by_name"))}
+	return [...]uint32{nameTerm(audit.Text(line, "by")), nameTerm(audit.Text(line, "for")), nameTerm(audit.Text(line, "by_name"))}
 }
 
 // Has reports whether a line belongs to the trail.
 func (t *Trail) Has(l queue.Line) bool {
-	text := func(name string) string { return logline.Text(l.JSON, name) }
-	switch kind := logline.Type(l.JSON); {
+	text := func(name string) string { return audit.Text(l.JSON, name) }
+	switch kind := audit.Type(l.JSON); {
 	case kind == "usage":
 		return t.person.Is(t.people, text("owner"), text("user"), text("owner_name"), text("login"))
 	case strings.HasPrefix(kind, "person-") && t.person.Is(t.people, text("person"), "", text("name"), text("login")):
@@ -129,7 +128,7 @@ func (t *Trail) Has(l queue.Line) bool {
 
 // caused reports whether the person made the request of a line, or it was made in their name.
 func (t *Trail) caused(line []byte) bool {
-	return t.person.Is(t.people, logline.Text(line, "by"), logline.Text(line, "for"), logline.Text(line, "by_name"))
+	return t.person.Is(t.people, audit.Text(line, "by"), audit.Text(line, "for"), audit.Text(line, "by_name"))
 }
 
 // originOf returns the origin of a job, or of the job whose owner it shares.
@@ -166,7 +165,7 @@ func (t *Trail) block(job uint64) *[blockJobs]origin {
 func (t *Trail) note(l queue.Line) {
 	t.block(l.Job)[l.Job%blockJobs] = origin{
 		// Looking the original up now could lead from block to block through the whole log.
-		original: cmp.Or(logline.Number(l.JSON, "of"), logline.Number(l.JSON, "part_of")),
+		original: cmp.Or(audit.Number(l.JSON, "of"), audit.Number(l.JSON, "part_of")),
 		names:    causeTerms(l.JSON),
 		isPerson: t.caused(l.JSON),
 	}
@@ -175,9 +174,9 @@ func (t *Trail) note(l queue.Line) {
 // ByPerson reports whether somebody caused a line, with or without a name. A restore and a first sign-in are no requests to
 // the cluster, so their lines do not say how they came.
 func ByPerson(l queue.Line) bool {
-	if logline.Text(l.JSON, "via") != "" || logline.Text(l.JSON, "by") != "" {
+	if audit.Text(l.JSON, "via") != "" || audit.Text(l.JSON, "by") != "" {
 		return true
 	}
-	kind := logline.Type(l.JSON)
+	kind := audit.Type(l.JSON)
 	return kind == "restored" || kind == "person-added"
 }

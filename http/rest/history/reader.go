@@ -14,7 +14,7 @@ import (
 
 	"printq/http/api"
 	"printq/node"
-	"printq/node/audit/logline"
+	"printq/node/audit"
 	"printq/queue"
 )
 
@@ -150,8 +150,8 @@ func (r *Reader) Backward(from, to uint64, sieve *Sieve) iter.Seq[queue.Line] {
 
 // beforeGap returns the first seq of the gap that a restore has left around seq, or else seq.
 func (r *Reader) beforeGap(seq uint64) uint64 {
-	if next := r.read(seq, r.End, 1); len(next) > 0 && logline.Type(next[0].JSON) == api.LineRestored {
-		return min(seq, logline.Number(next[0].JSON, "after")+1)
+	if next := r.read(seq, r.End, 1); len(next) > 0 && audit.Type(next[0].JSON) == api.LineRestored {
+		return min(seq, audit.Number(next[0].JSON, "after")+1)
 	}
 	return seq
 }

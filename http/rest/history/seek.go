@@ -4,8 +4,7 @@ import (
 	"slices"
 	"time"
 
-	"printq/node/audit/logline"
-	"printq/node/audit/period"
+	"printq/node/audit"
 	"printq/queue"
 )
 
@@ -40,12 +39,12 @@ func (r *Reader) first(from, to uint64, counts func(queue.Line) bool) (queue.Lin
 func anyLine(queue.Line) bool { return true }
 
 // Range returns the seqs [from, to) of the lines in a period.
-func (r *Reader) Range(p period.Period) (from, to uint64) {
+func (r *Reader) Range(p audit.Period) (from, to uint64) {
 	at := func(t time.Time, open uint64) uint64 {
 		if t.IsZero() {
 			return open
 		}
-		return r.seek(anyLine, func(l queue.Line) bool { return !logline.Time(l.JSON).Before(t) })
+		return r.seek(anyLine, func(l queue.Line) bool { return !audit.Time(l.JSON).Before(t) })
 	}
 	return at(p.Since, r.Oldest), at(p.Until, r.End)
 }
@@ -55,7 +54,7 @@ func Creates(l queue.Line) bool {
 	if l.Job == 0 {
 		return false
 	}
-	kind := logline.Type(l.JSON)
+	kind := audit.Type(l.JSON)
 	return kind == "submit" || kind == "create" || kind == "part" || kind == "reprint"
 }
 
@@ -70,18 +69,18 @@ func (r *Reader) StartOfJob(id uint64) uint64 {
 // OldestTime returns the time of the oldest line, or zero if there is none.
 func (r *Reader) OldestTime() time.Time {
 	line, _ := r.first(r.Oldest, r.End, anyLine)
-	return logline.Time(line.JSON)
+	return audit.Time(line.JSON)
 }
 
 // Reprints reports whether a line creates a reprint of a job.
 func Reprints(l queue.Line, id uint64) bool {
-	return l.Job > id && logline.Type(l.JSON) == "reprint" && logline.Number(l.JSON, "of") == id
+	return l.Job > id && audit.Type(l.JSON) == "reprint" && audit.Number(l.JSON, "of") == id
 }
 
 // OriginalPrinter returns the printer of the job that a line reprints, if that is not the line's own. Otherwise it returns "".
-func OriginalPrinter(l queue.Line) string { return logline.Text(l.JSON, "of_printer") }
+func OriginalPrinter(l queue.Line) string { return audit.Text(l.JSON, "of_printer") }
 
 // Deletes reports whether a line deletes the record of a finished job. No later line is about that job.
 func Deletes(l queue.Line, id uint64) bool {
-	return l.Job == 0 && logline.Type(l.JSON) == "expire" && slices.Contains(logline.Numbers(l.JSON, "finished"), id)
+	return l.Job == 0 && audit.Type(l.JSON) == "expire" && slices.Contains(audit.Numbers(l.JSON, "finished"), id)
 }

@@ -5,8 +5,7 @@ import (
 	"slices"
 	"sync"
 
-	"printq/node/audit/logline"
-	"printq/node/audit/search"
+	"printq/node/audit"
 	"printq/queue"
 )
 
@@ -46,7 +45,7 @@ func (x *index) put(n uint64, terms []uint32) {
 // jobTerm is shared by neighboring jobs, which keeps the index small. Their lines are mostly in the same blocks.
 func jobTerm(id uint64) uint32 { return uint32(id / 16) }
 
-func nameTerm(name string) uint32 { return crc32.ChecksumIEEE([]byte(search.Fold(name))) }
+func nameTerm(name string) uint32 { return crc32.ChecksumIEEE([]byte(audit.Fold(name))) }
 
 // A Sieve skips the blocks of lines that cannot matter to a search. The search must still check each line that it gets.
 // A nil Sieve skips nothing.
@@ -61,11 +60,11 @@ type Sieve struct {
 // JobSieve returns a Sieve that keeps the lines about a job, and those that [Reprints] or [Deletes] report for it.
 func (r *Reader) JobSieve(id uint64) *Sieve {
 	return &Sieve{r, &r.log.jobs, []uint32{jobTerm(id)}, func(terms []uint32, l queue.Line) []uint32 {
-		switch logline.Type(l.JSON) {
+		switch audit.Type(l.JSON) {
 		case "reprint":
-			terms = append(terms, jobTerm(logline.Number(l.JSON, "of")))
+			terms = append(terms, jobTerm(audit.Number(l.JSON, "of")))
 		case "expire":
-			for _, id := range logline.Numbers(l.JSON, "finished") {
+			for _, id := range audit.Numbers(l.JSON, "finished") {
 				terms = append(terms, jobTerm(id))
 			}
 		}

@@ -8,13 +8,11 @@ import (
 	"strings"
 
 	"printq/http/access"
-	"printq/http/jobkey"
 	"printq/http/rest/call"
 	"printq/http/rest/history"
 	"printq/http/rest/view"
-	"printq/internal/text/redact"
-	"printq/node/audit/period"
-	"printq/node/audit/search"
+	"printq/internal/texts"
+	"printq/node/audit"
 	"printq/queue"
 )
 
@@ -31,7 +29,7 @@ type filter struct {
 	states []queue.JobState
 	reason string
 	failed bool
-	period period.Period // of the submit
+	period audit.Period // of the submit
 
 	owner        string
 	user, person *history.Person
@@ -45,17 +43,19 @@ type filter struct {
 // A phrase is a text to search for.
 type phrase struct {
 	typed, lower string
-	words        search.Query
+	words        audit.Search
 }
 
-func phraseOf(typed string) phrase { return phrase{typed, strings.ToLower(typed), search.Parse(typed)} }
+func phraseOf(typed string) phrase {
+	return phrase{typed, strings.ToLower(typed), audit.ParseSearch(typed)}
+}
 
 func (h *Handler) parseFilter(q *call.Query, r *nethttp.Request) *filter {
 	f := &filter{
 		caller: access.From(r.Context()), printer: h.PrinterNamed(q.Text("printer")), site: q.Text("site"), states: parseStates(q, "state"),
 		reason: q.Text("reason"), failed: q.Flag("failed"), owner: q.Text("owner"), find: phraseOf(q.Text("find")), words: phraseOf(q.Text("words")),
 		search: phraseOf(q.Text("search")), ids: parseIDs(q, "jobs"),
-		key: redact.Tokens(strings.Trim(cmp.Or(q.Text("under"), q.Text("with_key")), " ")), // as HTTP trims the header that gave the job its key
+		key: texts.RedactTokens(strings.Trim(cmp.Or(q.Text("under"), q.Text("with_key")), " ")), // as HTTP trims the header that gave the job its key
 	}
 	for _, name := range []string{"with_key", "under"} {
 		if q.Has(name) && f.key == "" {
@@ -138,13 +138,13 @@ func (f *filter) matchesSearch(j *queue.Job, formerLogin string) bool {
 			return true
 		}
 	}
-	return f.hasWords(f.search, j, formerLogin, jobkey.Words(j.Key)+" "+jobkey.Words(j.OfKey))
+	return f.hasWords(f.search, j, formerLogin, access.KeyWords(j.Key)+" "+access.KeyWords(j.OfKey))
 }
 
 // hasKey reports whether a job, or the original that it reprints, is under a key.
 func (f *filter) hasKey(wanted string, j *queue.Job) bool {
 	// An LPD key contains a hash of the document, so a search for one could confirm a guess at the content.
-	matches := func(key string) bool { return jobkey.Matches(key, wanted) && !jobkey.FromLPD(key) }
+	matches := func(key string) bool { return access.KeyMatches(key, wanted) && !access.IsLPDKey(key) }
 	return wanted == "" || (matches(j.Key) || matches(j.OfKey)) && f.caller.Sees(j)
 }
 

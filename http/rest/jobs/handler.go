@@ -11,7 +11,7 @@ import (
 	"printq/node"
 	"printq/node/audit/usage"
 	"printq/printer/document"
-	"printq/printer/preview/sketch"
+	"printq/printer/preview"
 	"printq/queue"
 	"printq/queue/queuepb"
 )
@@ -34,7 +34,7 @@ type Node interface {
 type Pictures interface {
 	Page(ctx context.Context, d document.Stored, layout string, page, width int) (png []byte, err error)
 	// Sketch draws a document in the language of a label or receipt printer.
-	Sketch(ctx context.Context, d document.Stored, q sketch.Request) (png []byte, err error)
+	Sketch(ctx context.Context, d document.Stored, q preview.SketchRequest) (png []byte, err error)
 }
 
 // A Handler answers requests about jobs.

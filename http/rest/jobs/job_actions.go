@@ -9,7 +9,7 @@ import (
 
 	"printq/http/access"
 	"printq/http/api"
-	"printq/http/command"
+	"printq/http/intake"
 	"printq/http/rest/call"
 	"printq/http/rest/view"
 	"printq/queue/queuepb"
@@ -55,7 +55,7 @@ func (h *Handler) readAction(w *call.Response, r *nethttp.Request, body any, cau
 func (h *Handler) cancel(w *call.Response, r *nethttp.Request) error {
 	var body api.Cancel
 	return h.act(w, r, &body, &body.Cause, func(id uint64, c *queuepb.Cause) (*queuepb.Command, error) {
-		cmd := command.Cancel(id, c)
+		cmd := intake.Cancel(id, c)
 		cmd.GetCancel().Force, cmd.GetCancel().Only = body.Force, body.Only
 		return cmd, nil
 	})
@@ -64,7 +64,7 @@ func (h *Handler) cancel(w *call.Response, r *nethttp.Request) error {
 func (h *Handler) hold(w *call.Response, r *nethttp.Request) error {
 	var body api.Stop
 	return h.act(w, r, &body, &body.Cause, func(id uint64, c *queuepb.Cause) (*queuepb.Command, error) {
-		cmd := command.Hold(id, c)
+		cmd := intake.Hold(id, c)
 		cmd.GetHold().Force = body.Force
 		return cmd, nil
 	})
@@ -186,7 +186,7 @@ func (h *Handler) stepAside(w *call.Response, r *nethttp.Request) error {
 func (h *Handler) release(w *call.Response, r *nethttp.Request) error {
 	var body api.Release
 	return h.act(w, r, &body, &body.Cause, func(id uint64, c *queuepb.Cause) (*queuepb.Command, error) {
-		cmd := command.Release(id, c)
+		cmd := intake.Release(id, c)
 		cmd.GetRelease().At, cmd.GetRelease().StartOver = h.PrinterNamed(body.At), body.StartOver
 		return cmd, call.CheckText("at", body.At)
 	})

@@ -15,7 +15,6 @@ import (
 	"printq/node"
 	"printq/printer/document"
 	"printq/printer/preview"
-	"printq/printer/preview/sketch"
 	"printq/printer/render/failure"
 	"printq/queue"
 )
@@ -113,7 +112,7 @@ func (h *Handler) draw(ctx context.Context, p openPage, width int) (png []byte, 
 	if h.pictures == nil {
 		return nil, "", fmt.Errorf("%w: this member renders none", call.ErrNoPicture)
 	}
-	kind = sketch.KindOf(p.job.Format)
+	kind = preview.SketchKind(p.job.Format)
 	if kind != "" {
 		png, err = h.drawSketch(ctx, p, cmp.Or(width, preview.DefaultWidth))
 		return png, kind, err

@@ -13,7 +13,7 @@ import (
 	"printq/http/api"
 	"printq/http/rest/call"
 	"printq/internal/memlimit"
-	"printq/internal/text/redact"
+	"printq/internal/texts"
 	"printq/node"
 	"printq/queue"
 )
@@ -27,7 +27,7 @@ func (h *Handler) jobs(w *call.Response, r *nethttp.Request) (err error) {
 	withHistory, starting := q.Flag("history"), q.Text("starting")
 	related := q.Flag("related")
 	records := node.JobFilter{
-		Before: parseCursor(q, "cursor"), Key: redact.Tokens(q.Text("key")), KeyOwner: f.caller.Name,
+		Before: parseCursor(q, "cursor"), Key: texts.RedactTokens(q.Text("key")), KeyOwner: f.caller.Name,
 		Visible: func(j *queue.Job) bool { return f.selects(j, "") },
 		States:  f.states, Limit: limit + 1, // the last one tells whether there is another page
 		EndedAt: f.printer, User: f.owner, Context: r.Context(),

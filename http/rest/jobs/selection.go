@@ -9,7 +9,7 @@ import (
 	"printq/http/api"
 	"printq/http/rest/call"
 	"printq/http/rest/history"
-	"printq/internal/text/redact"
+	"printq/internal/texts"
 	"printq/node"
 	"printq/queue"
 	"printq/queue/queuepb"
@@ -33,7 +33,7 @@ func checkSelector(s api.Selector) error {
 
 // candidates returns the jobs that a selector describes for the action of m, in their order.
 func (h *Handler) candidates(ctx context.Context, s api.Selector, m *queuepb.Together) ([]uint64, error) {
-	f := &filter{caller: access.From(ctx), people: h.Node.Access(), key: redact.Tokens(s.Under)}
+	f := &filter{caller: access.From(ctx), people: h.Node.Access(), key: texts.RedactTokens(s.Under)}
 	if s.User != "" {
 		f.user = history.ExactPerson(s.User)
 	}
@@ -63,7 +63,7 @@ func (h *Handler) startAt(ctx context.Context, f *filter, starting string) (err 
 	if f.first, err = strconv.ParseUint(starting, 10, 64); err == nil || starting == "" {
 		return nil
 	}
-	key := redact.Tokens(starting)
+	key := texts.RedactTokens(starting)
 	f.first = 0
 	err = h.eachJob(ctx, node.JobFilter{EndedUnder: key}, func(j *queue.Job) {
 		if j.Of == 0 && f.hasKey(key, j) { // a reprint has the key of its original, but not its place

@@ -17,9 +17,9 @@ import (
 
 	"printq/http/access"
 	"printq/http/api"
+	"printq/http/intake"
 	"printq/http/rest/call"
 	"printq/http/rest/view"
-	"printq/http/unstored"
 	"printq/node"
 	"printq/queue"
 	"printq/queue/queuepb"
@@ -137,7 +137,7 @@ func (h *Handler) cancelUnstored(ctx context.Context, p *node.PrinterStatus, who
 	if whose == nil {
 		return nil
 	}
-	if cmd := unstored.Cancel(ctx, p, whose.User); cmd != nil {
+	if cmd := intake.CancelUnstored(ctx, p, whose.User); cmd != nil {
 		_, err = h.Propose(ctx, cmd, nil)
 	}
 	return err

@@ -11,7 +11,7 @@ import (
 	"printq/http/access/directory"
 	"printq/http/api"
 	"printq/http/rest/call"
-	"printq/internal/text/typed"
+	"printq/internal/texts"
 	"printq/queue"
 )
 
@@ -79,7 +79,7 @@ func (h *Handler) missingGroups(ctx context.Context, names []string) ([]director
 }
 
 func warningAbout(m directory.MissingGroup) string {
-	if m.Near == "" && (m.Name == "everybody" || m.Name == "all" || typed.Distance(m.Name, queue.Everyone) <= 2) {
+	if m.Near == "" && (m.Name == "everybody" || m.Name == "all" || texts.Distance(m.Name, queue.Everyone) <= 2) {
 		m.Near = queue.Everyone
 	}
 	if m.Near == "" {

@@ -16,9 +16,8 @@ import (
 	"printq/http/access"
 	"printq/http/api"
 	"printq/http/rest/call"
-	"printq/http/rest/qrlink"
 	"printq/http/rest/view"
-	"printq/internal/text/typed"
+	"printq/internal/texts"
 	"printq/queue"
 	"printq/queue/queuepb"
 )
@@ -37,11 +36,11 @@ func (h *Handler) addCode(w *call.Response, r *nethttp.Request) error {
 	if err != nil {
 		return err
 	}
-	lasts, err := typed.Duration(cmp.Or(body.Lasts, "30d"))
+	lasts, err := texts.Duration(cmp.Or(body.Lasts, "30d"))
 	if err != nil {
 		return call.Invalid("lasts must be a time such as 12h or 30d, got %.80q", body.Lasts)
 	}
-	server, err := qrlink.Server(cmp.Or(body.Server, h.serverForPhone(r)))
+	server, err := call.QRServer(cmp.Or(body.Server, h.serverForPhone(r)))
 	if err != nil {
 		return err
 	}
@@ -59,7 +58,7 @@ func (h *Handler) addCode(w *call.Response, r *nethttp.Request) error {
 	}
 	shown := signInCodeOf(token, record)
 	shown.URL = server + "/console/#/phone?code=" + code // browsers send a fragment neither to the server nor in Referer
-	if shown.Modules, err = qrlink.Modules(shown.URL, qrlink.OnScreen); err != nil {
+	if shown.Modules, err = call.QRModules(shown.URL, call.QROnScreen); err != nil {
 		return err
 	}
 	if isLocal(server) {

@@ -2,7 +2,7 @@
 package printers
 
 import (
-	"printq/http/command"
+	"printq/http/intake"
 	"printq/http/rest/call"
 	"printq/node"
 	"printq/queue"
@@ -43,14 +43,14 @@ func (h *Handler) Routes() []call.Route {
 		{Methods: "DELETE", Path: "/v1/printers/{printer}", Handle: h.removePrinter},
 		{Methods: "POST", Path: "/v1/printers:check", Handle: h.checkPrinters},
 		{Methods: "POST", Path: "/v1/printers:detect", Handle: h.detectPrinter},
-		{Methods: "POST", Path: "/v1/printers/{printer}/pause", Handle: h.printerAction(command.Pause)},
+		{Methods: "POST", Path: "/v1/printers/{printer}/pause", Handle: h.printerAction(intake.Pause)},
 		{Methods: "POST", Path: "/v1/printers/{printer}/resume", Handle: h.resumePrinter},
 		{Methods: "POST", Path: "/v1/printers/{printer}/redirect", Handle: h.redirect},
 		{Methods: "POST", Path: "/v1/printers/{printer}/promote", Handle: h.printerAction(promote)},
-		{Methods: "POST", Path: "/v1/printers/{printer}/adopt", Handle: h.printerAction(command.Adopt)},
-		{Methods: "POST", Path: "/v1/printers/{printer}/accept", Handle: h.printerAction(command.Accept)},
-		{Methods: "POST", Path: "/v1/printers/{printer}/reject", Handle: h.printerAction(command.Reject)},
-		{Methods: "POST", Path: "/v1/printers/{printer}/default", Handle: h.printerAction(command.SetDefault)},
+		{Methods: "POST", Path: "/v1/printers/{printer}/adopt", Handle: h.printerAction(intake.Adopt)},
+		{Methods: "POST", Path: "/v1/printers/{printer}/accept", Handle: h.printerAction(intake.Accept)},
+		{Methods: "POST", Path: "/v1/printers/{printer}/reject", Handle: h.printerAction(intake.Reject)},
+		{Methods: "POST", Path: "/v1/printers/{printer}/default", Handle: h.printerAction(intake.SetDefault)},
 		{Methods: "POST", Path: "/v1/printers/{printer}/describe", Handle: h.describePrinter},
 		{Methods: "POST", Path: "/v1/printers/{printer}/networks", Handle: h.allowNetwork},
 		{Methods: "GET HEAD", Path: "/v1/printers/{printer}/sign", Handle: h.sign},

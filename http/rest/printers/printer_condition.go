@@ -5,13 +5,13 @@ import (
 	"strings"
 
 	"printq/http/rest/call"
-	"printq/internal/text/lazy"
+	"printq/internal/texts"
 	"printq/queue"
 	"printq/queue/queuepb"
 )
 
 // entityTag matches one element of If-Match (RFC 9110 §8.8.3).
-var entityTag = lazy.Compile(`^(W/)?"([!#-~]{0,128})"$`)
+var entityTag = texts.LazyRegexp(`^(W/)?"([!#-~]{0,128})"$`)
 
 // maxTags is the number of entity tags that If-Match may list.
 const maxTags = 16

@@ -10,7 +10,6 @@ import (
 	"printq/http/intake"
 	"printq/http/ipp"
 	"printq/http/rest/call"
-	"printq/printer/hostaddr"
 	"printq/printer/printersetting"
 	"printq/printer/ticket"
 	deviceuri "printq/printer/uri"
@@ -77,12 +76,12 @@ func checkAddresses(uris, has []string) error {
 		if err := checkSize(uri, has); err != nil {
 			return err
 		}
-		host, _ := hostaddr.HostOf(uri)
+		host, _ := deviceuri.HostOf(uri)
 		same := func(old string) bool {
-			other, _ := hostaddr.HostOf(old)
+			other, _ := deviceuri.HostOf(old)
 			return old == uri || host != "" && other == host
 		}
-		if err := hostaddr.CheckURI(uri); err != nil && !slices.ContainsFunc(has, same) {
+		if err := deviceuri.CheckHost(uri); err != nil && !slices.ContainsFunc(has, same) {
 			return call.AsInvalid(err)
 		}
 	}

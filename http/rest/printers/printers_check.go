@@ -9,7 +9,7 @@ import (
 
 	"printq/http/access"
 	"printq/http/api"
-	"printq/http/command"
+	"printq/http/intake"
 	"printq/http/rest/call"
 	"printq/http/rest/view"
 	"printq/node"
@@ -31,7 +31,7 @@ const (
 
 // printerActions are the actions that an [api.PrinterChange] may name.
 var printerActions = map[string]func(string, *queuepb.Cause) *queuepb.Command{
-	"pause": command.Pause, "resume": command.Resume, "accept": command.Accept, "reject": command.Reject, "default": command.SetDefault,
+	"pause": intake.Pause, "resume": intake.Resume, "accept": intake.Accept, "reject": intake.Reject, "default": intake.SetDefault,
 }
 
 // A change is an [api.PrinterChange] as it is checked.

@@ -13,7 +13,7 @@ import (
 	"printq/http/rest/call"
 	"printq/node"
 	"printq/printer/detect"
-	"printq/printer/hostaddr"
+	"printq/printer/uri"
 	"printq/queue"
 )
 
@@ -36,7 +36,7 @@ func (h *Handler) detectPrinter(w *call.Response, r *nethttp.Request) error {
 	if err := cmp.Or(call.CheckText("the printer's name", body.Printer), h.Access.Enter(caller, access.Admin, body.Printer)); err != nil {
 		return err
 	}
-	if _, _, err := hostaddr.Parse(body.Address); err != nil {
+	if _, _, err := uri.ParseAddress(body.Address); err != nil {
 		return call.AsInvalid(err)
 	}
 	found, err := h.examine(r.Context(), body.Site, strings.TrimSpace(body.Address))

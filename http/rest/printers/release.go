@@ -7,7 +7,6 @@ import (
 
 	"printq/http/api"
 	"printq/http/rest/call"
-	"printq/http/rest/qrlink"
 	"printq/node"
 	"printq/queue"
 	"printq/queue/queuepb"
@@ -16,7 +15,7 @@ import (
 // sign answers with the QR code that opens a printer's release page at the given server.
 func (h *Handler) sign(w *call.Response, r *nethttp.Request) error {
 	q := call.ParseQuery(r, "consistency", "server")
-	server, err := qrlink.Server(q.Text("server"))
+	server, err := call.QRServer(q.Text("server"))
 	q.Fail(err)
 	if err := h.Read(w, r, q); err != nil {
 		return err
@@ -26,7 +25,7 @@ func (h *Handler) sign(w *call.Response, r *nethttp.Request) error {
 		return err
 	}
 	sign := api.Sign{URL: server + "/console/#/release/" + p.Name}
-	if sign.Modules, err = qrlink.Modules(sign.URL, qrlink.OnPaper); err != nil {
+	if sign.Modules, err = call.QRModules(sign.URL, call.QROnPaper); err != nil {
 		return err
 	}
 	return w.JSON(nethttp.StatusOK, sign)

@@ -9,8 +9,7 @@ import (
 	"printq/http/access"
 	"printq/http/rest/call"
 	"printq/http/rest/history"
-	"printq/node/audit/logline"
-	"printq/node/audit/period"
+	"printq/node/audit"
 	"printq/queue"
 )
 
@@ -21,7 +20,7 @@ type filter struct {
 	job     uint64
 	types   []string
 	people  bool
-	period  period.Period
+	period  audit.Period
 	trail   *history.Trail
 	// The caller as of the last batch of lines. It may be an auditor of only some printers.
 	caller *access.Caller
@@ -37,8 +36,8 @@ func (h *Handler) parseFilter(q *call.Query, r *nethttp.Request) (f filter, zone
 		f.types = slices.Compact(slices.Sorted(strings.SplitSeq(strings.ReplaceAll(types, " ", ""), ",")))
 	}
 	for _, kind := range f.types { // an empty result would say that no such thing has happened
-		if !slices.Contains(logline.Types, kind) {
-			q.Fail(call.Invalid("no log line has the type %.64q: the nearest type is %s", kind, logline.NearestType(kind)))
+		if !slices.Contains(audit.Types, kind) {
+			q.Fail(call.Invalid("no log line has the type %.64q: the nearest type is %s", kind, audit.NearestType(kind)))
 			break
 		}
 	}
@@ -53,11 +52,11 @@ func (f *filter) selects(l queue.Line) bool {
 	// Whoever asks what was done with a job or at a printer wants to know of reprints elsewhere. Whoever follows their state does not.
 	reprints := f.people || f.types != nil
 	return (f.job == 0 || l.Job == f.job || reprints && history.Reprints(l, f.job)) &&
-		(f.printer == "" || f.names(l.Printer) || reprints && f.names(history.OriginalPrinter(l)) || f.related && f.names(logline.Text(l.JSON, "at"))) &&
-		(f.types == nil || slices.Contains(f.types, logline.Type(l.JSON))) &&
+		(f.printer == "" || f.names(l.Printer) || reprints && f.names(history.OriginalPrinter(l)) || f.related && f.names(audit.Text(l.JSON, "at"))) &&
+		(f.types == nil || slices.Contains(f.types, audit.Type(l.JSON))) &&
 		(!f.people || history.ByPerson(l)) &&
 		(f.trail == nil || f.trail.Has(l)) &&
-		(f.period.Since.IsZero() || f.period.Contains(logline.Time(l.JSON))) &&
+		(f.period.Since.IsZero() || f.period.Contains(audit.Time(l.JSON))) &&
 		f.mayAudit(l)
 }
 

@@ -11,8 +11,8 @@ import (
 	"printq/http/api"
 	"printq/http/rest/call"
 	"printq/http/rest/history"
-	"printq/internal/text/spreadsheet"
-	"printq/node/audit/logline"
+	"printq/internal/texts/spreadsheet"
+	"printq/node/audit"
 	"printq/node/consensus"
 	"printq/queue"
 )
@@ -58,7 +58,7 @@ func (t *tail) begin(r *nethttp.Request) bool {
 	case typeCSV:
 		t.w.Header().Set("Content-Disposition", `attachment; filename="audit-log.csv"`)
 		t.table = spreadsheet.NewWriter(&t.out)
-		t.addRow(logline.Header())
+		t.addRow(audit.Header())
 	}
 	return t.w.BeginStream(r, t.mediaType) && t.send(nil) == nil
 }
@@ -195,7 +195,7 @@ func (t *tail) add(line queue.Line) error {
 	case api.TypeSSE:
 		fmt.Fprintf(&t.out, "id: %d\ndata: %s\n\n", line.Seq, line.JSON)
 	case typeCSV:
-		t.addRow(logline.Row(line.JSON, t.zone))
+		t.addRow(audit.Row(line.JSON, t.zone))
 	default:
 		t.out.Write(line.JSON)
 		t.out.WriteByte('\n')

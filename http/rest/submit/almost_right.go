@@ -15,7 +15,7 @@ import (
 
 	"printq/http/intake"
 	"printq/http/rest/call"
-	"printq/internal/text/lazy"
+	"printq/internal/texts"
 	"printq/node"
 	"printq/printer/codec/escpos"
 	"printq/printer/document"
@@ -26,9 +26,9 @@ import (
 
 var (
 	// jsonEnvelope matches the beginning of a body that is meant for jobs:json.
-	jsonEnvelope = lazy.Compile(`^\s*\{(\s*"\w+"\s*:\s*("(\\.|[^"\\])*"|\w+|\{[^{}]*\})\s*,)*\s*"(content|text)"\s*:\s*"`)
+	jsonEnvelope = texts.LazyRegexp(`^\s*\{(\s*"\w+"\s*:\s*("(\\.|[^"\\])*"|\w+|\{[^{}]*\})\s*,)*\s*"(content|text)"\s*:\s*"`)
 	// formEnvelope matches the beginning of a URL-encoded form with a document.
-	formEnvelope = lazy.Compile(`^(\w+=[^&\s]*&)*(file|content|text)=\S+$`)
+	formEnvelope = texts.LazyRegexp(`^(\w+=[^&\s]*&)*(file|content|text)=\S+$`)
 )
 
 // A firstBytes keeps the beginning of what is read through it.
@@ -71,7 +71,7 @@ func (t *submission) refuseEnvelope(r *nethttp.Request, head []byte, refusal err
 }
 
 // writtenPulse matches a pulse for a cash drawer whose times were written as characters.
-var writtenPulse = lazy.Compile(`\x1bp[\x00\x0101][\x00-\x{ff}]{2}`)
+var writtenPulse = texts.LazyRegexp(`\x1bp[\x00\x0101][\x00-\x{ff}]{2}`)
 
 // receiveText is receive for a document that came as a JSON string, and so is UTF-8. If a character stands for a byte of a command, UTF-8
 // has changed it. That is undone in a pulse, and refuses a receipt whose text it has spoiled.

@@ -11,7 +11,6 @@ import (
 	"printq/http/intake"
 	"printq/http/rest/call"
 	"printq/node"
-	"printq/node/ration"
 	"printq/printer/document"
 	"printq/queue"
 )
@@ -29,7 +28,7 @@ func (h *Handler) receive(ctx context.Context, body io.Reader, size int64, t *su
 			return intake.Digest(r, h.maxDocument)
 		}
 		if size < 0 || size > queue.MaxInline || t.Recoded {
-			return h.node.Upload(ration.With(ctx, ration.Claim{Printer: t.to.Name}), r, h.maxDocument)
+			return h.node.Upload(node.WithClaim(ctx, node.Claim{Printer: t.to.Name}), r, h.maxDocument)
 		}
 		small, err := node.ReadFull(r, int(size))
 		if err != nil {

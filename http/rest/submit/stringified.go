@@ -9,7 +9,7 @@ import (
 
 	"printq/http/intake"
 	"printq/http/rest/call"
-	"printq/internal/text/lazy"
+	"printq/internal/texts"
 	"printq/printer/document"
 )
 
@@ -20,9 +20,9 @@ const typeJSON = "application/json"
 
 var (
 	// lostBytes matches the beginning of a stringified Blob or ArrayBuffer, typed array and Node.js Buffer.
-	lostBytes = lazy.Compile(`^(\{\}$|\{"0":\d+(,"1":\d|\}$)|\{"type":"Buffer","data":\[)`)
+	lostBytes = texts.LazyRegexp(`^(\{\}$|\{"0":\d+(,"1":\d|\}$)|\{"type":"Buffer","data":\[)`)
 	// lostForm matches the beginning of a stringified Form of openapi.json.
-	lostForm = lazy.Compile(`^\{("(name|user|copies|priority|hold|ttl|wait|format)":("(\\.|[^"\\])*"|\w+),)*"file":`)
+	lostForm = texts.LazyRegexp(`^\{("(name|user|copies|priority|hold|ttl|wait|format)":("(\\.|[^"\\])*"|\w+),)*"file":`)
 )
 
 // mayBeStringified reports whether a body may have gone through JSON.stringify unasked. With the parameter format=application/json

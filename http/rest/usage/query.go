@@ -7,22 +7,22 @@ import (
 	"time"
 
 	"printq/http/rest/call"
-	"printq/node/audit/period"
+	"printq/node/audit"
 	"printq/node/audit/usage"
 )
 
 // parse reads what a report is to be about. By default, the period ends with today, and begins with the month in which it ends.
 func (h *Handler) parse(q *call.Query) usage.Query {
 	now := h.Now()
-	p, zone, err := period.FromQuery(q.Values, now)
+	p, zone, err := audit.PeriodFromQuery(q.Values, now)
 	q.Fail(call.AsInvalid(err))
 	if p.Until.IsZero() {
 		year, month, day := now.In(zone).Date()
-		p.Until = period.StartOfDay(year, month, day+1, zone)
+		p.Until = audit.StartOfDay(year, month, day+1, zone)
 	}
 	if p.Since.IsZero() {
 		year, month, _ := p.Until.Add(-1).In(zone).Date()
-		p.Since = period.StartOfDay(year, month, 1, zone)
+		p.Since = audit.StartOfDay(year, month, 1, zone)
 	}
 	query := usage.Query{
 		Since: p.Since, Until: p.Until, Zone: zone, By: cmp.Or(q.Values.Get("by"), "printer"),

@@ -7,7 +7,6 @@ import (
 
 	"printq/http/api"
 	"printq/http/rest/call"
-	"printq/http/usagecsv"
 	"printq/node/audit/usage"
 )
 
@@ -36,7 +35,7 @@ func rowsOf(rows []usage.Row) []api.UsageRow {
 // sendCSV sends a report as a file. Only its name can say that it is incomplete.
 func sendCSV(w *call.Response, u *api.Usage) error {
 	var file bytes.Buffer
-	if err := usagecsv.Write(&file, u); err != nil {
+	if err := WriteCSV(&file, u); err != nil {
 		return err
 	}
 	name := fmt.Sprintf("usage-by-%s-%s-to-%s", u.By, u.Days[0].Key, u.Days[len(u.Days)-1].Key)

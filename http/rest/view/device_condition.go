@@ -7,7 +7,6 @@ import (
 	"printq/http/api"
 	"printq/node"
 	"printq/printer/device"
-	"printq/printer/supply"
 	"printq/queue"
 )
 
@@ -33,7 +32,7 @@ func supplyOf(s *queue.Supply) api.Supply {
 // LowSupplies returns those of a printer's own devices.
 func LowSupplies(p *node.PrinterStatus) (low []api.LowSupply) {
 	for _, d := range p.OwnDevices() {
-		for _, s := range supply.Low(d.Condition) {
+		for _, s := range device.LowSupplies(d.Condition) {
 			low = append(low, api.LowSupply{Supply: supplyOf(s), Device: d.Id})
 		}
 	}

@@ -10,12 +10,11 @@ import (
 
 	"printq/http/access"
 	"printq/http/api"
-	"printq/http/jobkey"
 	"printq/node"
 	"printq/printer/check"
+	"printq/printer/device"
 	"printq/printer/printersetting"
 	"printq/printer/profile"
-	"printq/printer/promise"
 	"printq/queue"
 	"printq/queue/queuepb"
 )
@@ -43,7 +42,7 @@ func JobOf(s *node.JobStatus) api.Job {
 		PerSheet: PerSheet(j), Reordered: queue.SheetsOf(j).Reordered(), Stopping: stoppingOf(j.Stopping), MoveTo: j.MoveTo, DocumentGone: j.DocumentGone, Changed: j.Changed,
 		Start: j.Start, Reserved: j.Reserved, WaitsFor: j.WaitsFor, Inside: j.Inside, MoreInside: j.MoreInside, PrintsAt: j.PrintsAt,
 		Parts: j.Parts, PartOf: j.PartOf, ChecksDevice: j.ChecksDevice,
-		NeedsPerson: string(s.Need), Output: queue.OutputOf(j), Key: jobkey.Shown(j.Key), OfKey: jobkey.Shown(j.OfKey),
+		NeedsPerson: string(s.Need), Output: queue.OutputOf(j), Key: access.ShownKey(j.Key), OfKey: access.ShownKey(j.OfKey),
 	}
 	if w := s.Wait; w != nil {
 		job.WaitCause = w.Cause
@@ -240,40 +239,40 @@ func Unchecked(s *node.PrinterStatus) bool {
 func unchecked(d *queue.Device) bool { return !d.Known && d.Reason == "" && d.Condition == nil }
 
 func deviceOf(d *queue.Device) api.Device {
-	device := api.Device{
+	dev := api.Device{
 		ID: d.Id, URI: d.Uri, Site: queue.SiteOf(d.Uri), Token: tokenOf(d.Token), Resumed: d.Resumed, Identity: d.Identity, Epoch: d.Epoch,
 		Job: d.Job, Attempt: d.Attempt, Printed: d.Progress, Recovering: Recovering(d), AwaitsRestart: d.AwaitsRestart,
 		Reason: d.Reason, Detail: d.Detail, Stopped: d.Stopped, About: d.About, Formats: d.Formats, Remote: d.Remote, WaitsFor: d.WaitsFor,
 	}
-	device.Model, device.Condition = modelOf(d.About), deviceConditionOf(d.Condition)
+	dev.Model, dev.Condition = modelOf(d.About), deviceConditionOf(d.Condition)
 	if effective := profile.URI(d); effective != d.Uri {
-		device.EffectiveURI = effective
+		dev.EffectiveURI = effective
 	}
 	if queue.IsDetected(d.Uri, d.Detection) {
-		device.Model = cmp.Or(device.Model, d.Detection.Model)
+		dev.Model = cmp.Or(dev.Model, d.Detection.Model)
 	}
 	if d.Known {
-		p := promise.At(d)
-		device.Class = queue.Class(d.Class).String()
-		device.Promise = p.Sentence()
-		device.PromiseKeyword = p.Keyword()
+		p := device.PromiseAt(d)
+		dev.Class = queue.Class(d.Class).String()
+		dev.Promise = p.Sentence()
+		dev.PromiseKeyword = p.Keyword()
 	}
-	device.Unchecked, device.LastCheck = unchecked(d), lastCheckOf(d)
+	dev.Unchecked, dev.LastCheck = unchecked(d), lastCheckOf(d)
 	if d.Intended > d.Progress {
-		device.Announced = d.Intended
+		dev.Announced = d.Intended
 	}
 	if len(d.Ahead) > 0 {
 		first := d.Ahead[0]
-		device.Job = first.Job
-		device.Attempt = first.Attempt
-		device.Remote = first.Remote
-		device.Following = JobsAt(d)[1:]
-		device.Printed, device.Announced = 0, 0
+		dev.Job = first.Job
+		dev.Attempt = first.Attempt
+		dev.Remote = first.Remote
+		dev.Following = JobsAt(d)[1:]
+		dev.Printed, dev.Announced = 0, 0
 		if first.Remote == "" {
-			device.Announced = 1
+			dev.Announced = 1
 		}
 	}
-	return device
+	return dev
 }
 
 func lastCheckOf(d *queue.Device) *api.LastCheck {

@@ -12,7 +12,7 @@ import (
 
 	"printq/http/api"
 	"printq/integration/bench/load"
-	"printq/internal/connect/freeport"
+	"printq/internal/connect"
 )
 
 // A member accepts documents as printq does, and records the requests.
@@ -109,7 +109,7 @@ func TestPutReusesItsConnection(t *testing.T) {
 
 // A client that fails over sends the same request with the same key until a member accepts it.
 func TestFailover(t *testing.T) {
-	gone := freeport.ForTest(t, 1)[0]
+	gone := connect.PortsForTest(t, 1)[0]
 	broken := newMember(t, func(http.ResponseWriter, *http.Request) { panic(http.ErrAbortHandler) })
 	full := newMember(t, func(w http.ResponseWriter, _ *http.Request) { w.WriteHeader(http.StatusServiceUnavailable) })
 	healthy := newMember(t, created)

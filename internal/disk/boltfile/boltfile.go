@@ -14,7 +14,7 @@ import (
 	"go.etcd.io/bbolt"
 	berrors "go.etcd.io/bbolt/errors"
 
-	"printq/internal/disk/durable"
+	"printq/internal/disk"
 )
 
 // ErrDamaged is wrapped by errors that the content of a file causes. They name the file.
@@ -73,7 +73,7 @@ func open(path string, o bbolt.Options) (*DB, error) {
 }
 
 // Missing reports whether the file was deleted, renamed or replaced since it was opened.
-func (db *DB) Missing() bool { return durable.Missing(db.file) }
+func (db *DB) Missing() bool { return disk.Missing(db.file) }
 
 // Guard calls fn, which interprets the content of a file, and turns a panic or a memory fault into ErrDamaged.
 func Guard(path string, fn func() error) (err error) {

@@ -8,7 +8,7 @@ import (
 
 	"go.etcd.io/bbolt"
 
-	"printq/internal/disk/durable"
+	"printq/internal/disk"
 )
 
 // compactBytes is how much Compact copies in one transaction.
@@ -34,5 +34,5 @@ func Compact(path string) error {
 	if err := os.Rename(temp, path); err != nil {
 		return err
 	}
-	return durable.SyncDir(filepath.Dir(path))
+	return disk.SyncDir(filepath.Dir(path))
 }

@@ -8,7 +8,7 @@ import (
 	"time"
 	"unicode"
 
-	"printq/node/audit/search"
+	"printq/node/audit"
 	"printq/queue"
 )
 
@@ -122,7 +122,7 @@ func (q *Query) matches(r *Record) bool {
 		(q.Person == "" || r.isOf(q.Person, alike))
 }
 
-func alike(a, b string) bool { return b != "" && search.Fold(a) == search.Fold(b) }
+func alike(a, b string) bool { return b != "" && audit.Fold(a) == audit.Fold(b) }
 
 func (r *Record) isOf(user string, same func(a, b string) bool) bool {
 	if r.Owner == "" {

@@ -12,7 +12,7 @@ import (
 	"testing"
 	"time"
 
-	"printq/node/audit/period"
+	"printq/node/audit"
 	"printq/queue"
 )
 
@@ -216,8 +216,8 @@ func TestDaysFollowTheZone(t *testing.T) {
 		{"America/Santiago", "2026-09-05", "2026-09-07", "2026-09-05=96 2026-09-06=92"}, // it skips midnight
 		{"Asia/Kathmandu", "2026-11-01 23:00", "2026-11-02 00:30", "2026-11-01=4 2026-11-02=2"},
 	} {
-		zone, _ := period.Zone(c.zone)
-		p, err := period.Parse(c.since, c.until, time.Now().In(zone))
+		zone, _ := audit.Zone(c.zone)
+		p, err := audit.ParsePeriod(c.since, c.until, time.Now().In(zone))
 		if err != nil {
 			t.Fatal(err)
 		}

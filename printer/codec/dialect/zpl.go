@@ -10,7 +10,6 @@ import (
 	"strings"
 	"time"
 
-	"printq/printer/codec/sgd"
 	"printq/printer/codec/zpl"
 )
 
@@ -19,20 +18,20 @@ var ZPL = &Dialect{
 	Name: "zpl", Printers: "a label printer by Zebra, or one that says ZPL", Paper: labels, Maker: "ZEBRA",
 	AskState: zpl.HostStatus, Query: "~HS", Read: readZPL, Job: zplJob, Copies: true,
 	Greeting: zpl.Identify, Identity: zplIdentity, Survey: surveyZPL, AskWhy: zpl.ErrorStatus, Cancel: "~JA\r\n", Pause: "~PP\r\n",
-	AskCount: sgd.Get(sgd.LabelCount), AskUptime: sgd.Get(sgd.Uptime), AskBootID: sgd.Get(sgd.BootID), CreateBootID: sgd.CreateBootID,
+	AskCount: zpl.GetVar(zpl.LabelCount), AskUptime: zpl.GetVar(zpl.Uptime), AskBootID: zpl.GetVar(zpl.BootID), CreateBootID: zpl.CreateBootID,
 	RealTime:   regexp.MustCompile(`^\s*~PS\s*$`),                                              // ends a pause
 	Confirming: map[string]string{"count": "on", "window": "", "unit": ""}, IdleConfirms: true, // count=on has a window of its own
 }
 
 // readZPL tells the variables apart by their form, because an answer does not name its variable.
 func readZPL(from io.Reader, say func(Report) bool) error {
-	variables := &sgd.Scanner{Found: func(value string) {
-		if count, ok := sgd.ParseCount(value); ok {
+	variables := &zpl.ValueScanner{Found: func(value string) {
+		if count, ok := zpl.ParseCount(value); ok {
 			say(Report{Count: &count})
-		} else if uptime, ok := sgd.ParseUptime(value); ok {
+		} else if uptime, ok := zpl.ParseUptime(value); ok {
 			say(Report{Uptime: new(int64(uptime / time.Second))})
 		} else {
-			say(Report{BootID: new(value != sgd.Unknown && value != "")})
+			say(Report{BootID: new(value != zpl.UnknownValue && value != "")})
 		}
 	}}
 	return Each(zpl.NewReader(io.TeeReader(from, variables)).Next, func(s zpl.Status) bool {
@@ -68,7 +67,7 @@ func zplJob(j Job) (data string) {
 	}
 	set := ""
 	if j.Variables {
-		data, set = data+sgd.CreateDue, sgd.SetDue(0)
+		data, set = data+zpl.CreateDue, zpl.SetDue(0)
 	}
 	for _, n := range sheets {
 		data += set + fmt.Sprintf("^XA^FO24,24^A0N,32,32^FD%s^FS^FO24,64^A0N,48,48^FDnumber %d^FS%s^XZ\r\n", sheetTitle, n, quantity) + set
@@ -102,15 +101,15 @@ func surveyZPL(to io.Writer, from io.Reader) (f Facts) {
 	if f.Length > 0 && getVariable(to, answers, "ezpl.media_type") == "continuous" { // the length is only that of the last label (^LL)
 		f.Length = 0
 	}
-	_, f.Counts = sgd.ParseCount(getVariable(to, answers, sgd.LabelCount))
+	_, f.Counts = zpl.ParseCount(getVariable(to, answers, zpl.LabelCount))
 	return f
 }
 
 // getVariable returns a variable of a Zebra, or "".
 func getVariable(to io.Writer, from io.Reader, variable string) (value string) {
 	answered := false
-	answers := &sgd.Scanner{Found: func(answer string) { value, answered = answer, true }}
-	_, err := io.WriteString(to, sgd.Get(variable))
+	answers := &zpl.ValueScanner{Found: func(answer string) { value, answered = answer, true }}
+	_, err := io.WriteString(to, zpl.GetVar(variable))
 	for err == nil && !answered {
 		_, err = io.CopyN(answers, from, 1) // what follows belongs to the next answer
 	}

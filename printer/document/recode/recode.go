@@ -10,7 +10,7 @@ import (
 	"slices"
 	"unicode/utf8"
 
-	"printq/internal/text/charset"
+	"printq/internal/texts/charset"
 	"printq/printer/codec/escpos"
 	"printq/printer/document"
 	"printq/printer/language"

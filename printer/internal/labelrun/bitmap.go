@@ -8,8 +8,8 @@ import (
 	"strconv"
 	"strings"
 
-	"printq/internal/text/lazy"
-	"printq/printer/internal/z64"
+	"printq/internal/texts"
+	"printq/printer/codec/zpl"
 )
 
 const (
@@ -21,9 +21,9 @@ const (
 
 var (
 	// download matches the parameters of ~DG: the name, the size, and the bytes in a row.
-	download = lazy.Compile(`^~DG` + graphicName + `,0*([1-9]\d{0,7}),0*([1-9]\d{0,3}),\s*`)
+	download = texts.LazyRegexp(`^~DG` + graphicName + `,0*([1-9]\d{0,7}),0*([1-9]\d{0,3}),\s*`)
 	// base64Data matches the data of a graphic in Zebra's encodings B64 and Z64, and its checksum.
-	base64Data = lazy.Compile(`^:[BZ]64:[0-9A-Za-z+/=\r\n]+:[0-9A-Fa-f]{4}$`)
+	base64Data = texts.LazyRegexp(`^:[BZ]64:[0-9A-Za-z+/=\r\n]+:[0-9A-Fa-f]{4}$`)
 )
 
 // A bitmap is a graphic that a document has stored with ~DG.
@@ -55,7 +55,7 @@ func (r *rewriter) readBitmap(c command) *bitmap {
 		b.fields = []part{bandStart(0, size/width, width), {from: from, size: int64(len(data))}}
 	case r.inflated+size <= maxInflated:
 		r.inflated += size
-		b.fields = z64Bands(z64.Decode(data, size), width)
+		b.fields = z64Bands(zpl.DecodeZ64(data, size), width)
 	}
 	if b.fields == nil {
 		return nil
@@ -95,7 +95,7 @@ func z64Bands(dots []byte, width int) (fields []part) {
 	top := 0
 	for band := range slices.Chunk(dots, maxField/width*width) {
 		var text strings.Builder
-		z64.Encode(&text, func(w io.Writer) { _, _ = w.Write(band) })
+		zpl.EncodeZ64(&text, func(w io.Writer) { _, _ = w.Write(band) })
 		fields = append(fields, bandStart(top, len(band)/width, width), part{text: text.String(), size: int64(text.Len())})
 		top += len(band) / width
 	}

@@ -12,7 +12,7 @@ import (
 	"slices"
 	"strings"
 
-	"printq/internal/text/lazy"
+	"printq/internal/texts"
 )
 
 const (
@@ -93,9 +93,9 @@ const (
 
 var (
 	// LPrint 1.1 writes ~MD for ^MD. The commands that change the syntax are accepted only with their default values.
-	immediateSetting = lazy.Compile(`^(~(SD|TA|JS|MD)[-0-9A-Z]{1,4}|[~^](CC\^|CT~|CD,))$`)
+	immediateSetting = texts.LazyRegexp(`^(~(SD|TA|JS|MD)[-0-9A-Z]{1,4}|[~^](CC\^|CT~|CD,))$`)
 	// The name of each control command has two letters. The escape sequences of a Data Matrix, such as ~1 and ~d029, do not.
-	controlName = lazy.Compile(`^~[A-Z ]{2}`)
+	controlName = texts.LazyRegexp(`^~[A-Z ]{2}`)
 
 	storingCommands = []string{"~DB", "~DE", "~DG", "~DS", "~DT", "~DU", "~DY", "~EF", "~EG"}
 )

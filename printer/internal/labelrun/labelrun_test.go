@@ -11,7 +11,7 @@ import (
 	"testing/iotest"
 
 	"printq/internal/decision/decisiontest"
-	"printq/printer/internal/z64"
+	"printq/printer/codec/zpl"
 )
 
 var write = flag.Bool("write", false, "rewrite the table in docs/internals/what-came-out.md")
@@ -179,7 +179,7 @@ func TestWideGraphicIsNotInflated(t *testing.T) {
 func TestLargeZ64IsCutIntoBands(t *testing.T) {
 	packed := func(data []byte) string {
 		var text strings.Builder
-		z64.Encode(&text, func(w io.Writer) { _, _ = w.Write(data) })
+		zpl.EncodeZ64(&text, func(w io.Writer) { _, _ = w.Write(data) })
 		return text.String()
 	}
 	dots := bytes.Repeat([]byte("1234567"), 1218*102/7)

@@ -11,7 +11,7 @@ import (
 	"testing"
 
 	"printq/integration/testsize"
-	"printq/printer/internal/z64"
+	"printq/printer/codec/zpl"
 )
 
 // render returns a PNG file for the first label of each document, as zpl-renderer-js prints it.
@@ -40,7 +40,7 @@ func TestInlinedGraphicsGiveTheSameDots(t *testing.T) {
 	testsize.SkipQuick(t, "it runs Node.js")
 	noise := func(size int) string {
 		var text bytes.Buffer
-		z64.Encode(&text, func(w io.Writer) { _, _ = io.CopyN(w, rand.NewChaCha8([32]byte{}), int64(size)) })
+		zpl.EncodeZ64(&text, func(w io.Writer) { _, _ = io.CopyN(w, rand.NewChaCha8([32]byte{}), int64(size)) })
 		return text.String()
 	}
 	cases := []struct{ name, graphic, field string }{

@@ -8,7 +8,7 @@ import (
 	"slices"
 	"strings"
 
-	"printq/internal/text/lazy"
+	"printq/internal/texts"
 	"printq/printer/document"
 )
 
@@ -30,12 +30,12 @@ const (
 
 var (
 	// tags matches the tags that Seagull's drivers write for BarTender. They are not ZPL.
-	tags         = lazy.Compile(`^(?:\s|<xpml><[^<>]*></xpml>)*$`)
-	headerFormat = lazy.Compile(`^\^XA` + settingCommands + `\^XZ$`)
-	bitmapFormat = lazy.Compile(`^\^XA` + settingCommands + `(?:\^PQ[0-9, NY]+)?\^FO0,0\^XG[^^]+\^FS(?:\^PQ[0-9, NY]+)?\^XZ$`)
-	deleteFormat = lazy.Compile(`^\^XA(?:\^ID[^^]+(?:\^FS)?)+\^XZ$`)
-	recall       = lazy.Compile(`^\^XG` + graphicName + `(?:,1){0,2}$`) // without magnification
-	deletion     = lazy.Compile(`^\^ID` + graphicName + `$`)
+	tags         = texts.LazyRegexp(`^(?:\s|<xpml><[^<>]*></xpml>)*$`)
+	headerFormat = texts.LazyRegexp(`^\^XA` + settingCommands + `\^XZ$`)
+	bitmapFormat = texts.LazyRegexp(`^\^XA` + settingCommands + `(?:\^PQ[0-9, NY]+)?\^FO0,0\^XG[^^]+\^FS(?:\^PQ[0-9, NY]+)?\^XZ$`)
+	deleteFormat = texts.LazyRegexp(`^\^XA(?:\^ID[^^]+(?:\^FS)?)+\^XZ$`)
+	recall       = texts.LazyRegexp(`^\^XG` + graphicName + `(?:,1){0,2}$`) // without magnification
+	deletion     = texts.LazyRegexp(`^\^ID` + graphicName + `$`)
 
 	// objectCommands can read, list or delete a stored graphic.
 	objectCommands = []string{"~DG", "^EG", "^HG", "^HW", "^HY", "^ID", "^IM", "^TO", "^WD", "^XG"}
@@ -202,7 +202,7 @@ func (r *rewriter) inline(c command) bool {
 }
 
 // named returns the stored bitmap that a command names, or nil unless the command is inside a format and matches the pattern.
-func (r *rewriter) named(pattern lazy.Regexp, c command) *bitmap {
+func (r *rewriter) named(pattern texts.Regexp, c command) *bitmap {
 	if m := pattern().FindStringSubmatch(c.head); m != nil && r.shape != nil {
 		return r.bitmaps[m[1]]
 	}

@@ -12,7 +12,7 @@ import (
 	"strings"
 	"unicode/utf8"
 
-	"printq/internal/text/charset"
+	"printq/internal/texts/charset"
 )
 
 // Options say how a text is to be read.

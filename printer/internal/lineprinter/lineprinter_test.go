@@ -6,7 +6,7 @@ import (
 	"unicode"
 	"unicode/utf8"
 
-	"printq/internal/text/charset"
+	"printq/internal/texts/charset"
 )
 
 // printed returns the output with *bold*, <underlined> and (overprinted|x) parts.

@@ -5,7 +5,7 @@ import (
 	"context"
 	"io"
 
-	"printq/internal/text/lazy"
+	"printq/internal/texts"
 	"printq/printer/device"
 	"printq/printer/document"
 	"printq/printer/language"
@@ -15,7 +15,7 @@ import (
 
 // printableCommand matches the commands that need no control character: those of ZPL, the print commands of EPL and TSPL, and the
 // beginnings of CPCL, Zebra's SGD, PJL and PostScript.
-var printableCommand = lazy.Compile(`(?i:\^XA|~[A-Z]{2})|(?:^|[\r\n\f])\s*(?:P(?:RINT +)?\d[\d, ]*[\r\n]|! +[\dU]|@PJL|%!|%PDF-)`)
+var printableCommand = texts.LazyRegexp(`(?i:\^XA|~[A-Z]{2})|(?:^|[\r\n\f])\s*(?:P(?:RINT +)?\d[\d, ]*[\r\n]|! +[\dU]|@PJL|%!|%PDF-)`)
 
 // handleCommands deals with the printer commands in a text or a receipt. With the option text-only, no command may reach the printer.
 // The renderer skips commands, so only a text that is sent unrendered has to change.
@@ -54,7 +54,7 @@ func (r *Reader) quotesCommand(w *queue.Work) bool {
 }
 
 // contains reports whether the document has a match.
-func (r *Reader) contains(pattern lazy.Regexp) bool {
+func (r *Reader) contains(pattern texts.Regexp) bool {
 	return pattern().MatchReader(bufio.NewReader(io.NewSectionReader(r.document, 0, r.document.Size())))
 }
 

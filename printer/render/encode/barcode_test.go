@@ -11,7 +11,6 @@ import (
 	"github.com/makiuchi-d/gozxing/oned"
 
 	"printq/printer/document"
-	"printq/printer/internal/testrenderer"
 	"printq/printer/render"
 	"printq/printer/render/encode"
 	"printq/printer/render/rendertest"
@@ -44,7 +43,7 @@ func bars(t *testing.T, text string, narrowest, left float64) []byte {
 // between these. The page need not be drawn larger for this: a gray pixel says how much of it a bar covers.
 func TestBarcode(t *testing.T) {
 	const text, dpi = "PRINTQ-4711", 203
-	r := testrenderer.Borrow(t)
+	r := rendertest.Borrow(t)
 	for i := range 8 {
 		data := bars(t, text, 0.19, 5+float64(i)/8*25.4/dpi)
 		p, err := r.Document(bytes.NewReader(data), int64(len(data))).Draw(t.Context(), 1, render.Look{DPI: dpi, Gray: true})

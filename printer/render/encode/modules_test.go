@@ -14,7 +14,6 @@ import (
 
 	"printq/integration/testsize"
 	"printq/printer/document"
-	"printq/printer/internal/testrenderer"
 	"printq/printer/render"
 	"printq/printer/render/encode"
 	"printq/printer/render/rendertest"
@@ -86,7 +85,7 @@ func checkScan(t *testing.T, name string, label image.Image, reader gozxing.Read
 func TestModuleWidths(t *testing.T) {
 	testsize.SkipQuick(t, "it renders many barcodes")
 	const text = "PQ-4711x"
-	r := testrenderer.Borrow(t)
+	r := rendertest.Borrow(t)
 	code, _ := oned.NewCode128Writer().Encode(text, gozxing.BarcodeFormat_CODE_128, 0, 1, nil)
 	widths := spans(code.GetWidth(), func(x int) bool { return code.Get(x, 0) })
 	for _, c := range []struct {
@@ -116,7 +115,7 @@ func TestGuardBars(t *testing.T) {
 	const text = "4006381333931"
 	code, _ := oned.NewEAN13Writer().Encode(text, gozxing.BarcodeFormat_EAN_13, 0, 1, nil)
 	widths := spans(code.GetWidth(), func(x int) bool { return code.Get(x, 0) })
-	label := squareLabel(t, testrenderer.Borrow(t), 203, "", ".8 0 0 .8 50 90 cm q 1 0 0 50 0 0 cm "+waysToDraw(widths)["rectangles"]+
+	label := squareLabel(t, rendertest.Borrow(t), 203, "", ".8 0 0 .8 50 90 cm q 1 0 0 50 0 0 cm "+waysToDraw(widths)["rectangles"]+
 		"Q 1 g 3 -1 42 6 re 50 -1 42 6 re f 0 g BT /F 11 Tf -9 -5 Td (4) Tj 15 0 Td (006381) Tj 46 0 Td (333931) Tj ET")
 	checkScan(t, "EAN", label, oned.NewEAN13Reader(), text)
 	row := func(y int) image.Rectangle {
@@ -138,7 +137,7 @@ func TestSquareModules(t *testing.T) {
 			area += module * module * 203 / 72 * 203 / 72
 		}
 	}
-	r := testrenderer.Borrow(t)
+	r := rendertest.Borrow(t)
 	for rotate := 0; rotate < 360; rotate += 90 {
 		label := squareLabel(t, r, 203, fmt.Sprint("/CropBox [7.3 9.1 200 216] /Rotate ", rotate), content)
 		checkScan(t, fmt.Sprint(rotate), label, qrcode.NewQRCodeReader(), text)

@@ -20,7 +20,6 @@ import (
 	"printq/integration/emulator"
 	"printq/printer/codec/ql"
 	"printq/printer/device"
-	"printq/printer/internal/testrenderer"
 	"printq/printer/language"
 	"printq/printer/render"
 	"printq/printer/render/encode"
@@ -134,7 +133,7 @@ func renderQL(t *testing.T, r *render.Renderer, document []byte, printer string,
 }
 
 func TestQLPages(t *testing.T) {
-	r := testrenderer.Borrow(t)
+	r := rendertest.Borrow(t)
 	for printer, shift := range map[string]image.Point{
 		"QL-700 62x29": {}, "QL-820NWB 62x0": {0, 35}, "QL-820NWB 62x0 red=true": {0, 35}, "QL-1100 62x29": {1296 - 720 - 44, 0},
 	} {
@@ -148,7 +147,7 @@ func TestQLPages(t *testing.T) {
 // Each page has the size of its label, and a QR code that reaches into the printer's margins.
 func TestQLKeepsInk(t *testing.T) {
 	const text, mm = "https://example.com/part/4711", 72 / 25.4
-	r := testrenderer.Borrow(t)
+	r := rendertest.Borrow(t)
 	code, err := qrcode.NewQRCodeWriter().Encode(text, gozxing.BarcodeFormat_QR_CODE, 0, 0, map[gozxing.EncodeHintType]any{gozxing.EncodeHintType_MARGIN: 0})
 	if err != nil {
 		t.Fatal(err)
@@ -194,7 +193,7 @@ func TestQLKeepsInk(t *testing.T) {
 
 // An image with the dots of the printable area fills it exactly, even if it has to be turned.
 func TestQLImages(t *testing.T) {
-	r := testrenderer.Borrow(t)
+	r := rendertest.Borrow(t)
 	for printer, c := range map[string]struct{ image, ink image.Rectangle }{
 		"QL-700 62x29": {image.Rect(0, 0, 696, 271), image.Rect(12, 0, 708, 271)},
 		"QL-700 29x90": {image.Rect(0, 0, 991, 306), image.Rect(408, 0, 714, 991)},

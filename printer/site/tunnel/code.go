@@ -14,8 +14,8 @@ import (
 	"strings"
 	"unicode"
 
-	"printq/internal/text/clip"
-	"printq/printer/hostaddr"
+	"printq/internal/texts"
+	"printq/printer/uri"
 )
 
 // A Code lets one agent join as a site. It says where the cluster is, and how to recognize it.
@@ -64,7 +64,7 @@ var errDamagedCode = errors.New("the code is incomplete or mistyped: copy all of
 // ParseCode reads what String has returned. It ignores the spaces, line breaks and quotes that mail programs add. Its errors do not
 // repeat the text.
 func ParseCode(text string) (c Code, err error) {
-	text, found := strings.CutPrefix(clip.Remove(text, func(r rune) bool {
+	text, found := strings.CutPrefix(texts.Remove(text, func(r rune) bool {
 		return unicode.In(r, unicode.White_Space, unicode.Quotation_Mark, unicode.Cf) || r == '`'
 	}), codePrefix)
 	if !found {
@@ -91,7 +91,7 @@ func isWord(text string) bool {
 func CheckAddress(address string) error {
 	u, err := urlOf(address, 0)
 	if err == nil {
-		_, _, err = hostaddr.Parse(u.Host)
+		_, _, err = uri.ParseAddress(u.Host)
 	}
 	return err
 }

@@ -17,7 +17,7 @@ import (
 	"slices"
 	"strings"
 
-	"printq/internal/text/clip"
+	"printq/internal/texts"
 
 	"github.com/coder/websocket"
 )
@@ -114,7 +114,7 @@ func (d Dialer) upgrade(ctx context.Context, address string, member uint64) (*we
 
 // declined returns the error for a response that opens no WebSocket.
 func declined(response *http.Response) error {
-	switch problem := clip.Line(response.Header.Get(problemHeader), maxProblem); {
+	switch problem := texts.ClipLine(response.Header.Get(problemHeader), maxProblem); {
 	case problem == "":
 	case response.StatusCode == http.StatusBadGateway:
 		return fmt.Errorf("%w: %s", ErrNoRelay, problem)
@@ -124,7 +124,7 @@ func declined(response *http.Response) error {
 		return errors.New(problem)
 	}
 	return fmt.Errorf("it answers %s instead of opening a WebSocket: it must be a member of a release that has sites, or a proxy that passes WebSockets to one",
-		clip.Line(response.Status, 64))
+		texts.ClipLine(response.Status, 64))
 }
 
 func checkProxy(_ context.Context, proxy *url.URL, connect *http.Request, response *http.Response) error {
@@ -134,7 +134,7 @@ func checkProxy(_ context.Context, proxy *url.URL, connect *http.Request, respon
 	case http.StatusProxyAuthRequired, http.StatusUnauthorized:
 		if offered := schemes(response.Header); len(offered) > 0 && !slices.ContainsFunc(offered, func(s string) bool { return strings.EqualFold(s, "Basic") }) {
 			return fmt.Errorf("%w %s takes only %s authentication, and printq has only Basic: have it allow Basic, or let this computer pass without a password",
-				ErrProxyRules, proxy.Host, clip.Line(strings.Join(offered, " or "), 64))
+				ErrProxyRules, proxy.Host, texts.ClipLine(strings.Join(offered, " or "), 64))
 		}
 		return fmt.Errorf("%w %s wants a password, or another one: write it as http://USER:PASSWORD@%[2]s", ErrProxyRules, proxy.Host)
 	case http.StatusForbidden:
@@ -142,9 +142,9 @@ func checkProxy(_ context.Context, proxy *url.URL, connect *http.Request, respon
 		if !strings.HasSuffix(connect.Host, ":443") {
 			advice += ", or offer the cluster on port 443, the only one that many proxies pass, and name that with --address"
 		}
-		return fmt.Errorf("%w %s answers %s for %s: %s", ErrProxyRules, proxy.Host, clip.Line(response.Status, 64), connect.Host, advice)
+		return fmt.Errorf("%w %s answers %s for %s: %s", ErrProxyRules, proxy.Host, texts.ClipLine(response.Status, 64), connect.Host, advice)
 	}
-	return fmt.Errorf("the proxy %s answers %s", proxy.Host, clip.Line(response.Status, 64))
+	return fmt.Errorf("the proxy %s answers %s", proxy.Host, texts.ClipLine(response.Status, 64))
 }
 
 var quoted = regexp.MustCompile(`"(\\.|[^"\\])*"`)
@@ -182,7 +182,7 @@ func (l *Line) greet(hello Hello) error {
 	case err != nil:
 		return fmt.Errorf("the member has hung up: %w", err)
 	case l.Refusal != "":
-		return Refusal(clip.Line(string(l.Refusal), maxProblem))
+		return Refusal(texts.ClipLine(string(l.Refusal), maxProblem))
 	case l.Version < OldestVersion || l.Version > Version:
 		return fmt.Errorf("the member has chosen version %d of the protocol, which this agent does not speak", l.Version)
 	}

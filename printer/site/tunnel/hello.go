@@ -9,7 +9,7 @@ import (
 	"slices"
 	"time"
 
-	"printq/internal/text/clip"
+	"printq/internal/texts"
 )
 
 // A Hello is the agent's first message.
@@ -101,9 +101,9 @@ func readMessage(r io.Reader, message any) error {
 func readHello(r io.Reader) (h Hello, err error) {
 	const maxWord = 64
 	err = readMessage(r, &h)
-	h.Software = clip.Line(h.Software, maxWord)
-	h.System = clip.Line(h.System, maxWord)
-	h.Start = clip.Line(h.Start, maxWord)
+	h.Software = texts.ClipLine(h.Software, maxWord)
+	h.System = texts.ClipLine(h.System, maxWord)
+	h.Start = texts.ClipLine(h.Start, maxWord)
 	return h, err
 }
 

@@ -15,7 +15,7 @@ import (
 	"sync"
 	"time"
 
-	"printq/internal/text/clip"
+	"printq/internal/texts"
 )
 
 const (
@@ -69,7 +69,7 @@ func ParseRequest(r *http.Request) (q Request, err error) {
 
 // Decline answers a request for a tunnel that cannot be opened now.
 func Decline(w http.ResponseWriter, status int, why error) {
-	w.Header().Set(problemHeader, clip.Line(why.Error(), maxProblem))
+	w.Header().Set(problemHeader, texts.ClipLine(why.Error(), maxProblem))
 	w.Header().Set("Connection", "close")
 	http.Error(w, why.Error(), status)
 }

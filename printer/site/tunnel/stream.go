@@ -11,7 +11,7 @@ import (
 	"sync/atomic"
 	"time"
 
-	"printq/internal/text/clip"
+	"printq/internal/texts"
 	"printq/internal/wait"
 )
 
@@ -73,7 +73,7 @@ func openStream(ctx context.Context, agent http.RoundTripper, path string, heade
 func ResponseError(r *http.Response) error {
 	defer r.Body.Close()
 	text, _ := io.ReadAll(io.LimitReader(r.Body, maxProblem)) // a part is better than nothing
-	if said := clip.Line(string(text), maxProblem); said != "" {
+	if said := texts.ClipLine(string(text), maxProblem); said != "" {
 		return errors.New(said)
 	}
 	return errors.New("the agent answers " + http.StatusText(r.StatusCode))

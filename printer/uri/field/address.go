@@ -12,7 +12,6 @@ import (
 	"strings"
 
 	"printq/internal/winpath"
-	"printq/printer/hostaddr"
 	"printq/printer/uri"
 )
 
@@ -69,14 +68,14 @@ func completeAddress(device, address string) (string, error) {
 	if decoded, err := url.PathUnescape(authority); err == nil && strings.Contains(authority, "%25") { // an IPv6 zone, as in a URI
 		authority = decoded
 	}
-	host, newPort, err := hostaddr.Parse(authority)
+	host, newPort, err := uri.ParseAddress(authority)
 	if err != nil {
 		return "", err
 	}
 	if strings.Contains(host, ":") {
 		host = "[" + url.PathEscape(host) + "]"
 	}
-	if _, port := hostaddr.HostOf(device); newPort != 0 {
+	if _, port := uri.HostOf(device); newPort != 0 {
 		host += ":" + strconv.Itoa(int(newPort))
 	} else if port != "" {
 		host += ":" + port

@@ -10,8 +10,8 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"printq/cmd/printq/internal/config"
 	"printq/cmd/printq/internal/login"
-	"printq/cmd/printq/internal/secret"
 	"printq/http/api"
 	"printq/http/client"
 	"printq/internal/connect"
@@ -52,7 +52,7 @@ func (a *App) ClientFor(servers string) (*client.Client, error) {
 	if a.Flags.Timeout <= 0 {
 		return nil, Usage("--timeout must be above 0, got %v", a.Flags.Timeout)
 	}
-	sources := login.Sources{Token: a.Getenv(login.Env), Secret: secret.Source{Text: a.Getenv(secret.Env)}}
+	sources := login.Sources{Token: a.Getenv(login.Env), Secret: config.SecretSource{Text: a.Getenv(config.SecretEnv)}}
 	c, err := client.New(sources.Encrypt(servers), a.Flags.Timeout, connect.As(sources.Identity), connect.Stale(a.Flags.stale))
 	if err != nil {
 		return nil, Usage("%v", err)

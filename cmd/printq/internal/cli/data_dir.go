@@ -6,14 +6,14 @@ import (
 	"io/fs"
 	"os"
 
-	"printq/cmd/printq/internal/account"
+	"printq/cmd/printq/internal/system"
 )
 
 // WriteData calls write for a data directory, which may be missing. Root does so as the directory's owner, so that the member
 // can read the files, and so that no link of that user leads root elsewhere. With create, and where the package is installed,
 // root's new directory goes to the package's user.
 func (a *App) WriteData(dir string, create bool, write func(dir string) error) error {
-	if err := account.CheckLinks(dir); err != nil {
+	if err := system.CheckLinks(dir); err != nil {
 		return err
 	}
 	if _, err := os.Lstat(dir); create && errors.Is(err, fs.ErrNotExist) && os.Geteuid() == 0 {
@@ -23,7 +23,7 @@ func (a *App) WriteData(dir string, create bool, write func(dir string) error) e
 			}
 		}
 	}
-	owner, ok := account.OwnerOf(dir)
+	owner, ok := system.OwnerOf(dir)
 	if !ok {
 		return write(dir)
 	}

@@ -9,7 +9,7 @@ import (
 
 	"printq/http/api"
 	"printq/internal/connect"
-	"printq/internal/text/typed"
+	"printq/internal/texts"
 )
 
 // GlobalFlags are the flags of every command that talks to a server.
@@ -58,7 +58,7 @@ type longDuration struct{ pflag.Value }
 
 // Set implements pflag.Value.
 func (v longDuration) Set(text string) error {
-	d, err := typed.Duration(text)
+	d, err := texts.Duration(text)
 	if err != nil {
 		return err
 	}

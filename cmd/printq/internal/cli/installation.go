@@ -10,9 +10,8 @@ import (
 	"path/filepath"
 	"time"
 
-	"printq/cmd/printq/internal/account"
 	"printq/cmd/printq/internal/config"
-	"printq/cmd/printq/internal/systemd"
+	"printq/cmd/printq/internal/system"
 	"printq/internal/connect"
 )
 
@@ -31,7 +30,7 @@ type Installation struct {
 	Site    *Installation // the agent's
 }
 
-// A Service runs a server; see [systemd.Unit].
+// A Service runs a server; see [system.Unit].
 type Service interface {
 	Managed() bool
 	Check(ctx context.Context) error
@@ -43,10 +42,10 @@ type Service interface {
 
 func Packaged() *Installation {
 	return &Installation{
-		Config: PackagedConfig, Data: "/var/lib/printq", User: "printq", Service: systemd.Unit("printq.service"),
+		Config: PackagedConfig, Data: "/var/lib/printq", User: "printq", Service: system.Unit("printq.service"),
 		Enabled: "/etc/systemd/system/multi-user.target.wants/printq.service",
 		DropIn:  "/etc/systemd/system/printq.service.d/shared-address.conf",
-		Site:    &Installation{Config: "/etc/printq/site.toml", Data: "/var/lib/printq-site", User: "printq", Service: systemd.Unit("printq-site.service")},
+		Site:    &Installation{Config: "/etc/printq/site.toml", Data: "/var/lib/printq-site", User: "printq", Service: system.Unit("printq-site.service")},
 	}
 }
 
@@ -84,15 +83,15 @@ func (i *Installation) HasMember() bool {
 	dir := i.DataDir()
 	_, noManifest := os.Lstat(filepath.Join(dir, "MANIFEST"))
 	_, notEnabled := os.Lstat(i.Enabled)
-	return noManifest == nil || notEnabled == nil || errors.Is(noManifest, fs.ErrPermission) && account.HasFolders(dir)
+	return noManifest == nil || notEnabled == nil || errors.Is(noManifest, fs.ErrPermission) && system.HasFolders(dir)
 }
 
 // Account returns the package's user. If the package is not installed, ok is false.
-func (i *Installation) Account() (_ account.Account, ok bool) {
+func (i *Installation) Account() (_ system.Account, ok bool) {
 	if i == nil {
-		return account.Account{}, false
+		return system.Account{}, false
 	}
-	a, noUser := account.Lookup(i.User)
+	a, noUser := system.LookupAccount(i.User)
 	_, noFile := os.Stat(i.Config)
 	return a, noUser == nil && noFile == nil
 }

@@ -11,7 +11,7 @@ import (
 
 	"golang.org/x/term"
 
-	"printq/internal/text/typed"
+	"printq/internal/texts"
 )
 
 // Keyboard returns standard input if it is a terminal, or else nil.
@@ -70,7 +70,7 @@ func (a *App) ReadSecret(ctx context.Context, prompt string) (string, error) {
 // MaxLine is the most bytes that ReadLine takes.
 const MaxLine = 4096
 
-// ReadLine reads a line from standard input, in any encoding of typed.Text. It may consume more than that line.
+// ReadLine reads a line from standard input, in any encoding of texts.Saved. It may consume more than that line.
 func (a *App) ReadLine() (string, error) {
 	in := bufio.NewReader(io.LimitReader(a.Stdin, MaxLine))
 	var saved []byte
@@ -83,7 +83,7 @@ func (a *App) ReadLine() (string, error) {
 			saved = append(saved, b)
 		}
 		// In UTF-16, the byte of a line feed is also half of other characters.
-		if line, _, ended := strings.Cut(string(typed.Text(saved)), "\n"); ended || err != nil {
+		if line, _, ended := strings.Cut(string(texts.Saved(saved)), "\n"); ended || err != nil {
 			return line, nil
 		}
 	}

@@ -10,8 +10,8 @@ import (
 	"strings"
 	"time"
 
+	"printq/cmd/printq/internal/config"
 	"printq/cmd/printq/internal/login"
-	"printq/cmd/printq/internal/secret"
 	"printq/http/client"
 )
 
@@ -38,7 +38,7 @@ func (a *App) UsesInstalledMember() bool {
 }
 
 func (a *App) namesServer() bool {
-	return a.Flags.serverFlag.Changed || cmp.Or(a.Getenv("PRINTQ_SERVER"), a.Getenv(login.Env), a.Getenv(secret.Env)) != ""
+	return a.Flags.serverFlag.Changed || cmp.Or(a.Getenv("PRINTQ_SERVER"), a.Getenv(login.Env), a.Getenv(config.SecretEnv)) != ""
 }
 
 // chooseLogin returns the servers of the login that commands use. If there are logins but none is used, it returns advice.
@@ -64,7 +64,7 @@ func (a *App) chooseLogin() (servers, advice string) {
 // hasMember reports whether this machine has a member, running or not, that comes before the servers of a login. Without the
 // package, a stopped member shows only in the secret that it has made, or in a login at its address.
 func (a *App) hasMember(servers []string) bool {
-	_, noSecret := secret.Source{}.Find()
+	_, noSecret := config.SecretSource{}.Find()
 	signedInHere := slices.ContainsFunc(servers, func(url string) bool { return strings.HasSuffix(url, "://"+a.Flags.server) })
 	if a.Installed.HasMember() || (noSecret == nil || signedInHere) && !login.AllOnThisHost(servers) {
 		return true

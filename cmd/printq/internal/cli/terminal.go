@@ -9,7 +9,7 @@ import (
 	"unicode"
 	"unicode/utf8"
 
-	"printq/internal/text/clip"
+	"printq/internal/texts"
 )
 
 // Names of jobs and other texts come from whoever can print. On a terminal, control characters in them could hide lines,
@@ -55,7 +55,7 @@ func windowsWord(s string) string {
 
 // Printable returns text with a replacement character for each control character, line break and invalid byte.
 func Printable(text string) string {
-	return clip.Replace(text, utf8.RuneError, isControl)
+	return texts.Replace(text, utf8.RuneError, isControl)
 }
 
 // JSONOut returns where JSON is written. Its text stays as it is, byte for byte, except on a terminal.

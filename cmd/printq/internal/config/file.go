@@ -15,7 +15,7 @@ import (
 	"github.com/pelletier/go-toml/v2/unstable"
 	"github.com/spf13/pflag"
 
-	"printq/internal/text/typed"
+	"printq/internal/texts"
 )
 
 // maxBytes bounds the size of a file.
@@ -24,7 +24,7 @@ const maxBytes = 1 << 20
 // A File is a TOML file without tables.
 type File struct {
 	Path    string
-	text    []byte // see typed.Text
+	text    []byte // see texts.Saved
 	entries []entry
 }
 
@@ -44,7 +44,7 @@ type Error struct {
 
 func (e *Error) Error() string { return fmt.Sprintf("%s:%d: %v", e.Path, e.Line, e.Err) }
 
-// Read reads a file in any encoding that [typed.Text] knows. A syntax error is an [*Error].
+// Read reads a file in any encoding that [texts.Saved] knows. A syntax error is an [*Error].
 func Read(path string) (*File, error) {
 	f, err := os.Open(path)
 	if err != nil {
@@ -63,7 +63,7 @@ func Read(path string) (*File, error) {
 
 // Parse is like Read, for a file with the given content.
 func Parse(path string, saved []byte) (*File, error) {
-	f := &File{Path: path, text: typed.Text(saved)}
+	f := &File{Path: path, text: texts.Saved(saved)}
 	var values map[string]any
 	if err := toml.Unmarshal(f.text, &values); err != nil {
 		return nil, f.syntaxError(err)
@@ -121,7 +121,7 @@ func (f *File) Value(key string) any {
 
 // Strings returns the value of a key that takes an array of strings, or nil.
 func (f *File) Strings(key string) []string {
-	if list, ok := texts(Array, f.Value(key)); ok {
+	if list, ok := textsOf(Array, f.Value(key)); ok {
 		return list
 	}
 	return nil
@@ -144,7 +144,7 @@ func (e entry) apply(settings []*pflag.Flag) error {
 		return fmt.Errorf("unknown key %q: the nearest is %q", e.key, nearest(e.key, settings))
 	}
 	flag := settings[i]
-	values, ok := texts(TypeOf(flag), e.value)
+	values, ok := textsOf(TypeOf(flag), e.value)
 	if !ok {
 		return fmt.Errorf("%s must be %s, got %s", e.key, wanted[TypeOf(flag)], describe(e.value))
 	}
@@ -165,8 +165,8 @@ var wanted = map[Type]string{
 	Array:    `an array of strings, such as ["a", "b"]`,
 }
 
-// texts returns a value as the command line would give it, if it has the wanted type. One string does for an array.
-func texts(want Type, value any) (list []string, ok bool) {
+// textsOf returns a value as the command line would give it, if it has the wanted type. One string does for an array.
+func textsOf(want Type, value any) (list []string, ok bool) {
 	switch v := value.(type) {
 	case string:
 		return []string{v}, want == String || want == Duration || want == Array

@@ -5,7 +5,7 @@ import (
 
 	"github.com/spf13/pflag"
 
-	"printq/internal/text/typed"
+	"printq/internal/texts"
 )
 
 // nearest returns the name of the setting that a wrong key most likely means.
@@ -14,7 +14,7 @@ func nearest(key string, settings []*pflag.Flag) (name string) {
 	key = key[:min(len(key), 64)]
 	least := 0
 	for _, f := range settings {
-		if d := typed.Distance(key, f.Name); name == "" || d < least {
+		if d := texts.Distance(key, f.Name); name == "" || d < least {
 			name, least = f.Name, d
 		}
 	}

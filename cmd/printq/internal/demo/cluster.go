@@ -13,16 +13,16 @@ import (
 	"strings"
 	"time"
 
-	"printq/cmd/printq/internal/secret"
+	"printq/cmd/printq/internal/config"
 	"printq/http/access"
 	"printq/http/client"
-	"printq/internal/connect/freeport"
+	"printq/internal/connect"
 )
 
 // A cluster is three members, each a process of its own.
 type cluster struct {
 	exe, dir string
-	ports    *freeport.Reservation
+	ports    *connect.Reservation
 	members  []*member
 	client   *client.Client // talks to all members
 	starts   chan func()    // run by startProcesses
@@ -53,12 +53,12 @@ const startTimeout = 10 * time.Second
 const stopTimeout = 2 * time.Second
 
 func newCluster(exe, dir string) (*cluster, error) {
-	ports, err := freeport.Reserve(2 * size)
+	ports, err := connect.ReservePorts(2 * size)
 	if err != nil {
 		return nil, err
 	}
 	c := &cluster{exe: exe, dir: dir, ports: ports, starts: make(chan func())}
-	text := secret.New()
+	text := config.NewSecret()
 	if err := os.WriteFile(c.secretFile(), []byte(text), 0o600); err != nil {
 		return nil, err
 	}

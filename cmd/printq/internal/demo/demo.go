@@ -15,10 +15,10 @@ import (
 
 	"golang.org/x/sync/errgroup"
 
-	"printq/cmd/printq/internal/renderer"
 	"printq/cmd/printq/internal/tail"
 	"printq/http/api"
 	"printq/http/client"
+	"printq/printer/render"
 	"printq/printer/uri"
 )
 
@@ -104,7 +104,7 @@ func play(ctx context.Context, c *cluster, o Options, files []*source) error {
 		return err
 	}
 	o.Progress("3 members are ready after %v; the tray is %s", since(start), c.trayDir())
-	r, err := renderer.New(renderer.Cache(filepath.Join(c.dir, "renderer")), slog.Default())
+	r, err := render.NewOwn(render.CacheDir(filepath.Join(c.dir, "renderer")), slog.Default())
 	if err != nil {
 		return err
 	}

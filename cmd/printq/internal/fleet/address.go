@@ -9,9 +9,9 @@ import (
 	"strings"
 
 	"printq/http/api"
-	"printq/internal/text/lazy"
-	"printq/printer/hostaddr"
+	"printq/internal/texts"
 	"printq/printer/printersetting"
+	"printq/printer/uri"
 	"printq/queue"
 )
 
@@ -85,7 +85,7 @@ func (l *List) preferDrivers() {
 type siteHost struct{ site, name string }
 
 // addressCell matches a cell of the column device that is meant as addresses: it has no scheme and no path.
-var addressCell = lazy.Compile(`^[^/]*\.[^/]*$|^[\d:[][^/]*$|^[^/]*::[^/]*$`)
+var addressCell = texts.LazyRegexp(`^[^/]*\.[^/]*$|^[\d:[][^/]*$|^[^/]*::[^/]*$`)
 
 // wishOf returns a wish without places if the row names its devices by URIs, or has none.
 func wishOf(r *Row) (w wish, err error) {
@@ -140,9 +140,9 @@ func hostOf(place string) string {
 }
 
 // hostName matches a name in DNS with an optional port. Its last label has a letter, unlike that of a mistyped IP address.
-var hostName = lazy.Compile(`^([\w-]+\.)*[A-Za-z][\w-]*\.?(:\d+)?$`)
+var hostName = texts.LazyRegexp(`^([\w-]+\.)*[A-Za-z][\w-]*\.?(:\d+)?$`)
 
-var leadingZero = lazy.Compile(`\b0\d`)
+var leadingZero = texts.LazyRegexp(`\b0\d`)
 
 // placesAt returns the IP addresses, host names or URIs in a cell.
 func placesAt(cell string) (places []string, err error) {
@@ -154,7 +154,7 @@ func placesAt(cell string) (places []string, err error) {
 		_, notIP := netip.ParseAddr(strings.TrimSuffix(strings.TrimPrefix(host, "["), "]"))
 		_, notWithPort := netip.ParseAddrPort(host)
 		if notIP != nil && notWithPort != nil && !(hostName().MatchString(host) && strings.Contains(host, ".")) { // such as DHCP or none
-			if _, _, err := hostaddr.Parse(host); err != nil && leadingZero().MatchString(host) { // it looks right, so say why it is not
+			if _, _, err := uri.ParseAddress(host); err != nil && leadingZero().MatchString(host) { // it looks right, so say why it is not
 				return nil, err
 			}
 			return nil, fmt.Errorf("%.64q is neither an IP address, such as 10.0.0.7, nor a full host name", host)

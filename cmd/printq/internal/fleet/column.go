@@ -5,7 +5,7 @@ import (
 	"strings"
 	"unicode"
 
-	"printq/internal/text/clip"
+	"printq/internal/texts"
 	"printq/printer/printersetting"
 )
 
@@ -59,5 +59,5 @@ func columnOf(header string) string {
 
 // headerKey reduces a header to its letters and digits in lower case.
 func headerKey(header string) string {
-	return strings.ToLower(clip.Remove(header, func(r rune) bool { return !unicode.IsLetter(r) && !unicode.IsDigit(r) }))
+	return strings.ToLower(texts.Remove(header, func(r rune) bool { return !unicode.IsLetter(r) && !unicode.IsDigit(r) }))
 }

@@ -8,7 +8,7 @@ import (
 	"slices"
 	"strings"
 
-	"printq/internal/text/spreadsheet"
+	"printq/internal/texts/spreadsheet"
 )
 
 // maxTitle is how many lines may come before the header.

@@ -6,7 +6,7 @@ import (
 	"fmt"
 	"strings"
 
-	"printq/internal/text/lazy"
+	"printq/internal/texts"
 	"printq/printer/uri"
 )
 
@@ -28,9 +28,9 @@ const (
 )
 
 // networkURI matches the scheme, user information, host, path and query of a URI. A password may contain anything.
-var networkURI = lazy.Compile(`(?i)^(socket|lpd|ipps?|https?)://(?:([^/]*|[^/:\[]*:\d*[^/\d].*)@)?([^/?]+)([^?]*)\??(.*)$`)
+var networkURI = texts.LazyRegexp(`(?i)^(socket|lpd|ipps?|https?)://(?:([^/]*|[^/:\[]*:\d*[^/\d].*)@)?([^/?]+)([^?]*)\??(.*)$`)
 
-var hasPort = lazy.Compile(`:\d+$`)
+var hasPort = texts.LazyRegexp(`:\d+$`)
 
 // deviceOf translates the DeviceURI of a queue. No error or warning contains its password.
 func (l *List) deviceOf(q *cupsQueue) (string, error) {

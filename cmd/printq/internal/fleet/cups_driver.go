@@ -5,7 +5,7 @@ import (
 	"strconv"
 	"strings"
 
-	"printq/internal/text/lazy"
+	"printq/internal/texts"
 	"printq/printer/language"
 	"printq/printer/quirk"
 	"printq/printer/render/encode"
@@ -35,7 +35,7 @@ func (p ppd) officeLanguage() string {
 }
 
 // qlDriver matches the name of a driver for a Brother QL. Such a printer reports its model and roll by SNMP.
-var qlDriver = lazy.Compile(`(?i)\bBrother.*\bQL-?\d`)
+var qlDriver = texts.LazyRegexp(`(?i)\bBrother.*\bQL-?\d`)
 
 // qlNeedsStatus is the warning for a QL that cannot be asked. The driver's paper size is no substitute, because a QL drops labels for another roll.
 const qlNeedsStatus = "printq renders for a Brother QL only if it knows the roll: turn on SNMP at the printer, and change the device to socket://HOST?status=ql"
@@ -97,7 +97,7 @@ func (l *List) languageOptions(q *cupsQueue, canAsk bool) []string {
 }
 
 // cupsLabelDriver matches the names of CUPS's own label drivers, for a queue whose PPD file is missing.
-var cupsLabelDriver = lazy.Compile(`^Zebra (ZPL|EPL2) Label Printer$`)
+var cupsLabelDriver = texts.LazyRegexp(`^Zebra (ZPL|EPL2) Label Printer$`)
 
 // warnOfLabels names what CUPS's label filter (filter/rastertolabel.c) does differently from printq.
 func (l *List) warnOfLabels(q *cupsQueue) {
@@ -114,7 +114,7 @@ func (l *List) warnOfLabels(q *cupsQueue) {
 }
 
 // mediaPosition matches the code of a tray in a PPD file.
-var mediaPosition = lazy.Compile(`/MediaPosition\s+(\d+)`)
+var mediaPosition = texts.LazyRegexp(`/MediaPosition\s+(\d+)`)
 
 // trayOf returns the media-source for a choice of InputSlot, or "" if there is none.
 func (l *List) trayOf(q *cupsQueue, choice string) string {

@@ -9,8 +9,7 @@ import (
 	"slices"
 	"strings"
 
-	"printq/internal/text/lazy"
-	"printq/internal/text/typed"
+	"printq/internal/texts"
 	"printq/printer/ticket"
 )
 
@@ -72,7 +71,7 @@ func readPPD(q *cupsQueue) ppd {
 	if err != nil {
 		return ppd{}
 	}
-	return parsePPD(string(typed.Text(saved)))
+	return parsePPD(string(texts.Saved(saved)))
 }
 
 func (q *cupsQueue) hasPPD() bool {
@@ -89,8 +88,8 @@ func (l *List) checkPPD(q *cupsQueue) {
 // leftToPrinter matches a choice, or its label, with which the driver sends nothing. neutral matches one that asks for nothing
 // special.
 var (
-	leftToPrinter = lazy.Compile(`(?i)^(|saved|unknown|(use )?printer('s)? ?(default|setting)s?)$`)
-	neutral       = lazy.Compile(`(?i)^(none|off|false|no|default|auto(matic|select)?|normal)$`)
+	leftToPrinter = texts.LazyRegexp(`(?i)^(|saved|unknown|(use )?printer('s)? ?(default|setting)s?)$`)
+	neutral       = texts.LazyRegexp(`(?i)^(none|off|false|no|default|auto(matic|select)?|normal)$`)
 )
 
 // maxNamed is how many settings of a driver one warning names.
@@ -157,7 +156,7 @@ func (q *cupsQueue) ownName(name, value string) string {
 }
 
 // secretName matches the options in which drivers keep a password or the code of an account.
-var secretName = lazy.Compile(`(?i:passw|passcode|secret|usercode)|PIN|Pin`)
+var secretName = texts.LazyRegexp(`(?i:passw|passcode|secret|usercode)|PIN|Pin`)
 
 // showOption returns an option for a warning, without a value that may be secret.
 func showOption(name, value string) string {

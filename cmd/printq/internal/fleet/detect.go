@@ -8,8 +8,8 @@ import (
 	"strings"
 
 	"printq/http/api"
+	"printq/printer/device"
 	"printq/printer/language"
-	"printq/printer/promise"
 	"printq/printer/quirk"
 	"printq/printer/uri"
 	"printq/queue"
@@ -137,7 +137,7 @@ func (l *List) grantOne(w wish, findings map[siteHost]Finding) {
 			l.warn(w.Place, "%s, so %s", cause, w.guess)
 		}
 		if !hasAutoWindow(place) && found.Detection != nil && hasAutoWindow(found.Detection.Device) {
-			l.note(w.Row, promise.AutoWindow)
+			l.note(w.Row, device.AutoWindow)
 		}
 		uris = append(uris, uri)
 	}

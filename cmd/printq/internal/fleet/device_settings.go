@@ -9,7 +9,7 @@ import (
 	"strings"
 
 	"printq/http/api"
-	"printq/internal/text/lazy"
+	"printq/internal/texts"
 	"printq/printer"
 	"printq/printer/language"
 	"printq/printer/printersetting"
@@ -38,7 +38,7 @@ func ParsePaper(typed string) (string, error) {
 	return size, nil
 }
 
-var resolution = lazy.Compile(`(?i)^(\d+)(?:\.00?)?(?:x(\d+))?(?:dpi)?$`)
+var resolution = texts.LazyRegexp(`(?i)^(\d+)(?:\.00?)?(?:x(\d+))?(?:dpi)?$`)
 
 // ParseDPI reads a resolution, such as 300, 300 dpi or 300x300.
 func ParseDPI(typed string) (int, error) {

@@ -4,7 +4,7 @@ import (
 	"io"
 
 	"printq/http/api"
-	"printq/internal/text/spreadsheet"
+	"printq/internal/texts/spreadsheet"
 	"printq/printer/printersetting"
 )
 

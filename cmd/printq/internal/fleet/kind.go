@@ -5,15 +5,15 @@ import (
 	"strings"
 
 	"printq/http/api"
-	"printq/internal/text/lazy"
+	"printq/internal/texts"
 	"printq/printer/language"
 	"printq/printer/quirk"
 	"printq/printer/uri"
 )
 
 var (
-	zebraDriver = lazy.Compile(`(?i)\b(Zebra|ZDesigner)\b`)
-	epsonDriver = lazy.Compile(`(?i)\bEpson\b.*\bTM-`)
+	zebraDriver = texts.LazyRegexp(`(?i)\b(Zebra|ZDesigner)\b`)
+	epsonDriver = texts.LazyRegexp(`(?i)\bEpson\b.*\bTM-`)
 )
 
 // kindOf returns the kind of printer that a ZPL or ESC/POS driver is for. It returns nil for any other driver.

@@ -8,8 +8,7 @@ import (
 	"slices"
 	"strings"
 
-	"printq/internal/text/lazy"
-	"printq/internal/text/typed"
+	"printq/internal/texts"
 )
 
 // maxFile is the size of the largest file, in bytes. CUPS takes about 1 KiB for each queue.
@@ -76,7 +75,7 @@ func (l *List) taken() []*Row {
 	return slices.DeleteFunc(slices.Clone(l.Rows), func(r *Row) bool { return r.refused })
 }
 
-var cupsFile = lazy.Compile(`(?im)\A# (Printer|Class) configuration file|^\s*<(Default)?(Printer|Class)\s`)
+var cupsFile = texts.LazyRegexp(`(?im)\A# (Printer|Class) configuration file|^\s*<(Default)?(Printer|Class)\s`)
 
 // Read adds the rows of a file, whose format is recognized by its content. An error means that none of it can be used. The
 // PPD files of CUPS queues are looked for in the folder ppd beside it.
@@ -90,7 +89,7 @@ func (l *List) Read(file string, r io.Reader) error {
 	case bytes.HasPrefix(saved, []byte("PK\x03\x04")), bytes.HasPrefix(saved, []byte("\xd0\xcf\x11\xe0")):
 		return fmt.Errorf("%s is a workbook or an archive: save the sheet as CSV", file)
 	}
-	text := strings.TrimRight(string(typed.Text(saved)), "\x1a") // the end-of-file mark of DOS
+	text := strings.TrimRight(string(texts.Saved(saved)), "\x1a") // the end-of-file mark of DOS
 	if cupsFile().MatchString(text) {
 		l.readCUPS(file, strings.ToValidUTF8(text, "?"))
 		return nil

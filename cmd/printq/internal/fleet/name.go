@@ -7,13 +7,12 @@ import (
 
 	"golang.org/x/text/unicode/norm"
 
-	"printq/internal/text/clip"
-	"printq/internal/text/lazy"
+	"printq/internal/texts"
 	"printq/queue"
 )
 
 var (
-	notInName = lazy.Compile(`-*[^A-Za-z0-9._-][^A-Za-z0-9._]*`)
+	notInName = texts.LazyRegexp(`-*[^A-Za-z0-9._-][^A-Za-z0-9._]*`)
 	// plainLetters spells the Latin letters that are not another one with an accent.
 	plainLetters = strings.NewReplacer("ß", "ss", "æ", "ae", "Æ", "Ae", "œ", "oe", "Œ", "Oe", "ø", "o", "Ø", "O", "ł", "l", "Ł", "L",
 		"đ", "d", "Đ", "D", "ð", "d", "Ð", "D", "þ", "th", "Þ", "Th", "ı", "i")
@@ -22,7 +21,7 @@ var (
 // ValidName returns a name that a printer may have: the given one, or else one without accents, and with hyphens for spaces and
 // signs. It is empty if letters would be lost, or nothing is left.
 func ValidName(name string) string {
-	plain := clip.Remove(plainLetters.Replace(norm.NFKD.String(name)), func(r rune) bool { return unicode.Is(unicode.Mn, r) })
+	plain := texts.Remove(plainLetters.Replace(norm.NFKD.String(name)), func(r rune) bool { return unicode.Is(unicode.Mn, r) })
 	if strings.ContainsFunc(plain, func(r rune) bool { return r > unicode.MaxASCII && unicode.IsLetter(r) }) {
 		return ""
 	}

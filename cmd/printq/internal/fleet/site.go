@@ -8,7 +8,7 @@ import (
 	"unicode"
 
 	"printq/http/api"
-	"printq/internal/text/typed"
+	"printq/internal/texts"
 	"printq/internal/winpath"
 	"printq/printer/printersetting"
 	"printq/printer/uri"
@@ -91,7 +91,7 @@ func resembles(cell, site string) bool {
 		return strings.Join(strings.FieldsFunc(strings.ToLower(name), func(r rune) bool { return !unicode.IsLetter(r) }), "")
 	}
 	cell, site = letters(cell), letters(site)
-	return cell == site || len(site) > 3 && len(cell) <= len(site)+2 && typed.Distance(cell, site) <= 2
+	return cell == site || len(site) > 3 && len(cell) <= len(site)+2 && texts.Distance(cell, site) <= 2
 }
 
 // site returns where the addresses of a row are. Without the column, that is where its printer has its first device.

@@ -6,8 +6,7 @@ import (
 	"slices"
 	"strings"
 
-	"printq/internal/text/clip"
-	"printq/internal/text/lazy"
+	"printq/internal/texts"
 	"printq/printer/language"
 	"printq/printer/quirk"
 	"printq/printer/uri"
@@ -42,7 +41,7 @@ func windowsColumns(header, columns []string) bool {
 }
 
 // virtualPort matches the ports of printers that make files or faxes.
-var virtualPort = lazy.Compile(`(?i)^(PORTPROMPT:|nul:?|SHRFAX:|FILE:|XPSPort:|Microsoft\.Office\.OneNote.*)$`)
+var virtualPort = texts.LazyRegexp(`(?i)^(PORTPROMPT:|nul:?|SHRFAX:|FILE:|XPSPort:|Microsoft\.Office\.OneNote.*)$`)
 
 // maxDescription is how many bytes the server takes as info or location.
 const maxDescription = 127
@@ -65,7 +64,7 @@ func (l *List) finishWindows(first int) {
 		}
 		for _, column := range []string{infoColumn, "location"} {
 			if text := r.Cells[column]; len(text) > maxDescription {
-				r.Cells[column] = strings.TrimSpace(clip.UTF8(text, maxDescription))
+				r.Cells[column] = strings.TrimSpace(texts.Clip(text, maxDescription))
 				l.warn(r.Place, "its %s is cut to %d bytes", column, maxDescription)
 			}
 			if !r.refused && strings.Contains(r.Cells[column], "?") {
@@ -77,7 +76,7 @@ func (l *List) finishWindows(first int) {
 }
 
 // addressPort matches the names that Windows and installers give to TCP/IP ports: IP_10.0.0.7, 10.0.0.7 and 10.0.0.7_1.
-var addressPort = lazy.Compile(`(?i)^(?:IP_)?([\d.]+)(?:_\w+)?$`)
+var addressPort = texts.LazyRegexp(`(?i)^(?:IP_)?([\d.]+)(?:_\w+)?$`)
 
 // placesOfPorts returns the URIs or addresses of the ports of a printer. A pool has several.
 func placesOfPorts(cell string) (places []string, err error) {
@@ -102,7 +101,7 @@ func placesOfPorts(cell string) (places []string, err error) {
 }
 
 // localPort matches USB, parallel and serial ports, and the shares of other computers.
-var localPort = lazy.Compile(`(?i)^((USB|DOT4_|LPT|COM)\d+:?$|\\\\)`)
+var localPort = texts.LazyRegexp(`(?i)^((USB|DOT4_|LPT|COM)\d+:?$|\\\\)`)
 
 // withDriver adds what the name of a label or receipt printer's driver tells to a device that was not detected.
 func (l *List) withDriver(r *Row, device string) string {

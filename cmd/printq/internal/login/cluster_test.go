@@ -10,7 +10,7 @@ import (
 	"testing"
 	"time"
 
-	"printq/cmd/printq/internal/secret"
+	"printq/cmd/printq/internal/config"
 	"printq/http/access"
 	"printq/http/client"
 	"printq/internal/connect"
@@ -59,7 +59,7 @@ func TestOtherMembers(t *testing.T) {
 			t.Errorf("%s got %q, want %q", server, got, want)
 		}
 	}
-	administrator := Sources{Secret: secret.Source{Text: clusterSecret}}
+	administrator := Sources{Secret: config.SecretSource{Text: clusterSecret}}
 	for _, server := range []string{stranger, "http://" + first} {
 		if got := (Sources{}).Encrypt(server); got != server {
 			t.Errorf("%s has become %s", server, got)

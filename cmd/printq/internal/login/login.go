@@ -22,12 +22,12 @@ import (
 	"slices"
 	"sync/atomic"
 
-	"printq/cmd/printq/internal/secret"
+	"printq/cmd/printq/internal/config"
 	"printq/http"
 	"printq/http/access"
 	"printq/internal/connect"
-	"printq/internal/disk/durable"
-	"printq/internal/text/typed"
+	"printq/internal/disk"
+	"printq/internal/texts"
 )
 
 // Env is the environment variable that may hold a token.
@@ -36,13 +36,13 @@ const Env = "PRINTQ_TOKEN"
 // Sources are where to look.
 type Sources struct {
 	Token  string // of the variable Env
-	Secret secret.Source
+	Secret config.SecretSource
 }
 
 // Identity returns who the user is for a list of servers, which belong to one cluster. An error in a file of this user counts
 // like its absence: the server will say what is missing.
 func (s Sources) Identity(servers []string) *Identity {
-	i := &Identity{token: typed.Word([]byte(s.Token)), named: s.Token != "", secret: s.Secret}
+	i := &Identity{token: texts.Word([]byte(s.Token)), named: s.Token != "", secret: s.Secret}
 	if i.named {
 		return i
 	}
@@ -68,7 +68,7 @@ type Identity struct {
 	// candidates are the kept tokens, one for each cluster; local are those that count on this machine.
 	candidates, local []string
 	recognized        atomic.Pointer[string] // the candidate whose authority a server has shown; empty: none may be
-	secret            secret.Source
+	secret            config.SecretSource
 	// administrator is the token for servers on this machine; nil: the secret was not found yet.
 	administrator atomic.Pointer[string]
 }
@@ -198,7 +198,7 @@ func save(name string, byServer map[string]string) error {
 	if err != nil {
 		return err
 	}
-	return durable.WritePrivate(path, "tokens-", append(raw, '\n'), os.Rename)
+	return disk.WritePrivate(path, "tokens-", append(raw, '\n'), os.Rename)
 }
 
 // read returns the kept tokens by server.
@@ -210,7 +210,7 @@ func load(name string) (map[string]string, error) {
 	if err != nil {
 		return kept, err
 	}
-	raw, err := typed.ReadFile(path)
+	raw, err := texts.ReadFile(path)
 	if errors.Is(err, fs.ErrNotExist) {
 		return kept, nil
 	}

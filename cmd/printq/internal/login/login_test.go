@@ -7,7 +7,7 @@ import (
 	"testing"
 	"time"
 
-	"printq/cmd/printq/internal/secret"
+	"printq/cmd/printq/internal/config"
 	"printq/http/access"
 	"printq/node/authority"
 )
@@ -43,7 +43,7 @@ func TestTokens(t *testing.T) {
 		t.Errorf("the file of tokens: %v, %v", info, err)
 	}
 	administrator := access.AdministratorToken(clusterSecret).String()
-	here := Sources{Secret: secret.Source{Text: clusterSecret}}
+	here := Sources{Secret: config.SecretSource{Text: clusterSecret}}
 	type row struct {
 		name string
 		Sources
@@ -83,7 +83,7 @@ func TestSecretThatIsMadeLater(t *testing.T) {
 	if token, _ := i.Token(server); token != "" {
 		t.Errorf("there is no secret, but a token %q", token)
 	}
-	text, err := secret.Source{}.FindOrMake()
+	text, err := config.SecretSource{}.FindOrMake()
 	if err != nil {
 		t.Fatal(err)
 	}

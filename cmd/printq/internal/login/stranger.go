@@ -6,7 +6,7 @@ import (
 	"os"
 	"path/filepath"
 
-	"printq/cmd/printq/internal/account"
+	"printq/cmd/printq/internal/system"
 )
 
 // firstPerson is the lowest user ID that Linux distributions give to people. The lower ones are those of root and of services.
@@ -29,6 +29,6 @@ func (i *Identity) CheckPlain(c *net.TCPConn) error {
 }
 
 func (i *Identity) ownsSecret(uid int) bool {
-	owner, ok := account.OwnerOf(filepath.Dir(i.secret.File))
+	owner, ok := system.OwnerOf(filepath.Dir(i.secret.File))
 	return i.secret.File != "" && ok && owner.ID() == uid
 }

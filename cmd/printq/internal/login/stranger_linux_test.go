@@ -10,7 +10,7 @@ import (
 	"strings"
 	"testing"
 
-	"printq/cmd/printq/internal/secret"
+	"printq/cmd/printq/internal/config"
 	"printq/internal/connect"
 )
 
@@ -41,7 +41,7 @@ func TestStrangerGetsNoAdministratorToken(t *testing.T) {
 	if err := os.Chown(filepath.Dir(theirs), stranger, -1); err != nil {
 		t.Fatal(err)
 	}
-	here := Sources{Secret: secret.Source{Text: clusterSecret}}
+	here := Sources{Secret: config.SecretSource{Text: clusterSecret}}
 	for name, c := range map[string]struct {
 		Sources
 		listen  string
@@ -52,7 +52,7 @@ func TestStrangerGetsNoAdministratorToken(t *testing.T) {
 		"on all addresses":      {here, ":0", stranger, true},
 		"the same user":         {here, "127.0.0.1:0", 0, false},
 		"a service":             {here, "127.0.0.1:0", service, false},
-		"the secret's owner":    {Sources{Secret: secret.Source{File: theirs}}, "127.0.0.1:0", stranger, false},
+		"the secret's owner":    {Sources{Secret: config.SecretSource{File: theirs}}, "127.0.0.1:0", stranger, false},
 		"a token that is named": {Sources{Token: "pq1_given", Secret: here.Secret}, "127.0.0.1:0", stranger, false},
 		"no secret":             {Sources{}, "127.0.0.1:0", stranger, false},
 	} {

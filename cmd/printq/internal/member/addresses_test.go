@@ -9,7 +9,7 @@ import (
 	"testing"
 	"time"
 
-	"printq/cmd/printq/internal/secret"
+	"printq/cmd/printq/internal/config"
 	"printq/node"
 )
 
@@ -20,7 +20,7 @@ func (c *Config) addressesNow() node.Addresses {
 // found runs the only member of a new cluster until it has announced its addresses, and returns where it listened.
 func found(t *testing.T, c Config) (httpAddr, peerAddr string) {
 	t.Setenv("XDG_CACHE_HOME", t.TempDir())
-	c.ID, c.Members, c.Secret, c.HTTP, c.Peer = 1, map[uint64]string{1: "127.0.0.1:1"}, secret.New(), "127.0.0.1:0", "127.0.0.1:0"
+	c.ID, c.Members, c.Secret, c.HTTP, c.Peer = 1, map[uint64]string{1: "127.0.0.1:1"}, config.NewSecret(), "127.0.0.1:0", "127.0.0.1:0"
 	ctx, stop := context.WithCancel(t.Context())
 	defer stop()
 	m, err := New(ctx, c, slog.New(slog.DiscardHandler))

@@ -7,12 +7,12 @@ import (
 	"net/netip"
 	"time"
 
-	"printq/cmd/printq/internal/proxy"
 	"printq/http"
 	"printq/http/access"
 	"printq/http/access/ldap"
-	"printq/http/fetch"
+	"printq/http/intake"
 	"printq/http/raw"
+	"printq/http/wire"
 	"printq/internal/expiry"
 	"printq/node"
 )
@@ -162,10 +162,10 @@ func (c *Config) Check() error {
 	if err := c.Sessions.Check(); err != nil {
 		return err
 	}
-	if _, err := fetch.New(c.FetchFrom...); err != nil {
+	if _, err := intake.NewFetcher(c.FetchFrom...); err != nil {
 		return fmt.Errorf("--fetch-from: %w", err)
 	}
-	if _, err := proxy.Parse(c.Proxies); err != nil {
+	if _, err := wire.ParseProxies(c.Proxies); err != nil {
 		return fmt.Errorf("--proxy: %w", err)
 	}
 	if _, err := c.deviceRules(); err != nil {

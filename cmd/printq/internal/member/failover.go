@@ -16,7 +16,6 @@ import (
 	"printq/internal/wait"
 	"printq/node"
 	"printq/node/consensus"
-	"printq/node/ration"
 )
 
 const (
@@ -78,7 +77,7 @@ type failoverPort struct {
 
 // outlasts reports whether the port stays open in spite of a hindrance.
 func (p *failoverPort) outlasts(cause error) bool {
-	if p.printer != nil && ration.Spares(cause, p.printer()) {
+	if p.printer != nil && node.Spares(cause, p.printer()) {
 		return true
 	}
 	return !p.mute && errors.Is(cause, node.ErrLeaderRefuses)

@@ -11,7 +11,7 @@ import (
 	"sync/atomic"
 	"time"
 
-	"printq/internal/text/typed"
+	"printq/internal/texts"
 	"printq/internal/wait"
 )
 
@@ -75,8 +75,8 @@ func (p *keyPair) refresh() (changed bool, err error) {
 
 // loadKeyPair is tls.LoadX509KeyPair for files that any editor may have saved.
 func loadKeyPair(certFile, keyFile string) (tls.Certificate, error) {
-	cert, errCert := typed.ReadFile(certFile)
-	key, errKey := typed.ReadFile(keyFile)
+	cert, errCert := texts.ReadFile(certFile)
+	key, errKey := texts.ReadFile(keyFile)
 	if err := cmp.Or(errCert, errKey); err != nil {
 		return tls.Certificate{}, err
 	}

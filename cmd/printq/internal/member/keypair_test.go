@@ -11,7 +11,7 @@ import (
 	"testing/synctest"
 	"time"
 
-	"printq/printer/selfsigned"
+	"printq/printer/agent"
 )
 
 // TestKeyPairReload checks that a renewed certificate is served, and that one that cannot be used is not, and is logged once.
@@ -19,7 +19,7 @@ func TestKeyPairReload(t *testing.T) {
 	dir := t.TempDir()
 	path := func(name string) string { return filepath.Join(dir, name) }
 	for _, name := range []string{"one", "two"} {
-		if _, err := selfsigned.Load(path(name), name); err != nil {
+		if _, err := agent.LoadCertificate(path(name), name); err != nil {
 			t.Fatal(err)
 		}
 	}

@@ -15,13 +15,13 @@ import (
 	"printq/cmd/printq/internal/sharedaddr"
 	"printq/http"
 	"printq/http/access"
-	"printq/http/admission"
 	"printq/http/dnssd"
 	"printq/http/ipp"
 	"printq/http/lpd"
 	"printq/http/notify"
 	"printq/http/raw"
 	"printq/http/sitehub"
+	"printq/http/wire"
 	"printq/internal/expiry"
 	"printq/node"
 	"printq/node/peer"
@@ -50,8 +50,8 @@ type Member struct {
 	renderer *render.Renderer // draws pages in child processes
 	pictures *picture.Album   // keeps what it has drawn for clients
 
-	access  *access.Gate       // decides who may do what, at all servers
-	limiter *admission.Limiter // limits the connections of all servers
+	access  *access.Gate  // decides who may do what, at all servers
+	limiter *wire.Limiter // limits the connections of all servers
 
 	certificate certificate // what clients see
 	expiries    expiries
@@ -74,7 +74,7 @@ type Member struct {
 
 // New makes a member from a checked Config. If that is to join a cluster, New waits until it has, or until ctx ends.
 func New(ctx context.Context, c Config, logger *slog.Logger) (*Member, error) {
-	m := &Member{Config: c, logger: logger, limiter: admission.NewLimiter(0)}
+	m := &Member{Config: c, logger: logger, limiter: wire.NewLimiter(0)}
 	if c.SharedAddress.IsValid() {
 		m.Hosts = append(slices.Clip(c.Hosts), c.SharedAddress.String())
 	}

@@ -9,10 +9,10 @@ import (
 	"path/filepath"
 	"time"
 
-	"printq/cmd/printq/internal/proxy"
 	"printq/cmd/printq/internal/sharedaddr"
-	"printq/http/checksession"
+	"printq/http/rest/checks"
 	"printq/http/sitehub"
+	"printq/http/wire"
 	"printq/internal/wait"
 	"printq/node"
 	"printq/node/peer"
@@ -39,7 +39,7 @@ func (m *Member) newNode() (err error) {
 
 // newSites makes what takes the tunnels of sites.
 func (m *Member) newSites() (err error) {
-	m.proxies, err = proxy.Parse(m.Proxies)
+	m.proxies, err = wire.ParseProxies(m.Proxies)
 	m.sites = sitehub.New(sitehub.Options{
 		Node: m.node, Member: m.ID, Proxies: m.proxies, Arrived: func(site string) { m.driver.SiteArrived(site) }, Logger: m.logger,
 	})
@@ -60,13 +60,13 @@ func (m *Member) newDriver() error {
 	if err := os.RemoveAll(pages); err != nil { // an earlier process may have left some
 		return err
 	}
-	checks := checksession.NewLeader()
-	m.node.Answer(checksession.Subject, checks.Answer)
+	c := checks.NewSessions()
+	m.node.Answer(checks.Subject, c.Answer)
 	m.detection = detect.NewService(m.node, m.opener.Policy, m.sites, m.opener)
 	m.driver = printer.New(driverLog{m.node}, printer.Options{
 		Member: m.ID, Open: deviceOpener(m.opener), Renderer: m.renderer, Dir: pages, Logger: m.logger,
 		Unwritable: m.node.SetPagesUnwritable, NoRenderer: m.node.SetNoRenderer,
-		Poll: m.Poll, Check: checks.Run, Detect: m.detection.Inquire, Sites: m.sites,
+		Poll: m.Poll, Check: c.Run, Detect: m.detection.Inquire, Sites: m.sites,
 		LostLeader:  func() uint64 { return m.node.Cluster().LostLeader },
 		RecordReset: func(device, job uint64) { go m.recordReset(device, job) },
 	})

@@ -7,19 +7,19 @@ import (
 	"sync"
 	"time"
 
-	"printq/cmd/printq/internal/renderer"
 	"printq/internal/wait"
 	"printq/node"
 	"printq/printer"
 	"printq/printer/picture"
 	"printq/printer/preview"
+	"printq/printer/render"
 )
 
 // maxPictures is how much disk space pictures of pages may take, in bytes.
 const maxPictures = 256 << 20
 
 func (m *Member) newPictures() (err error) {
-	m.renderer, err = renderer.ForMember(m.rendererCache(), cores(), m.logger)
+	m.renderer, err = render.NewForMember(m.rendererCache(), cores(), m.logger)
 	if err != nil {
 		return err
 	}
@@ -27,7 +27,7 @@ func (m *Member) newPictures() (err error) {
 	return nil
 }
 
-func (m *Member) rendererCache() string { return renderer.Cache(filepath.Join(m.Dir, "renderer")) }
+func (m *Member) rendererCache() string { return render.CacheDir(filepath.Join(m.Dir, "renderer")) }
 
 func (m *Member) preview(ctx context.Context, q preview.Request) (*preview.Result, error) {
 	return printer.Preview(ctx, m.renderer.ForPreviews(), q)
@@ -59,7 +59,7 @@ func (m *Member) drawPictures(ctx context.Context) {
 	var preparing sync.WaitGroup
 	defer preparing.Wait()
 	preparing.Go(func() {
-		if awaitPreparation(ctx, renderer.IsEmpty(m.rendererCache()), m.node.Printers) != nil {
+		if awaitPreparation(ctx, render.IsCacheEmpty(m.rendererCache()), m.node.Printers) != nil {
 			return
 		}
 		if err := m.renderer.Prepare(ctx); err != nil && ctx.Err() == nil {

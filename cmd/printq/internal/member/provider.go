@@ -16,7 +16,7 @@ import (
 	"printq/http/access/directory"
 	"printq/http/access/ldap"
 	"printq/http/access/oidc"
-	"printq/internal/text/typed"
+	"printq/internal/texts"
 )
 
 // GroupsClaim is the default of --oidc-groups.
@@ -113,7 +113,7 @@ func readClientSecret(path string) (string, error) {
 	if err != nil {
 		return "", err
 	}
-	secret := typed.Word(saved)
+	secret := texts.Word(saved)
 	if secret == "" || strings.ContainsFunc(secret, func(c rune) bool { return c < ' ' || c > '~' }) { // RFC 6749 §A.2
 		return "", fmt.Errorf("%s must hold the client secret alone, as one line of ASCII", path)
 	}

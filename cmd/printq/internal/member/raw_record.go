@@ -16,8 +16,8 @@ import (
 	"time"
 
 	"printq/http/raw"
-	"printq/internal/disk/durable"
-	"printq/node/ration"
+	"printq/internal/disk"
+	"printq/node"
 )
 
 // A rawRecord keeps a file with the senders of raw jobs that are not stored: those under way, and those that were refused. Raw senders
@@ -141,7 +141,7 @@ func (r *rawRecord) begin(name string, sent time.Time) (done func(error)) {
 		if _, rawPort := r.atRisk[idlePort]; rawPort && !isIPPOrLPD(name) {
 			r.atRisk[anySender] = time.Now()
 		}
-		if errors.Is(err, ration.ErrCanceled) { // the sender has to know, but not to send it again
+		if errors.Is(err, node.ErrWaitCanceled) { // the sender has to know, but not to send it again
 			s = r.sender(name + " (canceled)")
 		}
 		if err != nil {
@@ -295,7 +295,7 @@ func (r *rawRecord) write(text string, size int, sync bool) error {
 		return err
 	}
 	if _, err = f.Write(content); err == nil && sync {
-		err = errors.Join(f.Sync(), durable.SyncDir(filepath.Dir(r.path)))
+		err = errors.Join(f.Sync(), disk.SyncDir(filepath.Dir(r.path)))
 	}
 	return errors.Join(err, f.Close())
 }

@@ -14,7 +14,6 @@ import (
 
 	"printq/http/raw"
 	"printq/node"
-	"printq/node/ration"
 )
 
 var lossDetails = regexp.MustCompile(` \([^)]* print[^)]*\)|\. If a job.*`)
@@ -81,7 +80,7 @@ func TestDamagedRawRecord(t *testing.T) {
 func TestRawRecordMarksCanceledJobs(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		r := openRawRecord(filepath.Join(t.TempDir(), "record"), slog.New(slog.DiscardHandler))
-		r.Track("ward", "bands")(ration.ErrCanceled)
+		r.Track("ward", "bands")(node.ErrWaitCanceled)
 		wantRawAlarm(t, "canceled", r.alarms(nil), "from ward for bands (canceled) since 2000-01-01 00:00:00 UTC")
 	})
 }

@@ -4,7 +4,7 @@ import (
 	"context"
 	"errors"
 
-	"printq/cmd/printq/internal/systemd"
+	"printq/cmd/printq/internal/system"
 	"printq/internal/memlimit"
 )
 
@@ -28,7 +28,7 @@ func (m *Member) Run(ctx context.Context) error {
 	sites := start(func() error { m.sites.Run(supportCtx); return nil })
 	shared := start(func() error { m.shared.Run(supportCtx); return nil })
 	pictures := start(func() error { m.drawPictures(supportCtx); return nil })
-	service := start(func() error { systemd.Notify(serverCtx, m.logger, m.serviceState); return nil })
+	service := start(func() error { system.Notify(serverCtx, m.logger, m.serviceState); return nil })
 	addresses := start(func() error { m.rememberAddresses(serverCtx); return nil })
 	notifier := start(func() error { m.notifier.Run(nodeCtx); return nil })
 	servers := start(func() error {

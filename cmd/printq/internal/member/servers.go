@@ -12,14 +12,14 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 	"golang.org/x/sync/errgroup"
 
-	"printq/cmd/printq/internal/proxy"
 	"printq/cmd/printq/internal/sharedaddr"
 	"printq/http"
 	"printq/http/access"
-	"printq/http/fetch"
+	"printq/http/intake"
 	"printq/http/ipp"
 	"printq/http/lpd"
 	"printq/http/raw"
+	"printq/http/wire"
 	"printq/node"
 )
 
@@ -37,7 +37,7 @@ func (m *Member) newGate() error {
 
 // newHTTPServer makes the server of the HTTP API and of IPP.
 func (m *Member) newHTTPServer() error {
-	fetcher, err := fetch.New(m.FetchFrom...)
+	fetcher, err := intake.NewFetcher(m.FetchFrom...)
 	if err != nil {
 		return err
 	}
@@ -153,7 +153,7 @@ func (m *Member) newFailoverPorts() error {
 				sharedaddr.KeepAnswering(l)
 			}
 			p.socket = l.(*net.TCPListener)
-			return proxy.Listen(l, m.proxies, silence, m.logger), nil
+			return wire.ListenBehind(l, m.proxies, silence, m.logger), nil
 		}
 		m.failover.add(p)
 	}
@@ -189,7 +189,7 @@ func (m *Member) serveClients(ctx context.Context) error {
 			group.Go(func() error { return server(ctx, l) })
 		}
 	}
-	serve(httpCtx, proxy.Listen(m.ports.http, m.proxies, proxySilence, m.logger), "http", m.http.Serve)
+	serve(httpCtx, wire.ListenBehind(m.ports.http, m.proxies, proxySilence, m.logger), "http", m.http.Serve)
 	serve(ctx, m.ports.pprof, "pprof", servePprof)
 	group.Go(func() error { return m.failover.run(ctx, stopHTTP) })
 	group.Go(func() error { m.certificate.watch(ctx); return nil })

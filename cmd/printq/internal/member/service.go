@@ -5,14 +5,14 @@ import (
 	"errors"
 	"fmt"
 
-	"printq/cmd/printq/internal/systemd"
+	"printq/cmd/printq/internal/system"
 )
 
 var errDriverStalled = errors.New("the loop that drives the printers is stalled")
 
 // serviceState tells systemd how the member is. One that waits for other members has started: a restart would not help it,
 // and the others may be started only after systemctl start has returned.
-func (m *Member) serviceState(ctx context.Context) (systemd.State, error) {
+func (m *Member) serviceState(ctx context.Context) (system.ServiceState, error) {
 	h, err := m.node.Health(ctx)
 	if h.DriverStalled {
 		err = errDriverStalled
@@ -23,5 +23,5 @@ func (m *Member) serviceState(ctx context.Context) (systemd.State, error) {
 	} else if h.Leader == m.ID {
 		status = "leader"
 	}
-	return systemd.State{Starting: h.Starting, Status: fmt.Sprintf("member %d: %s", m.ID, status)}, err
+	return system.ServiceState{Starting: h.Starting, Status: fmt.Sprintf("member %d: %s", m.ID, status)}, err
 }

@@ -10,8 +10,8 @@ import (
 	"os"
 	"path/filepath"
 
-	"printq/internal/disk/durable"
-	"printq/internal/text/typed"
+	"printq/internal/disk"
+	"printq/internal/texts"
 )
 
 // A Position is the last line that a reader has handled. Its file holds these fields as the line itself does.
@@ -27,7 +27,7 @@ func ReadPosition(path string) (*Position, error) {
 	} else if err == nil && !info.Mode().IsRegular() {
 		return nil, fmt.Errorf("%s cannot keep a position: it is not a regular file", path)
 	}
-	text, err := typed.ReadFile(path)
+	text, err := texts.ReadFile(path)
 	if err != nil {
 		return nil, fmt.Errorf("read the position: %w", err)
 	}
@@ -45,9 +45,9 @@ func (p Position) Save(path string) error {
 		path = target
 	}
 	text, _ := json.Marshal(p) // cannot fail: a number and a string
-	err := durable.WritePrivate(path, "."+filepath.Base(path)+"-", append(text, '\n'), os.Rename)
+	err := disk.WritePrivate(path, "."+filepath.Base(path)+"-", append(text, '\n'), os.Rename)
 	if err == nil {
-		err = durable.SyncDir(filepath.Dir(path))
+		err = disk.SyncDir(filepath.Dir(path))
 	}
 	if err != nil {
 		return fmt.Errorf("save the position in %s: %w", path, err)

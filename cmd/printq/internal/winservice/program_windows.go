@@ -6,7 +6,7 @@ import (
 	"io/fs"
 	"os"
 
-	"printq/internal/disk/durable"
+	"printq/internal/disk"
 )
 
 // CopyProgram installs this program as s.Program, which takes effect when the service next starts.
@@ -23,22 +23,22 @@ func (s *Service) CopyProgram() (undo func() error, err error) {
 	installed, err := os.ReadFile(s.Program)
 	switch {
 	case errors.Is(err, fs.ErrNotExist):
-		return nil, durable.WritePrivate(s.Program, ".new-", program, durable.Replace)
+		return nil, disk.WritePrivate(s.Program, ".new-", program, disk.Replace)
 	case err != nil || bytes.Equal(installed, program):
 		return nil, err
 	}
 	old := s.Program + ".old"
-	err = durable.WritePrivate(s.Program, ".new-", program, func(from, _ string) error { return s.swap(from, old) })
+	err = disk.WritePrivate(s.Program, ".new-", program, func(from, _ string) error { return s.swap(from, old) })
 	return func() error { return s.swap(old, s.Program+".failed") }, err
 }
 
 // swap renames s.Program to out, and in to s.Program. Windows can rename a running program, but cannot overwrite it.
 func (s *Service) swap(in, out string) error {
-	if err := durable.Replace(s.Program, out); err != nil {
+	if err := disk.Replace(s.Program, out); err != nil {
 		return err
 	}
-	if err := durable.Replace(in, s.Program); err != nil {
-		return errors.Join(err, durable.Replace(out, s.Program))
+	if err := disk.Replace(in, s.Program); err != nil {
+		return errors.Join(err, disk.Replace(out, s.Program))
 	}
 	return nil
 }

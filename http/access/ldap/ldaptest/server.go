@@ -17,7 +17,7 @@ import (
 
 	goldap "github.com/go-ldap/ldap/v3"
 
-	"printq/internal/connect/freeport"
+	"printq/internal/connect"
 )
 
 // The directory's layout, and the account with which printq searches it.
@@ -107,7 +107,7 @@ func skipWithoutSlapd(t testing.TB) {
 func newServer(t testing.TB) *Server {
 	t.Helper()
 	s := &Server{t: t, dir: t.TempDir()}
-	addrs := freeport.ForTest(t, 2)
+	addrs := connect.PortsForTest(t, 2)
 	s.URL, s.StartTLSURL = "ldaps://"+addrs[0], "ldap://"+addrs[1]
 	s.CAFile, s.tls = Certificate(t, s.dir, net.IPv4(127, 0, 0, 1))
 	s.PasswordFile = filepath.Join(s.dir, "password")

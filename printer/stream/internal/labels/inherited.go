@@ -8,8 +8,6 @@ import (
 
 	"printq/internal/wait"
 	"printq/printer/device"
-	"printq/printer/internal/motion"
-	"printq/printer/internal/witness"
 	"printq/printer/stream/internal/compose"
 	"printq/printer/stream/internal/send"
 	"printq/printer/stream/internal/transport"
@@ -60,11 +58,11 @@ func (d *Printer) AwaitBatch(ctx context.Context, c *transport.Conn, in *Inherit
 		}
 		if err == nil && in.Moved {
 			begun = time.Now()
-			motion.Note(ctx)
+			device.NoteMotion(ctx)
 		}
 		if counts && in.Vanished && !in.Cleared {
 			in.Cleared = true
-			witness.Cleared(ctx)
+			device.ReportCleared(ctx)
 		}
 		followGap := left != NoLabels && in.Cleared // the remaining labels would print ahead of a canceled label
 		stop, stopped := errors.AsType[*device.Trouble](err)
@@ -91,8 +89,8 @@ func (d *Printer) AwaitBatch(ctx context.Context, c *transport.Conn, in *Inherit
 			d.CancelOwed = false
 		case canceled && stopped:
 			return nil
-		case stopped && counts && time.Since(begun) < witness.WatchTime: // keep watching, because somebody may press Cancel
-			witness.Stopped(ctx, stop.Reason, err.Error())
+		case stopped && counts && time.Since(begun) < device.WitnessTime: // keep watching, because somebody may press Cancel
+			device.ReportStop(ctx, stop.Reason, err.Error())
 		case err != nil, left == NoLabels:
 			return err
 		case time.Since(begun) > send.IdleLimit:

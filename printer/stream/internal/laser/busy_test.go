@@ -11,7 +11,6 @@ import (
 	"time"
 
 	"printq/printer/device"
-	"printq/printer/internal/motion"
 	"printq/printer/stream"
 	. "printq/printer/stream/internal/streamtest"
 	"printq/queue"
@@ -164,7 +163,7 @@ func TestOpenAtAPrinterThatStaysBusy(t *testing.T) {
 			p.Show(Printing)
 			WantOut(t, d, Window(job, 0, 2, Page))
 			var motions atomic.Int64
-			s, err := d.Open(motion.Count(t.Context(), &motions), c.opening)
+			s, err := d.Open(device.CountMotion(t.Context(), &motions), c.opening)
 			if moves := motions.Load() > 0; !errors.Is(err, c.want) || s.Counts || moves != (c.want == nil) {
 				t.Errorf("%s: counts %v, moves %v, %v", name, s.Counts, moves, err)
 			}

@@ -11,7 +11,6 @@ import (
 
 	"printq/printer/device"
 	"printq/printer/document"
-	"printq/printer/internal/motion"
 	"printq/printer/stream"
 	"printq/printer/stream/internal/send"
 	. "printq/printer/stream/internal/streamtest"
@@ -46,7 +45,7 @@ func (p *slowPort) cancel(t *testing.T, job device.Job, unit string) (received s
 		w := Window(job, 0, job.Units, func(int) (device.Piece, error) { return Piece(unit), nil })
 		w.Stop, w.Discard = stop, stop
 		time.AfterFunc(time.Second, func() { close(stop) })
-		sent, err = d.Send(motion.CountPreparation(motion.Count(t.Context(), &p.motions), &p.preparations), w)
+		sent, err = d.Send(device.CountPreparation(device.CountMotion(t.Context(), &p.motions), &p.preparations), w)
 		Must(t, err)
 		Must(t, d.Release())
 		<-closed

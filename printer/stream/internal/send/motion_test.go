@@ -7,7 +7,6 @@ import (
 	"time"
 
 	"printq/printer/device"
-	"printq/printer/internal/motion"
 	"printq/printer/stream"
 	. "printq/printer/stream/internal/streamtest"
 )
@@ -15,7 +14,7 @@ import (
 // wantMotion sends a unit that never ends. Only step may count as motion, however often the printer answers.
 func wantMotion(t *testing.T, d *Device, w device.Window, step func()) {
 	var motions atomic.Int64
-	ctx, cancel := context.WithCancel(motion.Count(t.Context(), &motions))
+	ctx, cancel := context.WithCancel(device.CountMotion(t.Context(), &motions))
 	go func() {
 		defer cancel()
 		time.Sleep(time.Minute)

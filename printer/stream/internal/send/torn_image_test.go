@@ -14,7 +14,6 @@ import (
 
 	"printq/printer/codec/zpl"
 	"printq/printer/device"
-	"printq/printer/internal/motion"
 	"printq/printer/stream"
 	. "printq/printer/stream/internal/streamtest"
 	"printq/printer/stream/internal/transport"
@@ -81,7 +80,7 @@ func TestUselessPaddingIsLimited(t *testing.T) {
 		}{{0, true, true}, {0, false, false}, {time.Minute, true, false}} {
 			time.Sleep(c.after)
 			motions, before := new(atomic.Int64), missing.Load()
-			_, err := d.Open(motion.Count(t.Context(), motions), device.Opening{TornBytes: 30_000})
+			_, err := d.Open(device.CountMotion(t.Context(), motions), device.Opening{TornBytes: 30_000})
 			if !errors.Is(err, device.ErrUsed) || !strings.Contains(err.Error(), "off and on") {
 				t.Error(err)
 			}

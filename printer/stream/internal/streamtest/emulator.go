@@ -12,7 +12,6 @@ import (
 
 	"printq/integration/emulator"
 	"printq/printer/device"
-	"printq/printer/internal/motion"
 	"printq/printer/stream"
 )
 
@@ -72,7 +71,7 @@ func WithEmulator(t *testing.T, model emulator.Options, query string, test func(
 
 // Print sends a job with one window for each unit. It times out after a minute.
 func (x *LabelRig) Print(format string, units ...string) (sent device.Sent, err error) {
-	ctx, cancel := context.WithTimeout(motion.Count(x.T.Context(), &x.Motions), time.Minute)
+	ctx, cancel := context.WithTimeout(device.CountMotion(x.T.Context(), &x.Motions), time.Minute)
 	defer cancel()
 	job := device.Job{Attempt: 1, Format: format, Units: len(units), Copies: 1}
 	_, err = x.Device.Ready(ctx, job)

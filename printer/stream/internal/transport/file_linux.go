@@ -7,7 +7,7 @@ import (
 
 	"golang.org/x/sys/unix"
 
-	"printq/printer/internal/unsent"
+	"printq/printer/device"
 )
 
 const (
@@ -106,4 +106,4 @@ func decodeLines(status int) (reason, detail string) {
 	return "", ""
 }
 
-var _ unsent.Port = (*file)(nil)
+var _ device.DiscardingPort = (*file)(nil)

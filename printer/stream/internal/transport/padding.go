@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"printq/internal/wait"
-	"printq/printer/internal/motion"
+	"printq/printer/device"
 )
 
 const (
@@ -55,7 +55,7 @@ func (e *Endpoint) PadUntilAnswer(ctx context.Context, p *Padding, zeros int64, 
 			p.Bytes += step
 			p.ended = time.Now()
 			if time.Since(p.Began) < paddingTime {
-				motion.Note(ctx)
+				device.NoteMotion(ctx)
 			}
 		}
 		if cmp.Or(err, ctx.Err()) != nil || time.Since(p.ended) > patience {

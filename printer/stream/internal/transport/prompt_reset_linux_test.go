@@ -9,7 +9,6 @@ import (
 
 	"printq/printer/device"
 	"printq/printer/document"
-	"printq/printer/internal/witness"
 	. "printq/printer/stream/internal/streamtest"
 	"printq/printer/stream/internal/transport"
 )
@@ -48,7 +47,7 @@ func TestPromptResetUnderDefaults(t *testing.T) {
 					printer.SetLinger(0)
 				}
 			})
-			ctx := witness.With(t.Context(), witness.Recorder{LateReset: func(uint64) { t.Error("a job got a warning") }})
+			ctx := device.WithWitness(t.Context(), device.Witness{LateReset: func(uint64) { t.Error("a job got a warning") }})
 			got := ""
 			for i := range len(c.want) {
 				if i == 0 || got[i-1] == '?' { // a doubt ends the claim

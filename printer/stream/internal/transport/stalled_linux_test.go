@@ -15,7 +15,6 @@ import (
 	"printq/printer/device"
 	"printq/printer/document"
 	"printq/printer/internal/risk"
-	"printq/printer/internal/witness"
 	"printq/printer/reach"
 	"printq/printer/stream"
 	"printq/printer/stream/internal/send"
@@ -239,7 +238,7 @@ func TestResetAfterACompletedJobIsReported(t *testing.T) {
 			})
 			d.Printer.NoWaitEOF = c.never
 			logged := make(chan uint64, 2)
-			ctx := witness.With(t.Context(), witness.Recorder{LateReset: func(job uint64) { logged <- job }})
+			ctx := device.WithWitness(t.Context(), device.Witness{LateReset: func(job uint64) { logged <- job }})
 			_, err := d.Open(ctx, device.Opening{})
 			Must(t, err)
 			for _, id := range []uint64{7, 8} {
@@ -365,7 +364,7 @@ func TestResetOfAnEarlierConnectionIsReported(t *testing.T) {
 				}
 			})
 			logged := make(chan uint64, 2)
-			ctx, cancel := context.WithCancel(witness.With(t.Context(), witness.Recorder{LateReset: func(job uint64) { logged <- job }}))
+			ctx, cancel := context.WithCancel(device.WithWitness(t.Context(), device.Witness{LateReset: func(job uint64) { logged <- job }}))
 			defer cancel()
 			_, err := d.Open(ctx, device.Opening{})
 			Must(t, err)
@@ -413,7 +412,7 @@ func TestHabitualResetHidesARestart(t *testing.T) {
 			}
 			return dial(ctx)
 		}
-		ctx := witness.With(t.Context(), witness.Recorder{LateReset: func(uint64) { reported = true }})
+		ctx := device.WithWitness(t.Context(), device.Witness{LateReset: func(uint64) { reported = true }})
 		w := DocumentWindow(document.ZPL, "^XA^FDlabel^FS^XZ")
 		_, err := d.Open(ctx, device.Opening{})
 		Must(t, err)

@@ -7,7 +7,7 @@ import (
 
 	"golang.org/x/sys/windows"
 
-	"printq/internal/connect/sockerr"
+	"printq/internal/connect"
 )
 
 // From mstcpip.h.
@@ -48,7 +48,7 @@ func unacknowledged(conn Raw) (n int, known bool, err error) {
 	err = control(tcp, func(fd int) error {
 		switch info, unsupported := tcpInfoOf(windows.Handle(fd)); {
 		case unsupported != nil: // without SIO_TCP_INFO, only an empty send shows a reset that follows the printer's close
-			if _, err := tcp.send([]byte{}); sockerr.Reset(err) {
+			if _, err := tcp.send([]byte{}); connect.IsReset(err) {
 				return fmt.Errorf("the connection is lost: %w", err)
 			}
 			n = estimateUnsent(windows.Handle(fd))

@@ -13,10 +13,10 @@ import (
 	"sync/atomic"
 	"time"
 
-	"printq/internal/connect/sockerr"
+	"printq/internal/connect"
 	"printq/internal/wait"
 	"printq/printer/device"
-	"printq/printer/pin"
+	"printq/printer/reach"
 	"printq/queue"
 )
 
@@ -46,7 +46,7 @@ func (e *Endpoint) secure(ctx context.Context, conn Raw) (Raw, error) {
 	}
 	_ = conn.Close() // only the handshake was sent
 	switch {
-	case errors.Is(err, pin.ErrOtherKey):
+	case errors.Is(err, reach.ErrOtherKey):
 		return nil, &device.Trouble{Reason: queue.KeyChanged, Detail: fmt.Sprintf("%s: %v. "+
 			"If it renews its certificate automatically, turn that off, or set pin=any to accept every key", e.Name, err)}
 	case ctx.Err() != nil:
@@ -54,10 +54,10 @@ func (e *Endpoint) secure(ctx context.Context, conn Raw) (Raw, error) {
 	case limited.Err() != nil:
 		return nil, fmt.Errorf("%w: %s does not answer the TLS handshake within %v: it may be serving another host, or not speak TLS on this port",
 			device.ErrUsed, e.Name, e.Timeout)
-	case errors.Is(err, io.EOF), errors.Is(err, io.ErrUnexpectedEOF), errors.Is(err, io.ErrClosedPipe), sockerr.Reset(err):
+	case errors.Is(err, io.EOF), errors.Is(err, io.ErrUnexpectedEOF), errors.Is(err, io.ErrClosedPipe), connect.IsReset(err):
 		return nil, e.ClosesAtOnce(fmt.Errorf("in the TLS handshake, which needs TLS 1.2 with ECDHE or TLS 1.3: %w", Readable(err)))
 	}
-	return nil, e.Unreachable(fmt.Errorf("TLS: %w%s", err, pin.Remedy(err, "use its plain port without tls and pin")))
+	return nil, e.Unreachable(fmt.Errorf("TLS: %w%s", err, reach.PinRemedy(err, "use its plain port without tls and pin")))
 }
 
 // A secureConn is a TLS connection whose writes can be continued after a timeout, which would break a tls.Conn for good.
@@ -139,7 +139,7 @@ func (s *secureConn) Read(p []byte) (int, error) {
 		return n, nil // the next call gets the EOF again
 	}
 	_ = s.SetReadDeadline(time.Now().Add(SettleTime)) // the printer may wait for our close_notify before it closes
-	if _, end := io.Copy(io.Discard, s.wire); sockerr.Reset(end) {
+	if _, end := io.Copy(io.Discard, s.wire); connect.IsReset(end) {
 		return 0, end
 	}
 	return 0, err

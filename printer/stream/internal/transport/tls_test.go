@@ -15,12 +15,11 @@ import (
 
 	"printq/integration/emulator"
 	"printq/printer/device"
-	"printq/printer/pin"
 	"printq/printer/reach"
 )
 
 // tlsEndpoint returns an endpoint on loopback. serve gets each connection.
-func tlsEndpoint(t *testing.T, key pin.Pin, serve func(*net.TCPConn)) *Endpoint {
+func tlsEndpoint(t *testing.T, key reach.Pin, serve func(*net.TCPConn)) *Endpoint {
 	ln, err := net.ListenTCP("tcp", &net.TCPAddr{IP: net.IPv4(127, 0, 0, 1)})
 	if err != nil {
 		t.Fatal(err)
@@ -148,7 +147,7 @@ func TestTLSHandshakeErrors(t *testing.T) {
 		"closes":    {func(c *net.TCPConn) { c.Close() }, device.ErrUsed, "closes connections at once"},
 		"silent":    {func(*net.TCPConn) {}, device.ErrUsed, "does not answer the TLS handshake"},
 	} {
-		e := tlsEndpoint(t, make(pin.Pin, 32), c.serve)
+		e := tlsEndpoint(t, make(reach.Pin, 32), c.serve)
 		if name == "silent" {
 			dial := e.Dial
 			e.Timeout, e.Dial = time.Millisecond, func(context.Context) (Raw, error) { return dial(t.Context()) }

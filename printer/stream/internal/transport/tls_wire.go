@@ -9,7 +9,7 @@ import (
 	"syscall"
 	"time"
 
-	"printq/internal/connect/sockerr"
+	"printq/internal/connect"
 )
 
 const (
@@ -65,7 +65,7 @@ func (w *wire) Read(p []byte) (int, error) {
 	n, err := w.Conn.Read(p)
 	if errors.Is(err, io.EOF) {
 		defer w.hold()()
-		if sockerr.Reset(w.err) && !errors.Is(w.err, syscall.EPIPE) { // EPIPE follows an orderly close
+		if connect.IsReset(w.err) && !errors.Is(w.err, syscall.EPIPE) { // EPIPE follows an orderly close
 			err = w.err
 		}
 	}

@@ -16,7 +16,6 @@ import (
 
 	"printq/printer/device"
 	"printq/printer/document"
-	"printq/printer/internal/unsent"
 	"printq/printer/stream"
 	"printq/printer/stream/internal/send"
 	. "printq/printer/stream/internal/streamtest"
@@ -134,7 +133,7 @@ func TestCancelReachesAFullPrinterLater(t *testing.T) {
 		p, discard := new(slowLabelPrinter), make(chan struct{})
 		d := p.atPort()
 		time.AfterFunc(time.Second, func() { p.full.Store(true) })
-		if _, err := sendLongLabels(t, d, 20, 2*time.Second); !errors.Is(err, unsent.ErrLabelsDropped) {
+		if _, err := sendLongLabels(t, d, 20, 2*time.Second); !errors.Is(err, device.ErrLabelsDropped) {
 			t.Fatal(err)
 		}
 		p.full.Store(false)
@@ -164,7 +163,7 @@ func TestCancelOvertakesLabelsOnTheNetwork(t *testing.T) {
 	})
 	_, err := sendLongLabels(t, d, 24, send.StallTime)
 	p.hurries.Store(true)
-	if <-read; !errors.Is(err, unsent.ErrLabelsDropped) || !errors.Is(err, device.ErrUnclear) || p.labels.Load() > 20 {
+	if <-read; !errors.Is(err, device.ErrLabelsDropped) || !errors.Is(err, device.ErrUnclear) || p.labels.Load() > 20 {
 		t.Errorf("got %d labels: %v", p.labels.Load(), err)
 	}
 }

@@ -9,13 +9,10 @@ import (
 
 	"printq/internal/wait"
 	"printq/printer/codec/dialect"
-	"printq/printer/codec/sgd"
 	"printq/printer/codec/zpl"
 	"printq/printer/device"
 	"printq/printer/internal/risk"
 	"printq/printer/internal/setting"
-	"printq/printer/internal/witness"
-	"printq/printer/promise"
 	"printq/printer/stream/internal/labels"
 	"printq/printer/stream/internal/send"
 	"printq/printer/stream/internal/transport"
@@ -62,7 +59,7 @@ func newLabelPrinter(d *Driver, c *transport.Conn) *labelPrinter {
 }
 
 func (l *labelPrinter) read() error {
-	from := io.TeeReader(l.c, &sgd.Scanner{Found: func(value string) {
+	from := io.TeeReader(l.c, &zpl.ValueScanner{Found: func(value string) {
 		select {
 		case l.values <- value:
 		default: // nobody is waiting for a value
@@ -93,13 +90,13 @@ func (l *labelPrinter) awaitBatch(ctx context.Context, o device.Opening) error {
 func (l *labelPrinter) open(ctx context.Context, _ device.Opening, state *device.State) error {
 	status, err := l.probe(ctx)
 	if err == nil && status.Idle() && !l.d.countsLabels() && l.d.Has(queue.ReportsSpeed) { // an interrupted job may have left its speed
-		err = l.tolerateSilence(l.readSpeed(ctx, sgd.OwnSpeed))
+		err = l.tolerateSilence(l.readSpeed(ctx, zpl.OwnSpeed))
 	}
 	if err != nil {
 		return err
 	}
 	state.Drain = l.d.drain.result(l.d.countsLabels())
-	state.About = promise.UncountedLabels
+	state.About = device.UncountedLabels
 	return nil
 }
 
@@ -363,7 +360,7 @@ func (l *labelPrinter) Poll(s *send.Window) error {
 	}
 	if p := &l.sighted.panel; l.lost && !p.reported && l.canceledAtPanel() {
 		p.reported = true
-		witness.Cleared(s.Context())
+		device.ReportCleared(s.Context())
 	}
 	if l.lost && (!l.d.countsLabels() || l.run.several() && hasLabels(l.status)) {
 		if hasLabels(l.status) { // the remaining labels would print after a gap, and a count does not show where a gap is

@@ -11,7 +11,6 @@ import (
 
 	"printq/printer/codec/zpl"
 	"printq/printer/device"
-	"printq/printer/internal/motion"
 	"printq/printer/stream/internal/labels"
 	"printq/printer/stream/internal/send"
 	"printq/printer/stream/internal/transport"
@@ -95,7 +94,7 @@ func (l *labelPrinter) query(ctx context.Context, question string, limit time.Du
 func (l *labelPrinter) ask(s *send.Window) error {
 	if l.moved {
 		l.moved = false
-		motion.Note(s.Context())
+		device.NoteMotion(s.Context())
 	}
 	l.asked++
 	l.lastAsked = time.Now()

@@ -4,7 +4,7 @@ import (
 	"context"
 	"strconv"
 
-	"printq/printer/codec/sgd"
+	"printq/printer/codec/zpl"
 	"printq/printer/device"
 	"printq/printer/internal/setting"
 	"printq/printer/stream/internal/send"
@@ -12,7 +12,7 @@ import (
 )
 
 // A Zebra keeps the speed that ^PR sets for the job option print-speed. So printq reads the printer's own speed before such a job, and
-// restores it when the connection ends. Meanwhile a copy is kept in the printer (sgd.OwnSpeed), in case the connection is lost.
+// restores it when the connection ends. Meanwhile a copy is kept in the printer (zpl.OwnSpeed), in case the connection is lost.
 // The variable media.speed is described in Zebra's ZPL II, ZBI 2, Set-Get-Do Programming Guide.
 
 // saveSpeed reads the printer's own speed if the job is going to change it.
@@ -20,11 +20,11 @@ func (l *labelPrinter) saveSpeed(ctx context.Context, j device.Job) error {
 	if l.setsSpeed = setting.SetsSpeed(j.Options); !l.setsSpeed {
 		return nil
 	}
-	if err := l.readSpeed(ctx, sgd.OwnSpeed, sgd.Speed); err != nil || l.ownSpeed == "" {
+	if err := l.readSpeed(ctx, zpl.OwnSpeed, zpl.Speed); err != nil || l.ownSpeed == "" {
 		return err
 	}
 	l.d.Traits |= queue.ReportsSpeed
-	return l.write(ctx, []byte(sgd.SaveSpeed(l.ownSpeed)))
+	return l.write(ctx, []byte(zpl.SaveSpeed(l.ownSpeed)))
 }
 
 // readSpeed sets l.ownSpeed from the first of the variables that holds a number.
@@ -59,5 +59,5 @@ func (l *labelPrinter) Close(send.Closing) []byte {
 	if l.ownSpeed == "" || hasLabels(l.status) {
 		return nil
 	}
-	return []byte(sgd.RestoreSpeed(l.ownSpeed))
+	return []byte(zpl.RestoreSpeed(l.ownSpeed))
 }

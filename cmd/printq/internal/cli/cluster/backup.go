@@ -20,7 +20,7 @@ import (
 	"printq/cmd/printq/internal/cli"
 	"printq/http/api"
 	"printq/http/client"
-	"printq/internal/text/typed"
+	"printq/internal/texts"
 	"printq/node/backup"
 )
 
@@ -63,7 +63,7 @@ complete.`,
 // recipientsOf adds the keys in the files, and checks all of them before any is sent to a server.
 func recipientsOf(keys, files []string) ([]string, error) {
 	for _, file := range files {
-		text, err := typed.ReadFile(file)
+		text, err := texts.ReadFile(file)
 		if err != nil {
 			return nil, cli.Usage("--recipients-file: %v", err)
 		}

@@ -13,8 +13,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"printq/cmd/printq/internal/cli"
-	"printq/internal/disk/durable"
-	"printq/internal/disk/space"
+	"printq/internal/disk"
 	"printq/internal/wait"
 	"printq/node/backup"
 )
@@ -38,7 +37,7 @@ func replaceBackup(file string, write func(io.Writer) error) error {
 	if err := os.Rename(f.Name(), file); err != nil {
 		return err
 	}
-	_ = durable.SyncDir(filepath.Dir(file)) // not every system can sync a directory
+	_ = disk.SyncDir(filepath.Dir(file)) // not every system can sync a directory
 	return nil
 }
 
@@ -59,15 +58,15 @@ func (s *steadyFile) Write(p []byte) (int, error) {
 // checkRoom refuses a backup that does not fit in a folder. If server is a data directory on the same disk, the member's reserve must
 // stay free as well.
 func checkRoom(folder string, size int64, server string, reserve int64) error {
-	free, _ := space.Free(folder)
-	needs := "the backup takes about " + space.Format(size)
+	free, _ := disk.Free(folder)
+	needs := "the backup takes about " + disk.FormatSize(size)
 	// A small backup must be possible when space is low already.
-	if space.Shared(folder, server) && size > reserve/20 {
+	if disk.SameFileSystem(folder, server) && size > reserve/20 {
 		size += reserve
-		needs += ", and the member on this disk needs " + space.Format(reserve) + " for new jobs"
+		needs += ", and the member on this disk needs " + disk.FormatSize(reserve) + " for new jobs"
 	}
 	if free > 0 && uint64(size) > free { // some network file systems always report 0
-		return fmt.Errorf("%s: free %s in %s, or save the backup to another disk", needs, space.Format(size-int64(free)), folder)
+		return fmt.Errorf("%s: free %s in %s, or save the backup to another disk", needs, disk.FormatSize(size-int64(free)), folder)
 	}
 	return nil
 }

@@ -10,20 +10,19 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"printq/cmd/printq/internal/bench"
 	"printq/cmd/printq/internal/cli"
 )
 
-var benchColumns = []cli.Column[bench.Result]{
-	{Name: "TARGET", Value: func(r *bench.Result) any { return r.Target }},
-	{Name: "SIZE", Value: func(r *bench.Result) any { return r.Size }},
-	{Name: "CLIENTS", Value: func(r *bench.Result) any { return r.Clients }},
-	{Name: "JOBS/S", Value: func(r *bench.Result) any { return fmt.Sprintf("%.0f", r.JobsPerSecond) }},
-	{Name: "MB/S", Value: func(r *bench.Result) any { return fmt.Sprintf("%.1f", r.MBPerSecond) }},
-	{Name: "P50ms", Value: func(r *bench.Result) any { return fmt.Sprintf("%.2f", r.P50) }},
-	{Name: "P99ms", Value: func(r *bench.Result) any { return fmt.Sprintf("%.2f", r.P99) }},
-	{Name: "ERRORS", Value: func(r *bench.Result) any { return r.Errors }},
-	{Name: "RATIO", Value: func(r *bench.Result) any {
+var benchColumns = []cli.Column[benchResult]{
+	{Name: "TARGET", Value: func(r *benchResult) any { return r.Target }},
+	{Name: "SIZE", Value: func(r *benchResult) any { return r.Size }},
+	{Name: "CLIENTS", Value: func(r *benchResult) any { return r.Clients }},
+	{Name: "JOBS/S", Value: func(r *benchResult) any { return fmt.Sprintf("%.0f", r.JobsPerSecond) }},
+	{Name: "MB/S", Value: func(r *benchResult) any { return fmt.Sprintf("%.1f", r.MBPerSecond) }},
+	{Name: "P50ms", Value: func(r *benchResult) any { return fmt.Sprintf("%.2f", r.P50) }},
+	{Name: "P99ms", Value: func(r *benchResult) any { return fmt.Sprintf("%.2f", r.P99) }},
+	{Name: "ERRORS", Value: func(r *benchResult) any { return r.Errors }},
+	{Name: "RATIO", Value: func(r *benchResult) any {
 		if r.Ratio == 0 {
 			return ""
 		}
@@ -33,7 +32,7 @@ var benchColumns = []cli.Column[bench.Result]{
 
 func BenchCmd(a *cli.App) *cobra.Command {
 	var clients, sizes, maxBytes string
-	o := bench.Options{}
+	o := benchOptions{}
 	c := &cobra.Command{
 		Use: "bench -p PRINTER", Short: "Measure how fast the cluster accepts jobs",
 		Long: `Measure how fast the cluster accepts jobs. Each client submits a new job as soon as its previous job
@@ -72,7 +71,7 @@ keep the jobs from printing.`,
 	return c
 }
 
-func runBench(ctx context.Context, a *cli.App, o bench.Options) error {
+func runBench(ctx context.Context, a *cli.App, o benchOptions) error {
 	if o.Printer == "" {
 		return cli.Usage("no printer given: use -p PRINTER; printq printer add creates one")
 	}
@@ -86,7 +85,7 @@ func runBench(ctx context.Context, a *cli.App, o bench.Options) error {
 	if err != nil {
 		return err
 	}
-	results, err := bench.Run(ctx, c, o)
+	results, err := measureSubmits(ctx, c, o)
 	if len(results) == 0 && err != nil {
 		return err
 	}

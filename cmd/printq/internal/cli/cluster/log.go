@@ -21,8 +21,8 @@ import (
 	"printq/http/api"
 	"printq/http/client"
 	"printq/internal/connect"
-	"printq/internal/text/spreadsheet"
-	"printq/node/audit/logline"
+	"printq/internal/texts/spreadsheet"
+	"printq/node/audit"
 )
 
 // logFlags are the flags of printq log.
@@ -147,9 +147,9 @@ func (f *logFlags) writer(out *bufio.Writer, csv bool) (write func(client.Line) 
 	}
 	if csv {
 		table := spreadsheet.NewWriter(struct{ io.Writer }{out}) // or else its Flush would flush out
-		err = cmp.Or(table.Write(logline.Header()...), table.Flush())
+		err = cmp.Or(table.Write(audit.Header()...), table.Flush())
 		write = func(l client.Line) error {
-			return cmp.Or(table.Write(logline.Row(l.JSON, time.Local)...), table.Flush())
+			return cmp.Or(table.Write(audit.Row(l.JSON, time.Local)...), table.Flush())
 		}
 	}
 	if each := write; f.follow {

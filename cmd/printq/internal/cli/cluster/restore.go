@@ -10,8 +10,8 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"printq/cmd/printq/internal/account"
 	"printq/cmd/printq/internal/cli"
+	"printq/cmd/printq/internal/system"
 	"printq/node"
 	"printq/node/authority"
 	"printq/node/backup"
@@ -154,7 +154,7 @@ Next:
 func startStep(i *cli.Installation, dir string) string {
 	step := func(what, command string) string { return fmt.Sprintf("%-62s%s", what+":  ", command) }
 	user, packaged := i.Account()
-	owner, _ := account.OwnerOf(dir)
+	owner, _ := system.OwnerOf(dir)
 	ofService := packaged && sameDir(dir, i.DataDir())
 	if !ofService && (!packaged || owner != user) {
 		return step("Start this member, with its --http, --peer and device flags", "printq serve --data "+dir)

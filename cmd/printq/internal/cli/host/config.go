@@ -14,7 +14,7 @@ import (
 
 	"printq/cmd/printq/internal/cli"
 	"printq/cmd/printq/internal/config"
-	"printq/cmd/printq/internal/logbuffer"
+	"printq/cmd/printq/internal/system"
 )
 
 // settingsHelp ends the help of the commands that have --config.
@@ -56,7 +56,7 @@ func configured(a *cli.App, log *loggingFlags, run func(ctx context.Context, std
 		if err == nil {
 			err = configure(c.LocalFlags(), a.Getenv, file)
 		}
-		return log.serve(c.ErrOrStderr(), err, func(messages *logbuffer.Buffer) error { return run(c.Context(), messages) })
+		return log.serve(c.ErrOrStderr(), err, func(messages *system.LogBuffer) error { return run(c.Context(), messages) })
 	}
 }
 

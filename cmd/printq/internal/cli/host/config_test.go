@@ -8,7 +8,6 @@ import (
 
 	"printq/cmd/printq/internal/cli"
 	"printq/cmd/printq/internal/config"
-	"printq/cmd/printq/internal/secret"
 )
 
 func TestSettingsOfCommands(t *testing.T) {
@@ -19,7 +18,7 @@ func TestSettingsOfCommands(t *testing.T) {
 				t.Errorf("--%s is of type %s, and its help says: %s", f.Name, config.TypeOf(f), f.Usage)
 			}
 			switch name := config.Variable(f); name {
-			case secret.Env, "PRINTQ_SERVER", "PRINTQ_TOKEN", "PRINTQ_PRINTER":
+			case config.SecretEnv, "PRINTQ_SERVER", "PRINTQ_TOKEN", "PRINTQ_PRINTER":
 				t.Errorf("%s has another meaning than --%s", name, f.Name)
 			}
 		}

@@ -18,7 +18,7 @@ import (
 
 	"printq/cmd/printq/internal/cli"
 	"printq/cmd/printq/internal/member"
-	"printq/internal/text/typed"
+	"printq/internal/texts"
 	"printq/printer"
 	"printq/printer/agent"
 	"printq/printer/device"
@@ -171,7 +171,7 @@ func (f *headFlags) secret(identity string) (string, error) {
 		raw = []byte(agent.NewSecret(identity))
 		err = os.WriteFile(path, raw, 0o600)
 	}
-	secret := typed.Word(raw)
+	secret := texts.Word(raw)
 	switch {
 	case err != nil:
 		return "", fmt.Errorf("the print agent's secret: %w", err)

@@ -14,8 +14,8 @@ import (
 	"github.com/spf13/pflag"
 
 	"printq/cmd/printq/internal/cli"
-	"printq/cmd/printq/internal/logbuffer"
-	"printq/internal/text/redact"
+	"printq/cmd/printq/internal/system"
+	"printq/internal/texts"
 )
 
 // loggingFlags say how a server writes its messages.
@@ -46,15 +46,15 @@ func (f *loggingFlags) logger(w io.Writer) (*slog.Logger, error) {
 type withoutTokens struct{ w io.Writer }
 
 func (t withoutTokens) Write(message []byte) (int, error) {
-	_, err := io.WriteString(t.w, redact.Tokens(string(message)))
+	_, err := io.WriteString(t.w, texts.RedactTokens(string(message)))
 	return len(message), err
 }
 
 // serve runs a server, unless err says that its configuration is invalid. All output goes through a buffer, including the final
 // error, so that the reader of stderr can neither delay nor end the server.
-func (f *loggingFlags) serve(stderr io.Writer, err error, run func(*logbuffer.Buffer) error) error {
+func (f *loggingFlags) serve(stderr io.Writer, err error, run func(*system.LogBuffer) error) error {
 	signal.Notify(make(chan os.Signal, 1), syscall.SIGPIPE) // otherwise Go exits when stderr has lost its reader
-	messages := logbuffer.New(stderr, f.dropNotice)
+	messages := system.NewLogBuffer(stderr, f.dropNotice)
 	defer messages.Close()
 	if logger, err := f.logger(messages); err == nil { // run reports invalid flags
 		slog.SetDefault(logger) // for libraries, such as the client of net/http

@@ -6,7 +6,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"printq/cmd/printq/internal/cli"
-	"printq/cmd/printq/internal/secret"
+	"printq/cmd/printq/internal/config"
 )
 
 func SecretCmd(a *cli.App) *cobra.Command {
@@ -22,7 +22,7 @@ configuration directory.`,
   printq serve --secret-file printq.secret --id 1 ...`,
 		Args: cobra.NoArgs,
 		RunE: func(*cobra.Command, []string) error {
-			_, err := fmt.Fprintln(a.Stdout, secret.New())
+			_, err := fmt.Fprintln(a.Stdout, config.NewSecret())
 			return err
 		},
 	}

@@ -20,9 +20,8 @@ import (
 
 	"printq/cmd/printq/internal/cli"
 	"printq/cmd/printq/internal/config"
-	"printq/cmd/printq/internal/logbuffer"
 	"printq/cmd/printq/internal/member"
-	"printq/cmd/printq/internal/secret"
+	"printq/cmd/printq/internal/system"
 	"printq/http/access"
 	"printq/http/raw"
 	"printq/node"
@@ -31,7 +30,7 @@ import (
 // serveFlags are the flags of printq serve. Most of them are the member's configuration.
 type serveFlags struct {
 	member.Config
-	secret        secret.Source
+	secret        config.SecretSource
 	log           loggingFlags
 	exitWithStdin bool
 }
@@ -65,7 +64,7 @@ member, and exits.` + settingsHelp,
 				packaged := a.Installed != nil && file != nil && file.Path == a.Installed.Config
 				f.Service = packaged || a.Getenv("NOTIFY_SOCKET") != ""
 			}
-			return f.log.serve(c.ErrOrStderr(), err, func(messages *logbuffer.Buffer) error {
+			return f.log.serve(c.ErrOrStderr(), err, func(messages *system.LogBuffer) error {
 				f.DroppedMessages = messages.Dropped
 				return f.run(c.Context(), c.InOrStdin(), messages)
 			})
@@ -185,7 +184,7 @@ func (f *serveFlags) configure(flags *pflag.FlagSet, getenv func(string) string,
 	if err := config.FromEnvironment(flags, getenv); err != nil {
 		return cli.Usage("%v", err)
 	}
-	if f.secret.Text = getenv(secret.Env); f.secret.Text != "" {
+	if f.secret.Text = getenv(config.SecretEnv); f.secret.Text != "" {
 		flags.Lookup("secret-file").Changed = true // the environment wins over the file here, too
 	}
 	return asUsage(file.Apply(flags))
@@ -200,7 +199,7 @@ func (f *serveFlags) dryRun() (empty bool, err error) {
 	if _, err := f.log.logger(io.Discard); err != nil {
 		return false, err
 	}
-	if _, err := f.findSecret(f.secret.Find); !errors.Is(err, secret.ErrNone) {
+	if _, err := f.findSecret(f.secret.Find); !errors.Is(err, config.ErrNoSecret) {
 		return empty, err
 	}
 	return empty, nil
@@ -247,7 +246,7 @@ func warnOfReaders(logger *slog.Logger, paths ...string) {
 // findSecret finds the cluster's secret. Members on other machines cannot find one that was made here.
 func (f *serveFlags) findSecret(find func() (string, error)) (string, error) {
 	if f.Joined && !f.secret.Given() && !f.PeersOnLoopback() {
-		return secret.New(), nil // the others know it by its key
+		return config.NewSecret(), nil // the others know it by its key
 	}
 	if !f.secret.Given() && !f.PeersOnLoopback() {
 		return "", cli.Usage("members on other machines need the same secret as this one: make one with `(umask 077; printq secret > FILE)`, " +

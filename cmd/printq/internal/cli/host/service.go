@@ -10,20 +10,19 @@ import (
 	"strings"
 	"sync"
 
-	"printq/cmd/printq/internal/account"
 	"printq/cmd/printq/internal/cli"
 	"printq/cmd/printq/internal/config"
-	"printq/cmd/printq/internal/systemd"
+	"printq/cmd/printq/internal/system"
 )
 
 // serviceUser returns the user of a packaged service. It checks that the package is installed, and that this process may set the
 // service up. The errors name the command, and say what to do instead without a package.
-func serviceUser(ctx context.Context, installed *cli.Installation, command, instead string) (user account.Account, err error) {
+func serviceUser(ctx context.Context, installed *cli.Installation, command, instead string) (user system.Account, err error) {
 	install := "install the deb or rpm package first; without a package, " + instead
 	if installed == nil {
 		return user, errors.New(install)
 	}
-	if user, err = account.Lookup(installed.User); err != nil {
+	if user, err = system.LookupAccount(installed.User); err != nil {
 		return user, fmt.Errorf("%w: %s", err, install)
 	}
 	if !user.Usable() {
@@ -56,9 +55,9 @@ func showJournal(w io.Writer, journal string) {
 // notify tells systemd that an agent is ready, and keeps reporting its status until ctx ends or stop is called.
 func notify(ctx context.Context, logger *slog.Logger, status func() (string, error)) (stop func()) {
 	return background(ctx, func(ctx context.Context) {
-		systemd.Notify(ctx, logger, func(context.Context) (systemd.State, error) {
+		system.Notify(ctx, logger, func(context.Context) (system.ServiceState, error) {
 			line, err := status()
-			return systemd.State{Status: line}, err
+			return system.ServiceState{Status: line}, err
 		})
 	})
 }

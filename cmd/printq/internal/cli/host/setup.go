@@ -12,10 +12,10 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"printq/cmd/printq/internal/account"
 	"printq/cmd/printq/internal/cli"
 	"printq/cmd/printq/internal/config"
 	"printq/cmd/printq/internal/member"
+	"printq/cmd/printq/internal/system"
 	"printq/http/access"
 	"printq/http/api"
 	"printq/http/client"
@@ -32,7 +32,7 @@ type setup struct {
 	spare               bool
 	shared              *string // the value of --shared-address, if it is given
 
-	owner    account.Account
+	owner    system.Account
 	file     *config.File
 	member   member.Config
 	existing uint64 // the member that only gets another shared address, or 0

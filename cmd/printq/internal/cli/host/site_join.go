@@ -15,7 +15,7 @@ import (
 
 	"printq/cmd/printq/internal/cli"
 	"printq/cmd/printq/internal/config"
-	"printq/internal/text/typed"
+	"printq/internal/texts"
 	"printq/internal/wait"
 	"printq/printer/site"
 	"printq/printer/site/tunnel"
@@ -90,7 +90,7 @@ func (j *siteJoin) readCode(ctx context.Context, text string) (err error) {
 	default:
 		text, err = cli.Await(ctx, func() (string, error) {
 			saved, err := io.ReadAll(io.LimitReader(j.Stdin, maxCodeInput))
-			return string(typed.Text(saved)), err
+			return string(texts.Saved(saved)), err
 		})
 	}
 	if err != nil {

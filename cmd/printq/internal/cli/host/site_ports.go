@@ -14,7 +14,7 @@ import (
 
 	"printq/cmd/printq/internal/cli"
 	"printq/printer/stream/winport"
-	"printq/printer/usbname"
+	"printq/printer/uri"
 )
 
 var portColumns = []cli.Column[winport.Port]{
@@ -78,7 +78,7 @@ func linuxPorts(root string) (ports []winport.Port) {
 		names, _ := filepath.Glob(root + kind.pattern) // the patterns are valid
 		for _, name := range names {
 			if chip, _ := os.ReadFile(root + "sys/class/tty/" + filepath.Base(name) + "/type"); string(chip) != "0\n" { // 0: no hardware
-				name = strings.TrimPrefix(usbname.Lasting(name), root)
+				name = strings.TrimPrefix(uri.LastingUSB(name), root)
 				ports = append(ports, winport.Port{URI: "file:/" + (&url.URL{Path: name}).EscapedPath(), Description: kind.description})
 			}
 		}

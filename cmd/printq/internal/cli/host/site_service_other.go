@@ -13,8 +13,8 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"printq/cmd/printq/internal/account"
 	"printq/cmd/printq/internal/cli"
+	"printq/cmd/printq/internal/system"
 	"printq/printer/site"
 )
 
@@ -26,7 +26,7 @@ const (
 // A siteService is the agent's service from the deb or rpm package.
 type siteService struct {
 	files *cli.Installation
-	owner account.Account
+	owner system.Account
 }
 
 // addServiceFlag adds no flag, because systemd runs ordinary programs.

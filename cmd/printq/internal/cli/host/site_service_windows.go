@@ -17,7 +17,7 @@ import (
 
 	"printq/cmd/printq/internal/cli"
 	"printq/cmd/printq/internal/winservice"
-	"printq/internal/disk/durable"
+	"printq/internal/disk"
 	"printq/printer/site"
 )
 
@@ -124,11 +124,11 @@ func (s *siteService) save(ctx context.Context, settings []byte, o site.Options,
 	}
 	s.wasConnected = strings.HasPrefix(s.Status(ctx), connected)
 	s.oldSettings, _ = os.ReadFile(s.files.Config)
-	return durable.WritePrivate(s.files.Config, ".site-", settings, func(from, to string) error {
+	return disk.WritePrivate(s.files.Config, ".site-", settings, func(from, to string) error {
 		if err := enroll(); err != nil {
 			return err
 		}
-		return durable.Replace(from, to)
+		return disk.Replace(from, to)
 	})
 }
 
@@ -172,7 +172,7 @@ func (s *siteService) rollBack(undo func() error, settings bool) (err error) {
 		err = undo()
 	}
 	if settings {
-		err = errors.Join(err, durable.WritePrivate(s.files.Config, ".site-", s.oldSettings, durable.Replace))
+		err = errors.Join(err, disk.WritePrivate(s.files.Config, ".site-", s.oldSettings, disk.Replace))
 	}
 	return errors.Join(err, s.Restart())
 }

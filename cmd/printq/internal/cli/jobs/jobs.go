@@ -14,7 +14,7 @@ import (
 	"printq/cmd/printq/internal/cli"
 	"printq/http/api"
 	"printq/http/client"
-	"printq/node/audit/period"
+	"printq/node/audit"
 	"printq/queue"
 )
 
@@ -265,7 +265,7 @@ func (f *jobsFlags) run(ctx context.Context, a *cli.App) error {
 	return nil
 }
 
-func (f *jobsFlags) query(p period.Period) url.Values {
+func (f *jobsFlags) query(p audit.Period) url.Values {
 	q := url.Values{}
 	for name, value := range map[string]string{
 		"printer": f.printer, "site": f.site, "state": f.state, "user": f.user, "person": f.person, "owner": f.owner, "find": f.find, "words": f.words,

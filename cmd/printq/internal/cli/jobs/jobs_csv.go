@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"printq/http/api"
-	"printq/internal/text/spreadsheet"
+	"printq/internal/texts/spreadsheet"
 )
 
 // writeCSV writes jobs for a spreadsheet, with the fields that are also known of those from the log.

@@ -10,7 +10,6 @@ import (
 	"github.com/spf13/cobra"
 
 	"printq/cmd/printq/internal/cli"
-	"printq/cmd/printq/internal/renderer"
 	"printq/http/api"
 	"printq/printer/render"
 	"printq/printer/ticket"
@@ -143,9 +142,9 @@ func previewFile(ctx context.Context, a *cli.App, name string, f *renderFlags) (
 // RendererCmd returns the command that draws pages for another process of this program.
 func RendererCmd() *cobra.Command {
 	return &cobra.Command{
-		Use: renderer.Command + " CACHE", Hidden: true, Args: cobra.ExactArgs(1),
+		Use: render.ChildCommand + " CACHE", Hidden: true, Args: cobra.ExactArgs(1),
 		RunE: func(c *cobra.Command, args []string) error {
-			renderer.DieFirst()
+			render.DieFirst()
 			return render.Serve(c.InOrStdin(), c.OutOrStdout(), args[0])
 		},
 	}

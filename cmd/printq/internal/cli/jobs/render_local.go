@@ -16,12 +16,10 @@ import (
 	"slices"
 
 	"printq/cmd/printq/internal/cli"
-	"printq/cmd/printq/internal/renderer"
 	"printq/http/api"
 	"printq/printer"
 	formats "printq/printer/document"
 	"printq/printer/preview"
-	"printq/printer/preview/sketch"
 	"printq/printer/profile"
 	"printq/printer/render"
 	"printq/printer/render/failure"
@@ -47,7 +45,7 @@ func previewHere(ctx context.Context, a *cli.App, doc *document, f *renderFlags)
 	}
 	found, err := read(profile.State(office).Formats)
 	if errors.Is(err, formats.ErrUnreadable) || err == nil && !slices.Contains(ticket.Renderable, found.Format) {
-		if found, err = read(nil); err == nil && (sketch.KindOf(found.Format) == "" || f.onSheet()) {
+		if found, err = read(nil); err == nil && (preview.SketchKind(found.Format) == "" || f.onSheet()) {
 			err = fmt.Errorf("%w, or name its printer with -p", failure.Unknown)
 		}
 	}
@@ -59,7 +57,7 @@ func previewHere(ctx context.Context, a *cli.App, doc *document, f *renderFlags)
 		return nil, err
 	}
 	defer r.Close()
-	if sketch.KindOf(found.Format) != "" {
+	if preview.SketchKind(found.Format) != "" {
 		return drawSketch(ctx, r, doc, found, f)
 	}
 	if !f.onSheet() {
@@ -97,17 +95,17 @@ func newRenderer(a *cli.App) (*render.Renderer, error) {
 	if _, err := os.Stat(cache); errors.Is(err, fs.ErrNotExist) {
 		a.Hint("Preparing to render pages. This takes some seconds, and only once.")
 	}
-	return renderer.New(cache, slog.New(slog.NewTextHandler(a.Stderr, nil)))
+	return render.NewOwn(cache, slog.New(slog.NewTextHandler(a.Stderr, nil)))
 }
 
 // drawSketch returns the approximate preview of a label or receipt.
 func drawSketch(ctx context.Context, r *render.Renderer, doc *document, found formats.Found, f *renderFlags) (*api.Preview, error) {
-	q := sketch.Request{Format: found.Format, Piece: f.page, Fit: image.Pt(f.width, 0)}
+	q := preview.SketchRequest{Format: found.Format, Piece: f.page, Fit: image.Pt(f.width, 0)}
 	if f.hasDPI {
 		q.Media.DPI = f.dpi
 	}
 	s, err := r.Sketch(ctx, doc.file, doc.size, q)
-	return &api.Preview{Format: found.Format, Sheets: cmp.Or(s.Pieces, int(found.Pages)), PNG: s.PNG, Note: sketch.Note(found.Format)}, err
+	return &api.Preview{Format: found.Format, Sheets: cmp.Or(s.Pieces, int(found.Pages)), PNG: s.PNG, Note: preview.SketchNote(found.Format)}, err
 }
 
 // drawPage returns a preview that has nothing but the picture of a page.

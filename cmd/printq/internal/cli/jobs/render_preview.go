@@ -17,7 +17,6 @@ import (
 	"printq/http/client"
 	"printq/printer/language"
 	"printq/printer/preview"
-	"printq/printer/preview/sketch"
 )
 
 // previewAt asks a server what a printer would make of a document.
@@ -54,7 +53,7 @@ func describePreview(a *cli.App, name string, p *api.Preview, f *renderFlags) er
 	if p.Copies > 1 {
 		cli.Fact(w, "copies", p.Copies)
 	}
-	if n := cmp.Or(p.Pages, p.Sheets) * max(p.Copies, 1); n > 1 && sketch.KindOf(p.Format) != "" {
+	if n := cmp.Or(p.Pages, p.Sheets) * max(p.Copies, 1); n > 1 && preview.SketchKind(p.Format) != "" {
 		cli.Fact(w, "prints", fmt.Sprint(n, " ", language.Of(p.Format).Paper))
 	}
 	if p.Sheets > 0 {

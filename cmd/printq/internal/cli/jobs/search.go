@@ -12,7 +12,7 @@ import (
 	"printq/cmd/printq/internal/cli"
 	"printq/http/api"
 	"printq/http/client"
-	"printq/node/audit/period"
+	"printq/node/audit"
 )
 
 // PeriodFlags are --since and --until of the commands that search jobs and the log.
@@ -20,13 +20,13 @@ type PeriodFlags struct{ since, until string }
 
 // Register adds the flags. what begins their help texts, as in "list only jobs submitted".
 func (f *PeriodFlags) Register(c *cobra.Command, what string) {
-	c.Flags().StringVar(&f.since, "since", "", what+" from `TIME` on: "+period.Forms)
+	c.Flags().StringVar(&f.since, "since", "", what+" from `TIME` on: "+audit.PeriodForms)
 	c.Flags().StringVar(&f.until, "until", "", what+" before `TIME`")
 }
 
 // Parse reads the flags in the local time zone.
-func (f *PeriodFlags) Parse() (period.Period, error) {
-	p, err := period.Parse(f.since, f.until, time.Now())
+func (f *PeriodFlags) Parse() (audit.Period, error) {
+	p, err := audit.ParsePeriod(f.since, f.until, time.Now())
 	if err != nil {
 		return p, cli.Usage("--%v", err)
 	}

@@ -11,7 +11,7 @@ import (
 	"printq/cmd/printq/internal/cli"
 	"printq/http/api"
 	"printq/http/client"
-	"printq/internal/text/typed"
+	"printq/internal/texts"
 )
 
 // A waitTime is the value of --wait: a duration, or forever.
@@ -28,7 +28,7 @@ func (w *waitTime) Set(text string) error {
 		*w = waitForever
 		return nil
 	}
-	d, err := typed.Duration(text)
+	d, err := texts.Duration(text)
 	*w = waitTime(d)
 	return err
 }

@@ -16,7 +16,7 @@ import (
 	"printq/http/api"
 	"printq/http/client"
 	"printq/internal/connect"
-	"printq/internal/text/typed"
+	"printq/internal/texts"
 )
 
 func LoginCmd(a *cli.App) *cobra.Command {
@@ -83,7 +83,7 @@ func loginWithToken(ctx context.Context, a *cli.App, servers, caFile string) err
 	if err != nil {
 		return err
 	}
-	text := typed.Word([]byte(line))
+	text := texts.Word([]byte(line))
 	if text == "" && directory {
 		return loginWithPassword(ctx, a, servers, caFile, "")
 	}

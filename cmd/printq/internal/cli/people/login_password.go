@@ -11,7 +11,7 @@ import (
 	"printq/cmd/printq/internal/cli"
 	"printq/cmd/printq/internal/login"
 	"printq/internal/connect"
-	"printq/internal/text/typed"
+	"printq/internal/texts"
 )
 
 // loginWithPassword exchanges a directory password for a session, and keeps that. It asks for the password, and for the user name
@@ -48,7 +48,7 @@ func findMembers(ctx context.Context, a *cli.App, servers, caFile string) (_ *lo
 	}
 	var ca []byte
 	if caFile != "" {
-		if ca, err = typed.ReadFile(caFile); err != nil {
+		if ca, err = texts.ReadFile(caFile); err != nil {
 			return nil, fmt.Errorf("--ca: %w", err)
 		}
 		ca = append([]byte{}, ca...) // an empty file must not count as none

@@ -14,7 +14,7 @@ import (
 	"printq/cmd/printq/internal/cli"
 	"printq/http/api"
 	"printq/http/client"
-	"printq/internal/text/typed"
+	"printq/internal/texts"
 )
 
 func TokenCmd(a *cli.App) *cobra.Command {
@@ -54,7 +54,7 @@ or program a new token, use --rotate, which keeps the roles. Then revoke the old
 		RunE: func(c *cobra.Command, args []string) error {
 			body.Name = args[0]
 			if lasts != "" {
-				d, err := typed.Duration(lasts)
+				d, err := texts.Duration(lasts)
 				if err != nil || d <= 0 {
 					return cli.Usage("--expires must be a time such as 12h or 365d, got %q", lasts)
 				}

@@ -16,9 +16,9 @@ import (
 	"printq/cmd/printq/internal/fleet"
 	"printq/http/api"
 	"printq/http/client"
+	"printq/printer/device"
 	"printq/printer/language"
 	"printq/printer/printersetting"
-	"printq/printer/promise"
 	"printq/printer/uri"
 )
 
@@ -301,16 +301,16 @@ func (added addition) write(w io.Writer) {
 	}
 	for _, c := range d.Candidates {
 		if c.Device == d.Device {
-			p := promise.Promise(c.Promise)
+			p := device.Promise(c.Promise)
 			flags := strings.NewReplacer("add &media=", "use --paper ", "add &dpi=", "use --dpi ")
 			cli.Fact(w, "promise", flags.Replace(strings.Replace(c.Note, p.Sentence(), p.SummaryAt(c.Device), 1))) // further notes stay
 		}
 	}
 	for _, c := range d.Candidates {
 		if c.Device != d.Device {
-			p := promise.Promise(c.Promise)
-			if strings.HasPrefix(c.Note, promise.Forwarded.Sentence()) { // it has no keyword of its own
-				p = promise.Forwarded
+			p := device.Promise(c.Promise)
+			if strings.HasPrefix(c.Note, device.PromiseForwarded.Sentence()) { // it has no keyword of its own
+				p = device.PromiseForwarded
 			}
 			cli.Fact(w, "also possible", cmp.Or(c.ShortDevice, c.Device)+": "+p.SummaryAt(c.Device))
 		}

@@ -11,7 +11,6 @@ import (
 	"printq/cmd/printq/internal/cli"
 	"printq/http/api"
 	"printq/http/client"
-	"printq/printer/hostaddr"
 	"printq/printer/language"
 	"printq/printer/uri"
 	"printq/printer/uri/field"
@@ -51,7 +50,7 @@ func withAddresses(p *api.Printer, changes []string) ([]string, error) {
 // moved has the new URI of each device. An address that cannot be examined is accepted.
 func checkSecurePrinting(ctx context.Context, c *client.Client, p *api.Printer, moved []string) error {
 	for i, device := range moved {
-		host, port := hostaddr.HostOf(device)
+		host, port := uri.HostOf(device)
 		speaks := language.Named(cmp.Or(uri.Get(device, "status"), uri.Get(device, "speaks"))).Keyword
 		if device == p.Devices[i] || uri.Scheme(device) != "socket" || cmp.Or(port, "9100") != "9100" || speaks != "escpos" {
 			continue

@@ -8,7 +8,7 @@ import (
 
 	"printq/http/api"
 	"printq/printer/check"
-	"printq/printer/promise"
+	"printq/printer/device"
 )
 
 func TestCountAdvice(t *testing.T) {
@@ -19,8 +19,8 @@ func TestCountAdvice(t *testing.T) {
 		{"socket://a?status=zpl&count=off", "", ""},
 		{"socket://a?status=zpl&unit=job", "", ""},
 		{"socket://a?speaks=zpl", "", ""},
-		{"head://a", "a print head: " + promise.UncountedLabels, "add it to the print agent's --device, and restart the agent. When the printer has no jobs, run printq printer adopt p"},
-		{"head://a", "a print head: " + promise.UncountedLabels + "; " + promise.CountDistrusted, ""},
+		{"head://a", "a print head: " + device.UncountedLabels, "add it to the print agent's --device, and restart the agent. When the printer has no jobs, run printq printer adopt p"},
+		{"head://a", "a print head: " + device.UncountedLabels + "; " + device.CountDistrusted, ""},
 	} {
 		if _, got, _ := strings.Cut(countAdvice(&api.Printer{Name: "p"}, &api.Device{URI: c.uri, About: c.about}), ": "); got != c.want {
 			t.Errorf("%s, %s: got %q, want %q", c.uri, c.about, got, c.want)

@@ -14,7 +14,7 @@ import (
 	"printq/cmd/printq/internal/cli"
 	"printq/http/api"
 	"printq/printer/check"
-	"printq/printer/promise"
+	"printq/printer/device"
 )
 
 // A checkReport is the result of printer check.
@@ -131,8 +131,8 @@ func (r checkReport) write(w io.Writer) {
 	if r.Promise == "" { // the record shows too little
 		cli.Fact(w, "verdict", r.Sentence)
 	} else {
-		if r.Promise == promise.Exact.Keyword() { // a check finds this only at a site
-			r.Sentence = promise.ExactAtAgent
+		if r.Promise == device.PromiseExact.Keyword() { // a check finds this only at a site
+			r.Sentence = device.ExactAtAgent
 		}
 		cli.Fact(w, "promise", r.Sentence)
 		if r.Proposed == r.Device && r.Advice == "" {

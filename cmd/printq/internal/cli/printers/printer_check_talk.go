@@ -14,9 +14,9 @@ import (
 
 	"printq/cmd/printq/internal/cli"
 	"printq/http/api"
-	"printq/http/checksession"
 	"printq/http/client"
-	"printq/internal/text/typed"
+	"printq/http/rest/checks"
+	"printq/internal/texts"
 	"printq/printer/check"
 )
 
@@ -64,7 +64,7 @@ type polled struct {
 }
 
 func (t *checkTalk) poll(ctx context.Context, after int) (p polled) {
-	r := &client.Request{Method: http.MethodGet, Path: t.path, Query: url.Values{"after": {strconv.Itoa(after)}}, Wait: checksession.PollWait}
+	r := &client.Request{Method: http.MethodGet, Path: t.path, Query: url.Values{"after": {strconv.Itoa(after)}}, Wait: checks.PollWait}
 	p.err = t.client.Call(ctx, r, nil, &p.state)
 	return p
 }
@@ -180,7 +180,7 @@ func (t *checkTalk) sayWhatIsLeft(heardEnd, hasRecord bool) {
 	}
 }
 
-// readAnswers returns the lines of r, in any encoding of typed.Text. Its goroutine lasts until the program exits: a read from
+// readAnswers returns the lines of r, in any encoding of texts.Saved. Its goroutine lasts until the program exits: a read from
 // standard input cannot be canceled.
 func readAnswers(r io.Reader) <-chan string {
 	lines := make(chan string)
@@ -191,7 +191,7 @@ func readAnswers(r io.Reader) <-chan string {
 		for sent := 0; ; {
 			n, err := r.Read(buffer)
 			saved = append(saved, buffer[:n]...)
-			all := strings.Split(string(typed.Text(saved)), "\n")
+			all := strings.Split(string(texts.Saved(saved)), "\n")
 			if err == nil || all[len(all)-1] == "" { // the last line is not complete
 				all = all[:len(all)-1]
 			}

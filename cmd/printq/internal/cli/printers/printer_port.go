@@ -19,7 +19,6 @@ import (
 	"printq/printer/reach"
 	"printq/printer/uri"
 	"printq/printer/uri/field"
-	"printq/printer/usbname"
 )
 
 // portPath matches the path of a USB, parallel or serial port, with optional URI options. The path needs no quoting in a shell.
@@ -53,7 +52,7 @@ func portDevice(ctx context.Context, a *cli.App, c *client.Client, name, port st
 	}
 	// An administrator who has allowed only the numbered path keeps it. printq printer show suggests the lasting name.
 	if lasting := withLastingName(device); lasting != device && (isAccepted(ctx, c, name, lasting) || !isAccepted(ctx, c, name, device)) {
-		device, path = lasting, usbname.Lasting(path)
+		device, path = lasting, uri.LastingUSB(path)
 	}
 	return device, checkPortAllowed(ctx, a, c, name, device, path)
 }
@@ -69,11 +68,11 @@ func withLastingName(device string) string {
 	if !isNumberedUSB(device) {
 		return device
 	}
-	return strings.Replace(device, path, (&url.URL{Path: usbname.Lasting(path)}).EscapedPath(), 1)
+	return strings.Replace(device, path, (&url.URL{Path: uri.LastingUSB(path)}).EscapedPath(), 1)
 }
 
 func isNumberedUSB(device string) bool {
-	return uri.Scheme(device) == "file" && usbname.Numbered.MatchString(field.Address(device))
+	return uri.Scheme(device) == "file" && uri.NumberedUSB.MatchString(field.Address(device))
 }
 
 // usbAdvice suggests a lasting name for a USB printer with a numbered path. It is empty for any other device.

@@ -13,8 +13,8 @@ import (
 	"printq/cmd/printq/internal/cli"
 	"printq/http/api"
 	"printq/http/client"
+	"printq/printer/device"
 	"printq/printer/printersetting"
-	"printq/printer/promise"
 	"printq/printer/uri"
 	"printq/queue"
 )
@@ -109,8 +109,8 @@ func deviceFacts(w io.Writer, d *api.Device) {
 	}
 	if d.Job != 0 {
 		verb := "printed"
-		switch promise.Promise(d.PromiseKeyword) {
-		case promise.Relayed, promise.Watched, promise.Sent:
+		switch device.Promise(d.PromiseKeyword) {
+		case device.PromiseRelayed, device.PromiseWatched, device.PromiseSent:
 			verb = "sent"
 		}
 		cli.Fact(w, "job", fmt.Sprintf("%d, %d %s", d.Job, d.Printed, verb))
@@ -121,7 +121,7 @@ func deviceFacts(w io.Writer, d *api.Device) {
 	conditionFacts(w, d.Condition)
 	cli.Fact(w, "about", d.About)
 	cli.Fact(w, "class", d.Class)
-	cli.Fact(w, "promise", cmp.Or(promise.Promise(d.PromiseKeyword).Given(d.About).SummaryAt(d.URI), d.Promise))
+	cli.Fact(w, "promise", cmp.Or(device.Promise(d.PromiseKeyword).Given(d.About).SummaryAt(d.URI), d.Promise))
 	cli.Fact(w, "identity", d.Identity)
 }
 
@@ -150,7 +150,7 @@ func lastCheck(p *api.Printer, d *api.Device) string {
 
 // confirms reports whether jobs are confirmed under the promise with this keyword.
 func confirms(keyword string) bool {
-	return promise.Compare(promise.Promise(keyword), promise.Confirmed) <= 0
+	return device.ComparePromises(device.Promise(keyword), device.PromiseConfirmed) <= 0
 }
 
 // countAdvice recommends count=on where printq cannot find out whether a printer has a counter. It is empty for any other device.
@@ -161,7 +161,7 @@ func countAdvice(p *api.Printer, d *api.Device) string {
 		return ""
 	case uri.Scheme(d.URI) == "file" && strings.EqualFold(uri.Get(d.URI, "status"), "zpl"):
 		return gain + editCommand(p, d.URI, uri.With(d.URI, "count", "on"))
-	case uri.Scheme(d.URI) == "head" && strings.HasSuffix(d.About, promise.UncountedLabels):
+	case uri.Scheme(d.URI) == "head" && strings.HasSuffix(d.About, device.UncountedLabels):
 		// Without adoption, the leader keeps what it has learned of the device from before the agent's restart.
 		return gain + "add it to the print agent's --device, and restart the agent. When the printer has no jobs, run printq printer adopt " + cli.ShellWord(p.Name)
 	}
@@ -175,7 +175,7 @@ func cutCountAdvice(p *api.Printer, old, proposed, keyword string) string {
 	}
 	command := editCommand(p, old, uri.With(proposed, "count", "on"))
 	switch {
-	case keyword != promise.Confirmed.Keyword() && keyword != promise.Exact.Keyword():
+	case keyword != device.PromiseConfirmed.Keyword() && keyword != device.PromiseExact.Keyword():
 		return ""
 	case uri.Has(proposed, "site"):
 		return "If this printer is made by Epson, count=on can confirm a receipt that would be in doubt after a crash of the agent: " + command

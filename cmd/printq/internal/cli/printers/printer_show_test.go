@@ -7,7 +7,7 @@ import (
 
 	"printq/http/api"
 	"printq/printer/check"
-	"printq/printer/promise"
+	"printq/printer/device"
 )
 
 func TestShowHasLinesThatScriptsRead(t *testing.T) {
@@ -21,15 +21,15 @@ func TestShowHasLinesThatScriptsRead(t *testing.T) {
 }
 
 func TestPromiseBehindAnAgentMentionsDoubts(t *testing.T) {
-	for device, want := range map[string]bool{"socket://till?status=escpos&site=shop": true, "head://till": true, "tray:/out": false} {
-		p := &api.Printer{Devices: []string{device}, Status: []api.Device{{URI: device, PromiseKeyword: "exact"}}}
-		found := &api.Detection{Device: device, Candidates: []api.Candidate{{Device: device, Promise: "exact", Note: promise.Exact.Sentence()}}}
+	for dev, want := range map[string]bool{"socket://till?status=escpos&site=shop": true, "head://till": true, "tray:/out": false} {
+		p := &api.Printer{Devices: []string{dev}, Status: []api.Device{{URI: dev, PromiseKeyword: "exact"}}}
+		found := &api.Detection{Device: dev, Candidates: []api.Candidate{{Device: dev, Promise: "exact", Note: device.PromiseExact.Sentence()}}}
 		var shown, added strings.Builder
 		printerFacts(&shown, p, "")
 		addition{Printer: p, Detection: found}.write(&added)
 		for _, out := range []string{shown.String(), added.String()} {
 			if strings.Contains(out, "pages in doubt") != want || strings.Contains(out, "none is lost") == want {
-				t.Errorf("%s:\n%s", device, out)
+				t.Errorf("%s:\n%s", dev, out)
 			}
 		}
 	}
@@ -37,7 +37,7 @@ func TestPromiseBehindAnAgentMentionsDoubts(t *testing.T) {
 
 func TestCheckAtASiteMentionsDoubts(t *testing.T) {
 	var out strings.Builder
-	checkReport{Verdict: check.Verdict{Promise: "exact", Sentence: promise.Exact.Sentence()}}.write(&out)
+	checkReport{Verdict: check.Verdict{Promise: "exact", Sentence: device.PromiseExact.Sentence()}}.write(&out)
 	if got := out.String(); !strings.Contains(got, "pages in doubt") || strings.Contains(got, "exactly once") {
 		t.Error(got)
 	}

@@ -9,14 +9,14 @@ import (
 
 	"printq/cmd/printq/internal/cli"
 	"printq/http/api"
-	"printq/http/usagecsv"
+	report "printq/http/rest/usage"
 	"printq/node/audit/usage"
 )
 
 func write(a *cli.App, format string, u *api.Usage) error {
 	switch format {
 	case "csv":
-		return usagecsv.Write(a.Stdout, u)
+		return report.WriteCSV(a.Stdout, u)
 	case "json":
 		return cli.PrintOne(a, u, nil)
 	case "ndjson":

@@ -4,11 +4,11 @@ import (
 	"testing"
 	"time"
 
-	"printq/node/audit/period"
+	"printq/node/audit"
 )
 
 func TestMonths(t *testing.T) {
-	berlin, _ := period.Zone("Europe/Berlin")
+	berlin, _ := audit.Zone("Europe/Berlin")
 	for _, c := range []struct{ now, month, want string }{
 		{"2026-12-31T23:30:00Z", "last", "2026-12-01T00:00:00+01:00 2027-01-01T00:00:00+01:00"},
 		{"2026-03-31T12:00:00Z", "last", "2026-02-01T00:00:00+01:00 2026-03-01T00:00:00+01:00"},

@@ -12,7 +12,7 @@ import (
 	"printq/cmd/printq/internal/cli"
 	"printq/http/api"
 	"printq/http/client"
-	"printq/node/audit/period"
+	"printq/node/audit"
 )
 
 // A request is what the flags ask for.
@@ -29,7 +29,7 @@ func Cmd(a *cli.App) *cobra.Command {
 		Long: `Report what was printed in a period. The default period is the current month. Use -o csv for a
 spreadsheet.
 
-TIME can be ` + period.Forms + `.
+TIME can be ` + audit.PeriodForms + `.
 
   CONFIRMED   sides and labels that are known to have printed
   SENT        sides and labels that were sent but not confirmed

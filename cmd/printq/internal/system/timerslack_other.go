@@ -1,0 +1,6 @@
+//go:build !linux
+
+package system
+
+// SetTimerSlack does nothing.
+func SetTimerSlack() {}

@@ -1,6 +1,0 @@
-//go:build !unix
-
-package admission
-
-// openFiles returns a number without a limit in practice: on Windows, there is none but memory.
-func openFiles() int { return 1 << 30 }

@@ -1,0 +1,2 @@
+// Package texts reads the texts that people type and save, and makes texts safe to store and show.
+package texts
