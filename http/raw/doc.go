@@ -45,7 +45,6 @@ import (
 	"time"
 
 	"printq/http/access"
-	"printq/http/intake"
 	"printq/http/tcpserver"
 	"printq/http/wire"
 	"printq/node"
@@ -74,12 +73,6 @@ type Tracker interface {
 	// Track is called when a job begins, and its result when the job is committed (nil) or given up. Neither may block.
 	Track(host, printer string) (done func(error))
 }
-
-// A Failure is what a Tracker is told about a job that was given up. The LPD and IPP servers use it, too.
-type Failure = intake.Failure
-
-// ErrLaterJobs matches such an error if the job's connection may carry more jobs, which will never be read.
-var ErrLaterJobs = intake.ErrLaterJobs
 
 // Options of a Server. Every field except Node, Printer and Access has a default.
 type Options struct {

@@ -102,7 +102,7 @@ func TestKernelGivesUpWhileJobWaitsForMemory(t *testing.T) {
 		t.Fatalf("the sender saw %v, want a timeout", err)
 	}
 	p.resume()
-	if f, ok := p.wantAlarm(t, 0).(*raw.Failure); !ok || f.MayPrint {
+	if f, ok := p.wantAlarm(t, 0).(*intake.Failure); !ok || f.MayPrint {
 		t.Errorf("not reported as certainly lost: %v", f)
 	}
 }

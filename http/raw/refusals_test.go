@@ -9,6 +9,7 @@ import (
 	"testing"
 	"time"
 
+	"printq/http/intake"
 	"printq/http/nodetest"
 	"printq/http/raw"
 	"printq/http/tcpserver/tcpservertest"
@@ -161,7 +162,7 @@ func TestFailureCoversLaterJobs(t *testing.T) {
 		n.Fail("Propose", node.ErrUnknown)
 		addr, _ := serve(t, n, func(o *raw.Options) { o.End, o.Printer, o.Tracker = c.end, c.printer, failed })
 		_, _ = print(t, addr, []byte(c.sent))
-		if errors.Is(<-failed, raw.ErrLaterJobs) != c.want {
+		if errors.Is(<-failed, intake.ErrLaterJobs) != c.want {
 			t.Errorf("end=%s, %q for %s: want %t", c.end, c.sent, c.printer, c.want)
 		}
 	}

@@ -10,6 +10,7 @@ import (
 	"printq/http"
 	"printq/http/access"
 	"printq/http/access/ldap"
+	"printq/http/access/oidc"
 	"printq/http/intake"
 	"printq/http/raw"
 	"printq/http/wire"
@@ -76,7 +77,7 @@ type Config struct {
 	// LDAP is the directory in which people have their accounts. Zero: none.
 	LDAP ldap.Config
 	// OIDC is the OpenID provider at which people sign in to the console. Zero: none.
-	OIDC OIDC
+	OIDC oidc.Settings
 
 	// Sessions limits how long people stay signed in.
 	Sessions access.SessionLimits

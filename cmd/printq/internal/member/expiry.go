@@ -3,8 +3,6 @@ package member
 import (
 	"cmp"
 	"context"
-	"crypto/tls"
-	"crypto/x509"
 	"fmt"
 	"slices"
 	"strings"
@@ -42,7 +40,7 @@ func (m *Member) watchExpiries(ctx context.Context) {
 }
 
 func (m *Member) expiring() []expiry.Item {
-	items := append(m.certificates.Items(), m.certificate.expiring()...)
+	items := append(m.certificates.Items(), m.certificate.Expiring()...)
 	for _, t := range m.node.Access().Tokens() {
 		if t.Expires != 0 {
 			items = append(items, expiry.Item{Kind: expiry.Token, Name: fmt.Sprintf("%s (id %d)", t.Name, t.Id), From: time.Unix(0, t.Made), Until: time.Unix(0, t.Expires)})
@@ -50,28 +48,6 @@ func (m *Member) expiring() []expiry.Item {
 	}
 	slices.SortFunc(items, func(a, b expiry.Item) int { return cmp.Or(a.Until.Compare(b.Until), cmp.Compare(a.Name, b.Name)) })
 	return items
-}
-
-func (p *keyPair) expiring() []expiry.Item {
-	return []expiry.Item{expiry.OfChain(expiry.Member, p.certFile, chainOf(p.current.Load()))}
-}
-
-func (c *signedCertificate) expiring() []expiry.Item {
-	current := c.current.Load()
-	if current == nil {
-		return nil
-	}
-	return []expiry.Item{expiry.OfChain(expiry.Member, "built-in", chainOf(current))}
-}
-
-func chainOf(c *tls.Certificate) []*x509.Certificate {
-	chain := []*x509.Certificate{c.Leaf}
-	for _, raw := range c.Certificate[1:] {
-		if issuer, err := x509.ParseCertificate(raw); err == nil {
-			chain = append(chain, issuer)
-		}
-	}
-	return chain
 }
 
 func (e *expiries) all() []expiry.Item {

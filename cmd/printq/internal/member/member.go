@@ -21,6 +21,7 @@ import (
 	"printq/http/notify"
 	"printq/http/raw"
 	"printq/http/sitehub"
+	"printq/http/tcpserver"
 	"printq/http/wire"
 	"printq/internal/expiry"
 	"printq/node"
@@ -53,7 +54,7 @@ type Member struct {
 	access  *access.Gate  // decides who may do what, at all servers
 	limiter *wire.Limiter // limits the connections of all servers
 
-	certificate certificate // what clients see
+	certificate wire.Certificate // what clients see
 	expiries    expiries
 
 	http *http.Server
@@ -61,13 +62,13 @@ type Member struct {
 	lpd  *lpd.Server   // nil without Config.LPD
 	raw  []*raw.Server // one for each of Config.Raw
 
-	rawRecord *rawRecord
+	rawRecord *raw.Record
 
 	rescueAlarm   atomic.Pointer[string] // see serveRescue; nil: none
 	lostDocuments atomic.Pointer[string] // see watchLostDocuments; nil or empty: no alarm
 
-	failover *failoverPorts // all ports for clients but that of Config.HTTP
-	proxies  []netip.Prefix // Config.Proxies
+	failover *tcpserver.FailoverPorts // all ports for clients but that of Config.HTTP
+	proxies  []netip.Prefix           // Config.Proxies
 
 	advertiser *dnssd.Advertiser // nil without Config.Advertise
 }

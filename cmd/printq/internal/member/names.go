@@ -10,6 +10,7 @@ import (
 	"strings"
 
 	"printq/http"
+	"printq/http/wire"
 	"printq/internal/connect"
 )
 
@@ -74,24 +75,13 @@ func (m *Member) clientNames() []string {
 // sharedNames returns the names and addresses of --host, at which clients may reach any member. It leaves out this member's
 // own address: clients may reach that under another one, through NAT, and do not say so.
 func (m *Member) sharedNames() (names []string) {
-	own := []string{canonicalName(m.HTTP), canonicalName(m.AdvertiseHTTP)}
+	own := []string{wire.CanonicalName(m.HTTP), wire.CanonicalName(m.AdvertiseHTTP)}
 	for _, host := range m.Hosts {
-		if name := canonicalName(host); name != "" && isHostName(name) && !slices.Contains(own, name) && !http.IsLoopback(name) {
+		if name := wire.CanonicalName(host); name != "" && isHostName(name) && !slices.Contains(own, name) && !http.IsLoopback(name) {
 			names = append(names, name)
 		}
 	}
 	return names
-}
-
-// canonicalName returns a host name or an address without its port, in the one spelling that all members agree on.
-func canonicalName(name string) string {
-	if host, _, err := net.SplitHostPort(name); err == nil {
-		name = host
-	}
-	if ip, err := netip.ParseAddr(strings.Trim(name, "[]")); err == nil {
-		return ip.Unmap().WithZone("").String()
-	}
-	return strings.ToLower(strings.TrimSuffix(name, "."))
 }
 
 // reachedAt returns the addresses at which clients reach a listener. An unspecified address stands for all of the host.

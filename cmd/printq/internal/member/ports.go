@@ -1,12 +1,16 @@
 package member
 
 import (
+	"context"
 	"errors"
 	"fmt"
 	"io/fs"
 	"net"
+	"time"
 
 	"printq/cmd/printq/internal/sharedaddr"
+	"printq/node"
+	"printq/node/consensus"
 )
 
 // ports are a member's listeners, and the addresses of its failover ports. One that was not asked for is nil.
@@ -90,4 +94,24 @@ func closeAll(listeners ...net.Listener) (err error) {
 // tcpPort returns the number of a listener's port.
 func tcpPort(l net.Listener) uint16 {
 	return l.Addr().(*net.TCPAddr).AddrPort().Port()
+}
+
+// probeTimeout is how long a member may be unable to commit before it closes its failover ports. An election takes up to
+// two seconds and should close none. Raw jobs that arrive within this time after a network failure can be lost.
+const probeTimeout = 3 * time.Second
+
+// probe returns why this member cannot commit a job now, or nil. Knowing a leader is not enough: the path to it may work in one
+// direction only. A read is not enough either, because it needs only heartbeats.
+func (m *Member) probe(ctx context.Context) error {
+	ctx, cancel := context.WithTimeout(ctx, probeTimeout)
+	defer cancel()
+	if _, err := m.node.Barrier(ctx); err != nil && ctx.Err() != nil {
+		return fmt.Errorf("%w: no majority of the members has answered for %v", node.ErrNoQuorum, probeTimeout)
+	} else if err != nil {
+		return err
+	}
+	if err := m.node.Ready(); errors.Is(err, node.ErrDiskFull) || errors.Is(err, node.ErrOpenFiles) || errors.Is(err, consensus.ErrCannotCommit) {
+		return err
+	}
+	return nil
 }

@@ -19,6 +19,7 @@ import (
 	"printq/http/ipp"
 	"printq/http/lpd"
 	"printq/http/raw"
+	"printq/http/tcpserver"
 	"printq/http/wire"
 	"printq/node"
 )
@@ -41,7 +42,7 @@ func (m *Member) newHTTPServer() error {
 	if err != nil {
 		return err
 	}
-	m.rawRecord = openRawRecord(filepath.Join(m.Dir, "RAW-WAITS"), m.logger)
+	m.rawRecord = raw.OpenRecord(filepath.Join(m.Dir, "RAW-WAITS"), m.logger)
 	m.ipp, err = ipp.New(ipp.Options{
 		Node: m.node, Access: m.access, MaxDocument: m.MaxDocument, Fetch: fetcher, ClaimMopria: m.ClaimMopria, Version: m.Version, Logger: m.logger,
 		Tracker: m.rawRecord,
@@ -72,7 +73,7 @@ type servedNode struct {
 }
 
 // Ready is node.Node's, but waits for the failover ports.
-func (n servedNode) Ready() error { return cmp.Or(n.watchedNode.Ready(), n.member.failover.ready()) }
+func (n servedNode) Ready() error { return cmp.Or(n.watchedNode.Ready(), n.member.failover.Ready()) }
 
 // Cluster is node.Node's, with alarms about ports that cannot be opened, refused raw and LPD jobs, the directory, failing notifications and expiry.
 func (n servedNode) Cluster() node.ClusterStatus {
@@ -80,11 +81,11 @@ func (n servedNode) Cluster() node.ClusterStatus {
 	if alarm := n.member.rescueAlarm.Load(); alarm != nil {
 		s.Alarms = append(s.Alarms, *alarm)
 	}
-	s.Alarms = append(s.Alarms, n.member.failover.alarms()...)
+	s.Alarms = append(s.Alarms, n.member.failover.Alarms()...)
 	s.Alarms = append(s.Alarms, n.member.shared.Alarms()...)
 	refusals := n.member.rawRefusals()
-	s.Alarms = append(s.Alarms, rawAlarms(refusals, time.Now())...)
-	s.Alarms = append(s.Alarms, n.member.rawRecord.alarms(refusals)...)
+	s.Alarms = append(s.Alarms, raw.RefusalAlarms(refusals, time.Now())...)
+	s.Alarms = append(s.Alarms, n.member.rawRecord.Alarms(refusals)...)
 	if alarm := n.member.lostDocuments.Load(); alarm != nil && *alarm != "" {
 		s.Alarms = append(s.Alarms, *alarm)
 	}
@@ -130,32 +131,32 @@ const proxySilence = time.Minute
 
 // newFailoverPorts gives the ports of print protocols their servers.
 func (m *Member) newFailoverPorts() error {
-	m.failover = &failoverPorts{probe: m.probe, logger: m.logger}
+	m.failover = &tcpserver.FailoverPorts{Probe: m.probe, Logger: m.logger}
 	add := func(addr net.Addr, protocol, rawPrinter string, silence time.Duration, serve func(context.Context, net.Listener) error) {
 		if addr == nil {
 			return
 		}
-		p := &failoverPort{protocol: protocol, mute: rawPrinter != "", serve: serve}
+		p := &tcpserver.FailoverPort{Protocol: protocol, Mute: rawPrinter != "", Serve: serve}
 		var config net.ListenConfig
-		if p.mute {
-			p.printer = func() string { return m.access.PrinterNamed(rawPrinter) }
+		if p.Mute {
+			p.Printer = func() string { return m.access.PrinterNamed(rawPrinter) }
 			config.SetMultipathTCP(false) // such a socket takes no filter
 		}
-		p.listen = func() (net.Listener, error) {
+		p.Listen = func() (net.Listener, error) {
 			l, err := config.Listen(context.Background(), "tcp", addr.String())
 			if err != nil {
 				return nil, err
 			}
-			if p.mute {
-				m.rawRecord.portOpened()
+			if p.Mute {
+				m.rawRecord.PortOpened()
 			}
 			if m.SharedAddress.IsValid() {
 				sharedaddr.KeepAnswering(l)
 			}
-			p.socket = l.(*net.TCPListener)
+			p.Socket = l.(*net.TCPListener)
 			return wire.ListenBehind(l, m.proxies, silence, m.logger), nil
 		}
-		m.failover.add(p)
+		m.failover.Add(p)
 	}
 	add(m.ports.ipp, "ipp", "", proxySilence, m.http.Serve)
 	add(m.ports.ipps, "ipps", "", proxySilence, m.http.Serve)
@@ -176,7 +177,7 @@ func (m *Member) serveClients(ctx context.Context) error {
 	recordCtx, stopRecording := context.WithCancel(context.WithoutCancel(ctx))
 	defer stopRecording()
 	recording := start(func() error { return m.ipp.Run(recordCtx) })
-	recordingRaw := start(func() error { m.rawRecord.run(recordCtx); return nil })
+	recordingRaw := start(func() error { m.rawRecord.Run(recordCtx); return nil })
 
 	group, ctx := errgroup.WithContext(ctx)
 	// The HTTP port outlasts the raw jobs in progress. If /livez failed, a load balancer would close their connections, and a raw
@@ -191,8 +192,8 @@ func (m *Member) serveClients(ctx context.Context) error {
 	}
 	serve(httpCtx, wire.ListenBehind(m.ports.http, m.proxies, proxySilence, m.logger), "http", m.http.Serve)
 	serve(ctx, m.ports.pprof, "pprof", servePprof)
-	group.Go(func() error { return m.failover.run(ctx, stopHTTP) })
-	group.Go(func() error { m.certificate.watch(ctx); return nil })
+	group.Go(func() error { return m.failover.Run(ctx, stopHTTP) })
+	group.Go(func() error { m.certificate.Watch(ctx); return nil })
 	if runtime.GOOS != "windows" { // files have no mode there that would protect a socket
 		group.Go(func() error { return m.serveAdministrator(ctx) })
 		group.Go(func() error { return m.serveRescue(ctx) })

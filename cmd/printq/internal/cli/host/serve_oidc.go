@@ -3,7 +3,7 @@ package host
 import (
 	"github.com/spf13/pflag"
 
-	"printq/cmd/printq/internal/member"
+	"printq/http/access/oidc"
 )
 
 func (f *serveFlags) registerOIDC(p *pflag.FlagSet) {
@@ -15,7 +15,7 @@ func (f *serveFlags) registerOIDC(p *pflag.FlagSet) {
 	p.StringVar(&c.Origin, "oidc-origin", "", "use `URL`/v1/sign-in/callback as the redirect URI, where URL is the members' shared address, such as https://print.example:8631 (default the address where the sign-in started)")
 	p.StringVar(&c.Name, "oidc-name", "", "label the provider's button \"Sign in with `NAME`\" (default your work account)")
 	p.StringSliceVar(&c.Scopes, "oidc-scope", nil, "request `SCOPE`, such as groups, in addition to openid, profile and email; repeatable")
-	p.StringVar(&c.Groups, "oidc-groups", member.GroupsClaim, "read groups from `CLAIM` in the ID token or UserInfo; use dots for nested claims, or an empty name for no groups")
+	p.StringVar(&c.Groups, "oidc-groups", oidc.DefaultGroups, "read groups from `CLAIM` in the ID token or UserInfo; use dots for nested claims, or an empty name for no groups")
 	p.StringVar(&c.Link, "oidc-link", "", "link each sign-in to an --ldap account by matching `CLAIM=ATTRIBUTE`, such as onprem_sid=objectSid; users must not be able to change either value")
 	p.StringArrayVar(&c.Require, "oidc-require", nil, "allow only accounts with `CLAIM=VALUE`, such as hd=example.org (required for Google); repeatable; if you repeat a claim, any of its values matches")
 	p.StringVar(&c.AuthTime, "oidc-auth-time", "", "`RULE` for the auth_time claim, which proves that the user has just authenticated: required, optional (the claim may be missing) or ignored; only required protects shared computers (default required)")

@@ -1,4 +1,4 @@
-package member
+package wire
 
 import (
 	"cmp"
@@ -11,6 +11,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"printq/internal/expiry"
 	"printq/internal/texts"
 	"printq/internal/wait"
 )
@@ -18,31 +19,31 @@ import (
 // reloadInterval is how often the files of a certificate are checked for a new one.
 const reloadInterval = 10 * time.Second
 
-// A keyPair is a certificate and its key in two files, which may be replaced at any time.
-type keyPair struct {
+// A KeyPair is a certificate and its key in two files, which may be replaced at any time.
+type KeyPair struct {
 	certFile, keyFile string
 	logger            *slog.Logger
 	current           atomic.Pointer[tls.Certificate]
-	// The files as they were when they were last read. Only watch uses them once openKeyPair has returned.
+	// The files as they were when they were last read. Only Watch uses them once OpenKeyPair has returned.
 	read [2]fs.FileInfo
 }
 
-// openKeyPair reads the files. Both must exist and belong together.
-func openKeyPair(certFile, keyFile string, logger *slog.Logger) (*keyPair, error) {
-	p := &keyPair{certFile: certFile, keyFile: keyFile, logger: logger}
+// OpenKeyPair reads the files. Both must exist and belong together.
+func OpenKeyPair(certFile, keyFile string, logger *slog.Logger) (*KeyPair, error) {
+	p := &KeyPair{certFile: certFile, keyFile: keyFile, logger: logger}
 	_, err := p.refresh()
 	return p, err
 }
 
-func (p *keyPair) get(*tls.ClientHelloInfo) (*tls.Certificate, error) {
+func (p *KeyPair) Get(*tls.ClientHelloInfo) (*tls.Certificate, error) {
 	return p.current.Load(), nil
 }
 
-func (p *keyPair) watch(ctx context.Context) { wait.NowAndEvery(ctx, reloadInterval, p.reload) }
+func (p *KeyPair) Watch(ctx context.Context) { wait.NowAndEvery(ctx, reloadInterval, p.reload) }
 
 // reload logs each change once. A pair that cannot be used is ignored: while both files are being replaced, they do not
 // match for a moment.
-func (p *keyPair) reload() {
+func (p *KeyPair) reload() {
 	switch changed, err := p.refresh(); {
 	case changed && err != nil:
 		p.logger.Warn("the new certificate cannot be used: clients still get the old one", "cert", p.certFile, "key", p.keyFile, "error", err)
@@ -53,7 +54,7 @@ func (p *keyPair) reload() {
 
 // refresh reads the files if they changed. It looks at their times before it reads them, so that a change in between is
 // seen by the next call.
-func (p *keyPair) refresh() (changed bool, err error) {
+func (p *KeyPair) refresh() (changed bool, err error) {
 	var now [2]fs.FileInfo
 	for i, name := range []string{p.certFile, p.keyFile} {
 		info, errFile := os.Stat(name)
@@ -66,15 +67,15 @@ func (p *keyPair) refresh() (changed bool, err error) {
 	if err != nil {
 		return true, err
 	}
-	c, err := loadKeyPair(p.certFile, p.keyFile)
+	c, err := LoadKeyPair(p.certFile, p.keyFile)
 	if err == nil {
 		p.current.Store(&c)
 	}
 	return true, err
 }
 
-// loadKeyPair is tls.LoadX509KeyPair for files that any editor may have saved.
-func loadKeyPair(certFile, keyFile string) (tls.Certificate, error) {
+// LoadKeyPair is tls.LoadX509KeyPair for files that any editor may have saved.
+func LoadKeyPair(certFile, keyFile string) (tls.Certificate, error) {
 	cert, errCert := texts.ReadFile(certFile)
 	key, errKey := texts.ReadFile(keyFile)
 	if err := cmp.Or(errCert, errKey); err != nil {
@@ -89,4 +90,8 @@ func sameFile(a, b fs.FileInfo) bool {
 		return a == nil && b == nil
 	}
 	return os.SameFile(a, b) && a.Size() == b.Size() && a.ModTime().Equal(b.ModTime())
+}
+
+func (p *KeyPair) Expiring() []expiry.Item {
+	return []expiry.Item{expiry.OfChain(expiry.Member, p.certFile, chainOf(p.current.Load()))}
 }

@@ -1,4 +1,4 @@
-package member
+package tcpserver
 
 import (
 	"context"
@@ -11,15 +11,15 @@ import (
 	"testing/synctest"
 	"time"
 
-	"printq/http/raw"
-	"printq/http/tcpserver"
 	"printq/node"
 )
 
 type closingListener struct {
-	fakeListener
+	net.Listener
 	closed chan struct{}
 }
+
+func (closingListener) Addr() net.Addr { return new(net.TCPAddr) }
 
 func (l closingListener) Close() error { close(l.closed); return nil }
 
@@ -28,20 +28,20 @@ func TestFailoverPorts(t *testing.T) {
 		var taken atomic.Bool
 		var cause atomic.Pointer[error]
 		var open atomic.Int32
-		f := &failoverPorts{logger: slog.New(slog.DiscardHandler), probe: func(context.Context) error { return *cause.Load() }}
+		f := &FailoverPorts{Logger: slog.New(slog.DiscardHandler), Probe: func(context.Context) error { return *cause.Load() }}
 		for _, protocol := range []string{"raw", "ipp"} {
-			f.add(&failoverPort{
-				protocol: protocol, mute: protocol == "raw",
-				listen: func() (net.Listener, error) {
+			f.Add(&FailoverPort{
+				Protocol: protocol, Mute: protocol == "raw",
+				Listen: func() (net.Listener, error) {
 					if protocol == "raw" && taken.Load() {
 						return nil, errors.New("address already in use")
 					}
 					return closingListener{closed: make(chan struct{})}, nil
 				},
-				serve: func(ctx context.Context, l net.Listener) error {
+				Serve: func(ctx context.Context, l net.Listener) error {
 					open.Add(1)
 					defer open.Add(-1)
-					if mute, ok := l.(tcpserver.LingeringListener); ok {
+					if mute, ok := l.(LingeringListener); ok {
 						l = mute.Listener
 					}
 					select {
@@ -53,12 +53,13 @@ func TestFailoverPorts(t *testing.T) {
 				},
 			})
 		}
-		if f.ready() == nil {
+		if f.Ready() == nil {
 			t.Error("ready before any port is open")
 		}
 		cause.Store(&node.ErrNoQuorum)
 		ctx, cancel := context.WithCancel(t.Context())
-		ended := start(func() error { return f.run(ctx, func() {}) })
+		ended := make(chan error, 1)
+		go func() { ended <- f.Run(ctx, func() {}) }()
 		for i, step := range []struct {
 			cause error
 			taken bool
@@ -77,10 +78,10 @@ func TestFailoverPorts(t *testing.T) {
 			taken.Store(step.taken)
 			time.Sleep(probeInterval)
 			synctest.Wait()
-			if err := f.ready(); open.Load() != step.open || (err == nil) != (step.why == "") || err != nil && !strings.Contains(err.Error(), step.why) {
+			if err := f.Ready(); open.Load() != step.open || (err == nil) != (step.why == "") || err != nil && !strings.Contains(err.Error(), step.why) {
 				t.Errorf("step %d: %d ports are open, and ready says %v", i, open.Load(), err)
 			}
-			if alarms := f.alarms(); (len(alarms) > 0) != step.taken || step.taken && !strings.Contains(alarms[0], "cannot listen for raw (address already in use)") {
+			if alarms := f.Alarms(); (len(alarms) > 0) != step.taken || step.taken && !strings.Contains(alarms[0], "cannot listen for raw (address already in use)") {
 				t.Errorf("step %d: alarms %q", i, alarms)
 			}
 		}
@@ -93,30 +94,17 @@ func TestFailoverPorts(t *testing.T) {
 
 func TestUndrainedPortRaisesAnAlarm(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		f := &failoverPorts{logger: slog.New(slog.DiscardHandler), probe: func(context.Context) error { return node.ErrDiskFull }}
+		f := &FailoverPorts{Logger: slog.New(slog.DiscardHandler), Probe: func(context.Context) error { return node.ErrDiskFull }}
 		// This socket takes no filter, like those of other systems than Linux.
-		f.add(&failoverPort{protocol: "raw", mute: true, listener: closingListener{closed: make(chan struct{})}, socket: &net.TCPListener{}})
-		start(func() error { return f.run(t.Context(), func() {}) })
+		f.Add(&FailoverPort{Protocol: "raw", Mute: true, listener: closingListener{closed: make(chan struct{})}, Socket: &net.TCPListener{}})
+		go f.Run(t.Context(), func() {})
 		time.Sleep(time.Second)
-		if got := f.alarms(); len(got) != 1 || !strings.Contains(got[0], "the port for raw closed at") {
+		if got := f.Alarms(); len(got) != 1 || !strings.Contains(got[0], "the port for raw closed at") {
 			t.Errorf("alarms %q", got)
 		}
-		time.Sleep(rawAlarmTime)
-		if got := f.alarms(); len(got) != 0 {
+		time.Sleep(AlarmTime)
+		if got := f.Alarms(); len(got) != 0 {
 			t.Errorf("an hour later: %q", got)
 		}
 	})
-}
-
-func TestRawAlarms(t *testing.T) {
-	now := time.Date(2030, 1, 1, 3, 0, 0, 0, time.UTC)
-	got := rawAlarms(map[string]raw.Refusals{
-		"labels": {Count: 3, Time: now.Add(-time.Minute), Host: "10.1.0.7", Cause: node.ErrNoQuorum},
-		"old":    {Count: 1, Time: now.Add(-2 * time.Hour), Host: "10.1.0.7", Cause: node.ErrNoQuorum},
-		"well":   {},
-	}, now)
-	want := "a raw job from 10.1.0.7 for labels was refused at 02:59:00 UTC (3 since the start), and its sender may not know: no quorum"
-	if len(got) != 1 || got[0] != want {
-		t.Errorf("%q", got)
-	}
 }

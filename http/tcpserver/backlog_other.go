@@ -1,6 +1,6 @@
 //go:build !linux
 
-package member
+package tcpserver
 
 import (
 	"errors"

@@ -1,4 +1,4 @@
-package member
+package raw
 
 import (
 	"maps"
@@ -10,15 +10,15 @@ import (
 // the sender's knowledge. The crash raises the alarm if such a sender was active within recentTraffic.
 const recentTraffic = 10 * time.Minute
 
-// portOpened takes the space for the file before any job needs it.
-func (r *rawRecord) portOpened() { r.noteTraffic(idlePort) }
+// PortOpened takes the space for the file before any job needs it.
+func (r *Record) PortOpened() { r.noteTraffic(idlePort) }
 
 // ResultIgnored treats the port of IPP or LPD like a raw port that has received a job.
-func (r *rawRecord) ResultIgnored(protocol string) {
+func (r *Record) ResultIgnored(protocol string) {
 	r.noteTraffic("from programs that send over " + protocol + " without reading the result")
 }
 
-func (r *rawRecord) noteTraffic(senders string) {
+func (r *Record) noteTraffic(senders string) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	if time.Since(r.atRisk[senders]) >= recentTraffic {
@@ -28,7 +28,7 @@ func (r *rawRecord) noteTraffic(senders string) {
 }
 
 // linesAtRisk names the senders whose jobs a crash at this moment may lose.
-func (r *rawRecord) linesAtRisk() (lines []string) {
+func (r *Record) linesAtRisk() (lines []string) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	for _, name := range slices.Sorted(maps.Keys(r.atRisk)) {

@@ -1,13 +1,17 @@
-package member
+package wire
 
 import (
 	"context"
 	"crypto/sha256"
 	"crypto/tls"
+	"crypto/x509"
 	"errors"
 	"fmt"
 	"log/slog"
+	"net"
+	"net/netip"
 	"slices"
+	"strings"
 	"sync/atomic"
 	"time"
 
@@ -16,50 +20,15 @@ import (
 	"printq/node/authority"
 )
 
-// A certificate is what the member shows to clients. It changes while the member runs: new connections get the new one,
+// A Certificate is what the member shows to clients. It changes while the member runs: new connections get the new one,
 // open ones keep theirs.
-type certificate interface {
-	// get is a tls.Config's GetCertificate.
-	get(*tls.ClientHelloInfo) (*tls.Certificate, error)
-	// watch keeps the certificate up to date until ctx ends.
-	watch(ctx context.Context)
-	// expiring returns when it ends, or nothing if there is none yet.
-	expiring() []expiry.Item
-}
-
-// newCertificate opens the administrator's certificate, or else prepares one that the cluster's authority signs.
-func (m *Member) newCertificate() (err error) {
-	if m.CertFile != "" {
-		m.certificate, err = openKeyPair(m.CertFile, m.KeyFile, m.logger)
-		return err
-	}
-	m.certificate = &signedCertificate{
-		authority: m.node.Authority, ready: m.node.Ready, names: m.clientNames, shared: m.sharedNames(), logger: m.logger,
-		signed: make(chan struct{}),
-	}
-	return nil
-}
-
-// clientTLS returns the TLS configuration for the ports that clients connect to.
-//
-// Members send no session tickets. If a connection closes after a ticket and before the first answer, libcups with GnuTLS
-// retries the read forever, so a CUPS queue never fails over (OpenPrinting/cups#827, fixed in CUPS 2.4.17).
-func (m *Member) clientTLS() *tls.Config {
-	return &tls.Config{GetCertificate: m.certificate.get, SessionTicketsDisabled: true}
-}
-
-// checkCertificate reports what is wrong with the administrator's certificate, if there is one.
-func (c *Config) checkCertificate() error {
-	if c.CertFile == "" && c.KeyFile == "" {
-		return nil
-	}
-	if c.CertFile == "" || c.KeyFile == "" {
-		return errors.New("--tls-cert and --tls-key must be given together")
-	}
-	if _, err := loadKeyPair(c.CertFile, c.KeyFile); err != nil {
-		return fmt.Errorf("--tls-cert and --tls-key: %w", err)
-	}
-	return nil
+type Certificate interface {
+	// Get is a tls.Config's GetCertificate.
+	Get(*tls.ClientHelloInfo) (*tls.Certificate, error)
+	// Watch keeps the certificate up to date until ctx ends.
+	Watch(ctx context.Context)
+	// Expiring returns when it ends, or nothing if there is none yet.
+	Expiring() []expiry.Item
 }
 
 // A signedCertificate comes from the cluster's authority. The member's own is only in memory: after a restart there is a
@@ -68,17 +37,23 @@ type signedCertificate struct {
 	authority func(context.Context) (*authority.Authority, error)
 	ready     func() error    // the member's readiness
 	names     func() []string // by which clients reach this member
-	shared    []string        // those that other members may have, too; see sharedNames
+	shared    []string        // those that other members may have, too
 	logger    *slog.Logger
 	signed    chan struct{} // closed when current is first set
 	current   atomic.Pointer[tls.Certificate]
 	byName    atomic.Pointer[map[string]*tls.Certificate] // for each shared name
-	// The names in current, and the hash of the authority; only watch uses them.
+	// The names in current, and the hash of the authority; only Watch uses them.
 	signedFor []string
 	signedBy  [sha256.Size]byte
 }
 
-func (c *signedCertificate) get(hello *tls.ClientHelloInfo) (*tls.Certificate, error) {
+// NewSignedCertificate returns a certificate for the member's names that the cluster's authority signs. Shared are the names that
+// other members may have, too. Ready returns the member's readiness.
+func NewSignedCertificate(of func(context.Context) (*authority.Authority, error), ready func() error, names func() []string, shared []string, logger *slog.Logger) Certificate {
+	return &signedCertificate{authority: of, ready: ready, names: names, shared: shared, logger: logger, signed: make(chan struct{})}
+}
+
+func (c *signedCertificate) Get(hello *tls.ClientHelloInfo) (*tls.Certificate, error) {
 	c.awaitFirst()
 	if byName := c.byName.Load(); byName != nil {
 		if shared := (*byName)[calledName(hello)]; shared != nil {
@@ -110,15 +85,15 @@ func (c *signedCertificate) awaitFirst() {
 // calledName returns the name by which a client calls this member. Most clients do not send an address as a name (RFC 6066 §3).
 func calledName(hello *tls.ClientHelloInfo) string {
 	if hello.ServerName != "" {
-		return canonicalName(hello.ServerName)
+		return CanonicalName(hello.ServerName)
 	}
-	return canonicalName(hello.Conn.LocalAddr().String())
+	return CanonicalName(hello.Conn.LocalAddr().String())
 }
 
 // certificateInterval is how often a member checks whether its names, its addresses and the authority are still the same.
 const certificateInterval = 10 * time.Second
 
-func (c *signedCertificate) watch(ctx context.Context) {
+func (c *signedCertificate) Watch(ctx context.Context) {
 	wait.NowAndEvery(ctx, certificateInterval, func() {
 		a, err := c.authority(ctx)
 		if err != nil {
@@ -160,4 +135,33 @@ func (c *signedCertificate) renew(a *authority.Authority, now time.Time) error {
 	c.signedFor, c.signedBy = names, a.Hash()
 	c.logger.Info("clients can use TLS", "names", names, "until", signed.Leaf.NotAfter, "authority_sha256", fmt.Sprintf("%x", a.Hash()))
 	return nil
+}
+
+func (c *signedCertificate) Expiring() []expiry.Item {
+	current := c.current.Load()
+	if current == nil {
+		return nil
+	}
+	return []expiry.Item{expiry.OfChain(expiry.Member, "built-in", chainOf(current))}
+}
+
+func chainOf(c *tls.Certificate) []*x509.Certificate {
+	chain := []*x509.Certificate{c.Leaf}
+	for _, raw := range c.Certificate[1:] {
+		if issuer, err := x509.ParseCertificate(raw); err == nil {
+			chain = append(chain, issuer)
+		}
+	}
+	return chain
+}
+
+// CanonicalName returns a host name or an address without its port, in the one spelling that all members agree on.
+func CanonicalName(name string) string {
+	if host, _, err := net.SplitHostPort(name); err == nil {
+		name = host
+	}
+	if ip, err := netip.ParseAddr(strings.Trim(name, "[]")); err == nil {
+		return ip.Unmap().WithZone("").String()
+	}
+	return strings.ToLower(strings.TrimSuffix(name, "."))
 }

@@ -1,4 +1,4 @@
-package member
+package ipp
 
 import (
 	"strings"
@@ -27,7 +27,7 @@ func TestLostDocumentAlarm(t *testing.T) {
 			Sender: &queuepb.Sender{Address: []byte{10, 1, 0, 7}},
 		}
 		c.change(j)
-		if got := lostDocumentAlarm([]*node.JobStatus{{Job: j}}, now); !strings.Contains(got, c.want) || c.want == "" && got != "" {
+		if got := LostDocumentAlarm([]*node.JobStatus{{Job: j}}, now); !strings.Contains(got, c.want) || c.want == "" && got != "" {
 			t.Errorf("%s: got %q, want %q", name, got, c.want)
 		}
 	}

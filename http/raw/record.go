@@ -1,4 +1,4 @@
-package member
+package raw
 
 import (
 	"bytes"
@@ -15,25 +15,25 @@ import (
 	"sync"
 	"time"
 
-	"printq/http/raw"
+	"printq/http/tcpserver"
 	"printq/internal/disk"
 	"printq/node"
 )
 
-// A rawRecord keeps a file with the senders of raw jobs that are not stored: those under way, and those that were refused. Raw senders
+// A Record keeps a file with the senders of raw jobs that are not stored: those under way, and those that were refused. Raw senders
 // often ignore a reset. So if the member stops, its next run raises an alarm that names them. The same goes for IPP and LPD
 // clients that do not wait for the result.
-type rawRecord struct {
+type Record struct {
 	path    string
 	logger  *slog.Logger
 	changed chan struct{}
 
 	mu      sync.Mutex
-	senders map[string]*rawSender // by senderName; guarded by mu
-	atRisk  map[string]time.Time  // when senders that read no result were last active; guarded by mu
+	senders map[string]*sender   // by senderName; guarded by mu
+	atRisk  map[string]time.Time // when senders that read no result were last active; guarded by mu
 }
 
-type rawSender struct {
+type sender struct {
 	since   time.Time // when the first job in question began
 	open    int       // jobs under way
 	lost    losses
@@ -43,17 +43,17 @@ type rawSender struct {
 
 const (
 	// The file is overwritten in place and never grows, so that it needs no free space.
-	rawRecordSize = 64 << 10
-	// maxRawSenders lines fit into it. Further senders share the name otherSenders.
-	maxRawSenders = 250
-	otherSenders  = "from unknown senders"
+	recordSize = 64 << 10
+	// maxSenders lines fit into it. Further senders share the name otherSenders.
+	maxSenders   = 250
+	otherSenders = "from unknown senders"
 	// The system accepts connections for a member that hangs. So the file has this name, too, after recent raw jobs.
 	anySender = "from any sender"
 	// The file has this name from the opening of a raw port until an orderly stop. It is logged, but raises no alarm.
 	idlePort = anySender + " (idle)"
 	// Only a power failure loses a write before its sync, so a job does not wait for one.
-	rawSyncInterval = time.Second
-	rawTimeLayout   = "2006-01-02 15:04:05 UTC"
+	syncInterval = time.Second
+	timeLayout   = "2006-01-02 15:04:05 UTC"
 )
 
 func senderName(host, printer string) string { return "from " + host + " for " + printer }
@@ -62,7 +62,7 @@ func senderLine(name string, since time.Time) string {
 	if since.IsZero() {
 		return name
 	}
-	return name + " since " + since.UTC().Format(rawTimeLayout)
+	return name + " since " + since.UTC().Format(timeLayout)
 }
 
 // isIPPOrLPD reports whether a line is about a sender that did not use a raw port.
@@ -81,21 +81,21 @@ func kindOfJobs(lines []string) string {
 	return "IPP, LPD or raw jobs"
 }
 
-// openRawRecord reads what an earlier run has left at path.
-func openRawRecord(path string, logger *slog.Logger) *rawRecord {
-	r := &rawRecord{path: path, logger: logger, changed: make(chan struct{}, 1), senders: map[string]*rawSender{}, atRisk: map[string]time.Time{}}
+// OpenRecord reads what an earlier run has left at path.
+func OpenRecord(path string, logger *slog.Logger) *Record {
+	r := &Record{path: path, logger: logger, changed: make(chan struct{}, 1), senders: map[string]*sender{}, atRisk: map[string]time.Time{}}
 	b, err := os.ReadFile(path)
 	if err != nil && !errors.Is(err, fs.ErrNotExist) {
-		r.senders[otherSenders] = &rawSender{lost: losses{interrupted: true}, earlier: true}
+		r.senders[otherSenders] = &sender{lost: losses{interrupted: true}, earlier: true}
 	}
 	for line := range strings.Lines(strings.Trim(string(b), "\n\x00")) {
 		name, when, _ := strings.Cut(strings.TrimSpace(line), " since ")
-		since, err := time.Parse(rawTimeLayout, when)
+		since, err := time.Parse(timeLayout, when)
 		name, lost := cutLosses(name)
-		if err != nil || len(r.senders) >= maxRawSenders {
+		if err != nil || len(r.senders) >= maxSenders {
 			name = otherSenders
 		}
-		r.senders[name] = cmp.Or(r.senders[name], &rawSender{since: since, earlier: true})
+		r.senders[name] = cmp.Or(r.senders[name], &sender{since: since, earlier: true})
 		r.senders[name].lost.add(lost)
 	}
 	if idle := r.senders[idlePort]; idle != nil { // the log names it like a port with traffic
@@ -106,28 +106,28 @@ func openRawRecord(path string, logger *slog.Logger) *rawRecord {
 		}
 	}
 	if len(r.senders) > 0 {
-		lines := r.lines(func(name string, s *rawSender) string { return senderLine(name, s.since) })
+		lines := r.lines(func(name string, s *sender) string { return senderLine(name, s.since) })
 		logger.Warn(kindOfJobs(lines)+" may not have been stored before this member stopped", "jobs", lines)
 		r.wake()
 	}
 	return r
 }
 
-// Track implements raw.Tracker.
-func (r *rawRecord) Track(host, printer string) (done func(error)) {
+// Track implements Tracker.
+func (r *Record) Track(host, printer string) (done func(error)) {
 	return r.begin(senderName(host, printer), time.Now())
 }
 
 // Waiting records a slow IPP or LPD job until done is called.
-func (r *rawRecord) Waiting(host, printer string, sent time.Time) (done func()) {
+func (r *Record) Waiting(host, printer string, sent time.Time) (done func()) {
 	end := r.begin(senderName(host, printer), sent)
 	return func() { end(nil) }
 }
 
-func (r *rawRecord) begin(name string, sent time.Time) (done func(error)) {
+func (r *Record) begin(name string, sent time.Time) (done func(error)) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	s := r.sender(name)
+	s := r.senderNamed(name)
 	if sent.Before(s.since) {
 		s.since = sent
 	}
@@ -142,7 +142,7 @@ func (r *rawRecord) begin(name string, sent time.Time) (done func(error)) {
 			r.atRisk[anySender] = time.Now()
 		}
 		if errors.Is(err, node.ErrWaitCanceled) { // the sender has to know, but not to send it again
-			s = r.sender(name + " (canceled)")
+			s = r.senderNamed(name + " (canceled)")
 		}
 		if err != nil {
 			loss := lossOf(err)
@@ -150,25 +150,25 @@ func (r *rawRecord) begin(name string, sent time.Time) (done func(error)) {
 				s.since = loss.latest
 			}
 			s.lost.add(loss)
-			s.ends = time.Now().Add(rawAlarmTime)
+			s.ends = time.Now().Add(tcpserver.AlarmTime)
 		}
 		r.wake()
 	}
 }
 
-// sender finds or adds a sender. The caller holds r.mu.
-func (r *rawRecord) sender(name string) *rawSender {
-	if r.senders[name] == nil && len(r.senders) >= maxRawSenders {
+// senderNamed finds or adds a sender. The caller holds r.mu.
+func (r *Record) senderNamed(name string) *sender {
+	if r.senders[name] == nil && len(r.senders) >= maxSenders {
 		name = otherSenders
 	}
 	if r.senders[name] == nil {
-		r.senders[name] = &rawSender{since: time.Now()}
+		r.senders[name] = &sender{since: time.Now()}
 		r.wake()
 	}
 	return r.senders[name]
 }
 
-func (r *rawRecord) wake() {
+func (r *Record) wake() {
 	select {
 	case r.changed <- struct{}{}:
 	default:
@@ -176,7 +176,7 @@ func (r *rawRecord) wake() {
 }
 
 // lines forgets the senders that are no longer in question, and describes the others. It omits empty descriptions.
-func (r *rawRecord) lines(describe func(name string, s *rawSender) string) (lines []string) {
+func (r *Record) lines(describe func(name string, s *sender) string) (lines []string) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	for _, name := range slices.Sorted(maps.Keys(r.senders)) {
@@ -194,26 +194,26 @@ func (r *rawRecord) lines(describe func(name string, s *rawSender) string) (line
 }
 
 // fileLine describes a sender to the next run of this member.
-func fileLine(name string, s *rawSender) string {
+func fileLine(name string, s *sender) string {
 	lost := s.lost
 	lost.add(losses{interrupted: s.open > 0})
 	return senderLine(name+lost.encode(), s.since)
 }
 
-// alarms names the senders of lost jobs, except those whose only lost job rawAlarms describes.
-func (r *rawRecord) alarms(refusals map[string]raw.Refusals) []string {
+// Alarms names the senders of lost jobs, except those whose only lost job RefusalAlarms describes.
+func (r *Record) Alarms(refusals map[string]Refusals) []string {
 	const maxNamed = 10
 	named := map[string]bool{}
 	for printer, last := range refusals {
-		named[senderName(last.Host, printer)] = time.Since(last.Time) < rawAlarmTime
+		named[senderName(last.Host, printer)] = time.Since(last.Time) < tcpserver.AlarmTime
 	}
 	var all losses
-	lines := r.lines(func(name string, s *rawSender) string {
+	lines := r.lines(func(name string, s *sender) string {
 		if !s.lost.any() || named[name] && !s.earlier && s.lost.count() == 1 {
 			return ""
 		}
 		if s.ends.IsZero() {
-			s.ends = time.Now().Add(rawAlarmTime)
+			s.ends = time.Now().Add(tcpserver.AlarmTime)
 		}
 		all.add(s.lost)
 		return senderLine(name, s.since) + s.lost.describe()
@@ -232,8 +232,8 @@ func (r *rawRecord) alarms(refusals map[string]raw.Refusals) []string {
 	return []string{alarm}
 }
 
-// run creates the file at the first call of wake, and keeps it current until ctx ends.
-func (r *rawRecord) run(ctx context.Context) {
+// Run creates the file at the first call of wake, and keeps it current until ctx ends.
+func (r *Record) Run(ctx context.Context) {
 	select {
 	case <-r.changed:
 	case <-ctx.Done():
@@ -241,7 +241,7 @@ func (r *rawRecord) run(ctx context.Context) {
 			return
 		}
 	}
-	tick := time.NewTicker(rawSyncInterval)
+	tick := time.NewTicker(syncInterval)
 	defer tick.Stop()
 	const unknown = "?"
 	written := unknown
@@ -258,7 +258,7 @@ func (r *rawRecord) run(ctx context.Context) {
 		}
 		size := max(len(text), len(written))
 		if written == unknown {
-			size = rawRecordSize
+			size = recordSize
 		}
 		err := r.write(text, size, sync)
 		if err != nil && !failing {
@@ -287,7 +287,7 @@ func (r *rawRecord) run(ctx context.Context) {
 }
 
 // write overwrites the first size bytes of the file with text and empty lines.
-func (r *rawRecord) write(text string, size int, sync bool) error {
+func (r *Record) write(text string, size int, sync bool) error {
 	content := bytes.Repeat([]byte{'\n'}, size)
 	copy(content, text)
 	f, err := os.OpenFile(r.path, os.O_WRONLY|os.O_CREATE, 0o600)

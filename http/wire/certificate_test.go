@@ -1,4 +1,4 @@
-package member
+package wire
 
 import (
 	"context"
@@ -38,7 +38,7 @@ func newSigned(t *testing.T, names ...string) (c *signedCertificate, rename func
 // handshake returns a connection of a client that checks the server's certificate, and the server's side of it.
 func handshake(c *signedCertificate, roots *x509.CertPool, name string) (client, server *tls.Conn, err error) {
 	near, far := net.Pipe()
-	client, server = tls.Client(near, &tls.Config{RootCAs: roots, ServerName: name}), tls.Server(far, &tls.Config{GetCertificate: c.get})
+	client, server = tls.Client(near, &tls.Config{RootCAs: roots, ServerName: name}), tls.Server(far, &tls.Config{GetCertificate: c.Get})
 	done := make(chan error, 1)
 	go func() { done <- server.Handshake() }()
 	if err = client.Handshake(); err != nil {
@@ -54,12 +54,12 @@ func TestCertificateRenewsItself(t *testing.T) {
 	testsize.SkipQuick(t, "it simulates 200 days")
 	synctest.Test(t, func(t *testing.T) {
 		c, rename, _, roots := newSigned(t, "one")
-		if _, err := c.get(&tls.ClientHelloInfo{ServerName: "one"}); err == nil {
+		if _, err := c.Get(&tls.ClientHelloInfo{ServerName: "one"}); err == nil {
 			t.Error("there is a certificate before the authority has signed one")
 		}
 		ctx, cancel := context.WithCancel(t.Context())
 		ended := make(chan struct{})
-		go func() { defer close(ended); c.watch(ctx) }()
+		go func() { defer close(ended); c.Watch(ctx) }()
 		synctest.Wait()
 		first, firstServer, err := handshake(c, roots, "one")
 		if err != nil {

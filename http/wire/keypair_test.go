@@ -1,4 +1,4 @@
-package member
+package wire
 
 import (
 	"bytes"
@@ -36,7 +36,7 @@ func TestKeyPairReload(t *testing.T) {
 	replace("cert", "one")
 	replace("key", "one")
 	var logged bytes.Buffer
-	p, err := openKeyPair(path("cert"), path("key"), slog.New(slog.NewTextHandler(&logged, nil)))
+	p, err := OpenKeyPair(path("cert"), path("key"), slog.New(slog.NewTextHandler(&logged, nil)))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -44,7 +44,7 @@ func TestKeyPairReload(t *testing.T) {
 		t.Helper()
 		p.reload()
 		p.reload()
-		if c, err := p.get(nil); err != nil || c.Leaf.Subject.CommonName != name {
+		if c, err := p.Get(nil); err != nil || c.Leaf.Subject.CommonName != name {
 			t.Errorf("served certificate %q, %v, want %q", c.Leaf.Subject.CommonName, err, name)
 		}
 		if strings.Count(logged.String(), "\n") != len(messages) || !strings.Contains(logged.String(), strings.Join(messages, "")) {
@@ -68,7 +68,7 @@ func TestKeyPairReload(t *testing.T) {
 		t.Fatal(err)
 	}
 	expect("one", "cannot be used")
-	if _, err := openKeyPair(path("cert"), path("key"), slog.New(slog.DiscardHandler)); err == nil {
+	if _, err := OpenKeyPair(path("cert"), path("key"), slog.New(slog.DiscardHandler)); err == nil {
 		t.Error("opened a torn file without an error")
 	}
 
@@ -78,12 +78,12 @@ func TestKeyPairReload(t *testing.T) {
 		ctx, cancel := context.WithCancel(t.Context())
 		ended := make(chan struct{})
 		go func() {
-			p.watch(ctx)
+			p.Watch(ctx)
 			close(ended)
 		}()
 		time.Sleep(reloadInterval + time.Nanosecond)
 		synctest.Wait()
-		if c, err := p.get(nil); err != nil || c.Leaf.Subject.CommonName != "two" {
+		if c, err := p.Get(nil); err != nil || c.Leaf.Subject.CommonName != "two" {
 			t.Errorf("served certificate %q, %v, after %v", c.Leaf.Subject.CommonName, err, reloadInterval)
 		}
 		cancel()

@@ -1,12 +1,16 @@
-package member
+package raw
 
 import (
 	"errors"
 	"fmt"
+	"maps"
+	"slices"
 	"strings"
 	"time"
 
-	"printq/http/raw"
+	"printq/http/intake"
+	"printq/http/tcpserver"
+	"printq/internal/memlimit"
 	"printq/node"
 )
 
@@ -26,10 +30,10 @@ type losses struct {
 // lossOf describes one job that has just failed.
 func lossOf(err error) losses {
 	sent, mayPrint := time.Now(), errors.Is(err, node.ErrUnknown)
-	if f, ok := errors.AsType[*raw.Failure](err); ok {
+	if f, ok := errors.AsType[*intake.Failure](err); ok {
 		sent, mayPrint = f.Sent, f.MayPrint
 	}
-	later := errors.Is(err, raw.ErrLaterJobs)
+	later := errors.Is(err, intake.ErrLaterJobs)
 	if mayPrint {
 		return losses{uncertain: 1, latest: sent, later: later}
 	}
@@ -61,7 +65,7 @@ func (l losses) describe() string {
 		parts = append(parts, fmt.Sprintf("%d may still print", l.uncertain))
 	}
 	if l.count() > 0 {
-		parts = append(parts, "the latest was sent at "+l.latest.UTC().Format(rawTimeLayout))
+		parts = append(parts, "the latest was sent at "+l.latest.UTC().Format(timeLayout))
 	}
 	if l.later {
 		parts = append(parts, laterJobsLost)
@@ -92,4 +96,26 @@ func cutLosses(text string) (name string, l losses) {
 	}
 	l.latest = time.Unix(latest, 0)
 	return name, l
+}
+
+// RefusalAlarms name the printers with recent refusals, and report jobs that are stalled in their sockets.
+func RefusalAlarms(byPrinter map[string]Refusals, now time.Time) (alarms []string) {
+	for _, printer := range slices.Sorted(maps.Keys(byPrinter)) {
+		if r := byPrinter[printer]; r.Count > 0 && now.Sub(r.Time) < tcpserver.AlarmTime {
+			outcome, advice := "was refused", ""
+			loss := lossOf(r.Cause)
+			if loss.mayPrint() {
+				outcome, advice = "was left unconfirmed", ". It may still print: "+checkFirst
+			}
+			if loss.later {
+				advice += ". Also, " + laterJobsLost
+			}
+			alarms = append(alarms, fmt.Sprintf("a raw job from %s for %s %s at %s (%d since the start), and its sender may not know: %v%s",
+				r.Host, printer, outcome, r.Time.UTC().Format("15:04:05 UTC"), r.Count, r.Cause, advice))
+		}
+	}
+	if memlimit.Stalled() {
+		alarms = append(alarms, "memory is low: raw or LPD jobs have waited more than a minute to be received; cancel waiting jobs, or give this member more memory")
+	}
+	return alarms
 }
