@@ -85,7 +85,7 @@ type Job struct {
 	Printed  uint32 `json:"printed"`
 	Copies   uint32 `json:"copies"`
 	Priority uint32 `json:"priority"`
-	// Progress says the same in what a person can count. It is missing if the job has no document, or is from the log.
+	// Progress counts what has printed in sheets, labels or receipts. It is missing if the job has no document, or is from the log.
 	Progress *Progress `json:"progress,omitempty"`
 	// Output is confirmed if the printer has confirmed all printed units, and sent if any counts as printed without that. It is
 	// empty if nothing is printed, while the job prints, and if it is not known.

@@ -6,7 +6,7 @@ import (
 	nethttp "net/http"
 
 	"printq/http/intake"
-	httpwire "printq/http/wire"
+	"printq/http/wire"
 	"printq/node"
 )
 
@@ -20,10 +20,10 @@ func (h *Handler) deliver(ctx context.Context, w nethttp.ResponseWriter, q *requ
 		return nethttp.NewResponseController(w).Flush()
 	}
 	// Only net/http notices a close outside Linux. A proxy would acknowledge the response for a client that has left.
-	if ctx.Err() != nil && !errors.Is(context.Cause(ctx), httpwire.ErrPortClosed) || q.sender.state().Closed {
+	if ctx.Err() != nil && !errors.Is(context.Cause(ctx), wire.ErrPortClosed) || q.sender.state().Closed {
 		h.missResponse(q)
 		_ = write()
-	} else if seen, _ := httpwire.Deliver(ctx, q.sender.state, write, h.seen.EndStreak); seen {
+	} else if seen, _ := wire.Deliver(ctx, q.sender.state, write, h.seen.EndStreak); seen {
 		h.seen.Add(q.receipt)
 	} else {
 		h.missResponse(q)
@@ -32,7 +32,7 @@ func (h *Handler) deliver(ctx context.Context, w nethttp.ResponseWriter, q *requ
 
 // missResponse notes that a client has not learned of its job. If it never waited for that, its next equal job here is not a retry.
 func (h *Handler) missResponse(q *request) {
-	if q.sender.departure() != httpwire.NeverWaited {
+	if q.sender.departure() != wire.NeverWaited {
 		h.seen.EndStreak()
 	}
 }

@@ -12,7 +12,7 @@ import (
 
 	"github.com/OpenPrinting/goipp"
 
-	httpwire "printq/http/wire"
+	"printq/http/wire"
 )
 
 // An idleConnection carries one request, and stays open.
@@ -26,13 +26,13 @@ type idleConnection struct {
 	arrives time.Time
 }
 
-func (c *idleConnection) hangup() httpwire.Hangup {
+func (c *idleConnection) hangup() wire.Hangup {
 	reset := c.reset && c.left.Err() != nil || c.resets && c.flushed
-	return httpwire.Hangup{Reset: reset, InTransit: c.flushed && (reset || time.Now().Before(c.arrives))}
+	return wire.Hangup{Reset: reset, InTransit: c.flushed && (reset || time.Now().Before(c.arrives))}
 }
 
 func (c *idleConnection) serve(h *Handler, r *nethttp.Request) {
-	h.ServeIPP(c, r, httpwire.Client{Hangup: c.hangup})
+	h.ServeIPP(c, r, wire.Client{Hangup: c.hangup})
 }
 
 func (c *idleConnection) FlushError() error {

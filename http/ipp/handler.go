@@ -18,7 +18,7 @@ import (
 
 	"printq/http/access"
 	"printq/http/intake"
-	httpwire "printq/http/wire"
+	"printq/http/wire"
 	"printq/internal/memlimit"
 	"printq/internal/texts"
 	"printq/node"
@@ -150,17 +150,17 @@ type unguarded struct{ Node }
 
 // ServeHTTP implements [nethttp.Handler], for a server that knows nothing about its connections.
 func (h *Handler) ServeHTTP(w nethttp.ResponseWriter, r *nethttp.Request) {
-	h.ServeIPP(w, r, httpwire.Client{})
+	h.ServeIPP(w, r, wire.Client{})
 }
 
 // ServeIPP answers a request of the client.
-func (h *Handler) ServeIPP(w nethttp.ResponseWriter, r *nethttp.Request, client httpwire.Client) {
+func (h *Handler) ServeIPP(w nethttp.ResponseWriter, r *nethttp.Request, client wire.Client) {
 	from := newSender(r)
 	q, err := readRequest(from)
 	q.sender = from
 	defer q.listing.Release()
 	if q.op != goipp.OpPrintJob {
-		httpwire.PlaceOf(r.Context()).Leave()
+		wire.PlaceOf(r.Context()).Leave()
 	}
 	q.base = baseOf(r)
 	q.forwardedHost, _, _ = strings.Cut(r.Header.Get("X-Forwarded-Host"), ",")
@@ -171,10 +171,10 @@ func (h *Handler) ServeIPP(w nethttp.ResponseWriter, r *nethttp.Request, client 
 		from.untrack()
 	} else {
 		defer from.untrack() // after reportFailure
-		httpwire.PlaceOf(r.Context()).Leave()
+		wire.PlaceOf(r.Context()).Leave()
 		a = errorResponse(err)
 		q.signIn = a.status == goipp.StatusErrorNotAuthenticated
-		left := q.op == goipp.OpPrintJob && (from.departure() != httpwire.Connected || r.Context().Err() != nil)
+		left := q.op == goipp.OpPrintJob && (from.departure() != wire.Connected || r.Context().Err() != nil)
 		if q.op == goipp.OpPrintJob && (!q.signIn || left) {
 			defer h.reportFailure(w, from, err)
 		}

@@ -8,7 +8,7 @@ import (
 	"github.com/OpenPrinting/goipp"
 
 	"printq/http/nodetest"
-	httpwire "printq/http/wire"
+	"printq/http/wire"
 	"printq/node"
 )
 
@@ -20,7 +20,7 @@ func TestRefused(t *testing.T) {
 		t.Fatal(err)
 	}
 	busy := nethttp.HandlerFunc(func(w nethttp.ResponseWriter, r *nethttp.Request) {
-		h.ServeIPP(w, r, httpwire.Client{Refused: fmt.Errorf("planted: %w", node.ErrFull)})
+		h.ServeIPP(w, r, wire.Client{Refused: fmt.Errorf("planted: %w", node.ErrFull)})
 	})
 	wantStatus(t, send(t, busy, goipp.OpPrintJob, "office", "x"), goipp.StatusErrorBusy)
 	if len(jobs(n)) > 0 {

@@ -11,7 +11,7 @@ import (
 	"github.com/OpenPrinting/goipp"
 
 	"printq/http/intake"
-	httpwire "printq/http/wire"
+	"printq/http/wire"
 	"printq/node"
 	"printq/queue"
 )
@@ -75,7 +75,7 @@ func (c *connection) send(t *testing.T, h *Handler, op goipp.Op, document string
 		t.Fatal(err)
 	}
 	c.ResponseRecorder = httptest.NewRecorder()
-	h.ServeIPP(c, httptest.NewRequest(nethttp.MethodPost, "/", strings.NewReader(string(raw)+document)), httpwire.Client{Hangup: new(idleConnection).hangup, Values: &c.kept})
+	h.ServeIPP(c, httptest.NewRequest(nethttp.MethodPost, "/", strings.NewReader(string(raw)+document)), wire.Client{Hangup: new(idleConnection).hangup, Values: &c.kept})
 	var m goipp.Message
 	if err := m.Decode(c.Body); err != nil {
 		t.Fatal(err)

@@ -10,7 +10,7 @@ import (
 	"time"
 
 	"printq/http/intake"
-	httpwire "printq/http/wire"
+	"printq/http/wire"
 	"printq/internal/wait"
 	"printq/node"
 )
@@ -18,29 +18,29 @@ import (
 // A sender reads the body of a request, and observes whether the client of a Print-Job waits for the response.
 type sender struct {
 	request *nethttp.Request
-	conn    *httpwire.Conn         // nil: unknown
-	socket  net.Conn               // of conn
-	state   func() httpwire.Hangup // of the connection; nil: unknown
-	sent    time.Time              // when the request reached this host
-	printer string                 // once it is known to exist
-	gaps    httpwire.Gaps
+	conn    *wire.Conn         // nil: unknown
+	socket  net.Conn           // of conn
+	state   func() wire.Hangup // of the connection; nil: unknown
+	sent    time.Time          // when the request reached this host
+	printer string             // once it is known to exist
+	gaps    wire.Gaps
 	untrack func() // ends trackWait
 
 	mu      sync.Mutex // guards the fields below
 	watched bool
-	hangup  httpwire.Hangup
+	hangup  wire.Hangup
 	end     error // of the body; io.EOF: it is complete
 }
 
 func newSender(r *nethttp.Request) *sender {
-	s := &sender{request: r, conn: httpwire.From(r.Context()), untrack: func() {}}
+	s := &sender{request: r, conn: wire.From(r.Context()), untrack: func() {}}
 	if s.conn != nil {
 		s.socket = s.conn.Conn
 		if r.Header.Get("Expect") != "" && r.ProtoAtLeast(1, 1) && r.ContentLength != 0 {
 			s.conn.HoldContinue()
 		}
 	}
-	s.sent = time.Now().Add(-httpwire.HangupOf(s.socket).Age)
+	s.sent = time.Now().Add(-wire.HangupOf(s.socket).Age)
 	s.gaps.Begin(s.sent)
 	return s
 }
@@ -60,17 +60,17 @@ func (s *sender) Read(p []byte) (int, error) {
 }
 
 // departure tells how the client has left. The first observation counts, because later packets change what the kernel reports.
-func (s *sender) departure() httpwire.Departure {
+func (s *sender) departure() wire.Departure {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if d := s.hangup.Departure(); d != httpwire.Connected || !s.watched {
+	if d := s.hangup.Departure(); d != wire.Connected || !s.watched {
 		return d
 	}
 	h := s.state()
 	if !h.Closed && s.end == io.EOF {
 		h.Waited = s.gaps.Idle()
 	}
-	if err := context.Cause(s.request.Context()); err != nil && !errors.Is(err, httpwire.ErrPortClosed) && !h.Reset {
+	if err := context.Cause(s.request.Context()); err != nil && !errors.Is(err, wire.ErrPortClosed) && !h.Reset {
 		h.Closed = true
 	}
 	h.Backlog = s.gaps.Backlog(h.Age)
@@ -90,7 +90,7 @@ func (h *Handler) watch(q *request) (ctx context.Context, stop func()) {
 	var watcher sync.WaitGroup
 	watcher.Go(func() {
 		defer cancel()
-		for parent.Err() == nil && s.departure() == httpwire.Connected {
+		for parent.Err() == nil && s.departure() == wire.Connected {
 			select {
 			case <-ctx.Done():
 				return
@@ -131,14 +131,14 @@ func (s *sender) host() string {
 // reportFailure logs a Print-Job whose refusal has been written, and tracks it if the client may assume success.
 func (h *Handler) reportFailure(w nethttp.ResponseWriter, s *sender, err error) {
 	host, d := s.host(), s.departure()
-	h.options.Logger.Warn("cannot take a job over ipp", "printer", s.printer, "host", host, "disconnected", d != httpwire.Connected, "error", err)
+	h.options.Logger.Warn("cannot take a job over ipp", "printer", s.printer, "host", host, "disconnected", d != wire.Connected, "error", err)
 	if s.printer == "" || h.options.Tracker == nil {
 		return
 	}
 	lost := d.Unaware()
 	switch {
-	case s.end == nil && d == httpwire.Connected && s.socket != nil: // its close may be queued behind the unread document
-		lost = nethttp.NewResponseController(w).Flush() != nil || httpwire.Bounced(s.socket)
+	case s.end == nil && d == wire.Connected && s.socket != nil: // its close may be queued behind the unread document
+		lost = nethttp.NewResponseController(w).Flush() != nil || wire.Bounced(s.socket)
 	case s.end != nil && s.end != io.EOF: // a client that closes in good order in the middle of a document has canceled it
 		lost = s.hangup.Reset
 	}

@@ -9,12 +9,12 @@ import (
 	"testing/synctest"
 	"time"
 
-	httpwire "printq/http/wire"
+	"printq/http/wire"
 )
 
 // A member may be stopped inside a read. A slow but steady upload is no such pause.
 func TestCloseAfterPauseInsideRead(t *testing.T) {
-	for pause, want := range map[time.Duration]httpwire.Departure{400 * time.Millisecond: httpwire.NeverWaited, 3 * time.Second: httpwire.Unclear} {
+	for pause, want := range map[time.Duration]wire.Departure{400 * time.Millisecond: wire.NeverWaited, 3 * time.Second: wire.Unclear} {
 		synctest.Test(t, func(t *testing.T) {
 			body, client := io.Pipe()
 			go func() {

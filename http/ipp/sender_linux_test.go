@@ -9,12 +9,12 @@ import (
 	"testing"
 	"time"
 
-	httpwire "printq/http/wire"
+	"printq/http/wire"
 )
 
 // A member reads a request late, and the client's close arrives right after that.
 func TestCloseAfterLateRead(t *testing.T) {
-	for rest, want := range map[string]httpwire.Departure{"": httpwire.GaveUp, "queued data": httpwire.Unclear} {
+	for rest, want := range map[string]wire.Departure{"": wire.GaveUp, "queued data": wire.Unclear} {
 		t.Run(rest, func(t *testing.T) {
 			t.Parallel()
 			must := func(err error) {
@@ -36,7 +36,7 @@ func TestCloseAfterLateRead(t *testing.T) {
 			must(err)
 			time.Sleep(700 * time.Millisecond) // the kernel measures this
 
-			ctx, leave := context.WithCancel(httpwire.WithConn(t.Context(), &httpwire.Conn{Conn: server}))
+			ctx, leave := context.WithCancel(wire.WithConn(t.Context(), &wire.Conn{Conn: server}))
 			defer leave()
 			s := newSender(httptest.NewRequestWithContext(ctx, nethttp.MethodPost, "/", server))
 			s.state, s.watched = s.conn.Hangup, true
@@ -48,8 +48,8 @@ func TestCloseAfterLateRead(t *testing.T) {
 			must(err)
 			leave()
 			got := s.departure()
-			slow := time.Since(began) > httpwire.PromptClose/2 // a busy machine may cancel the job
-			if got == httpwire.NeverWaited || got != want && !slow {
+			slow := time.Since(began) > wire.PromptClose/2 // a busy machine may cancel the job
+			if got == wire.NeverWaited || got != want && !slow {
 				t.Errorf("departure %d, want %d", got, want)
 			}
 		})

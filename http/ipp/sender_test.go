@@ -14,7 +14,7 @@ import (
 	"github.com/OpenPrinting/goipp"
 
 	"printq/http/nodetest"
-	httpwire "printq/http/wire"
+	"printq/http/wire"
 	"printq/internal/wait"
 	"printq/node"
 	"printq/queue/queuepb"
@@ -85,7 +85,7 @@ func TestClientLeavesBeforeResponse(t *testing.T) {
 		"reset":               {reset: true, prints: 1},
 		"reset, long outage":  {reset: true, outage: time.Hour, logged: 2, alarms: 2},
 		"reset after waiting": {reset: true, waits: time.Second, logged: 2},
-		"port closes":         {cause: httpwire.ErrPortClosed, logged: 2},
+		"port closes":         {cause: wire.ErrPortClosed, logged: 2},
 	} {
 		t.Run(name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {

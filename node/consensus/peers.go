@@ -4,8 +4,6 @@ import (
 	"slices"
 	"time"
 
-	"google.golang.org/protobuf/proto"
-
 	"printq/node/nodepb"
 	"printq/queue"
 )
@@ -25,29 +23,6 @@ type peer struct {
 	clockUnread bool          // the status has no time: it was sent before that member's first step
 	comparison
 	report
-}
-
-// A checkpoint summarizes the state at one index, so that members can compare their states. The zero value means none.
-type checkpoint struct {
-	index  uint64
-	chain  [32]byte
-	digest uint64
-}
-
-// alarms are this member's problems that an administrator must know about.
-type alarms struct {
-	lowDisk  bool
-	overfull bool
-	stalled  bool // see stall.go
-	pages    bool
-	reads    bool
-	starved  bool
-	renderer bool
-	driver   bool
-	slow     bool // see pace.go
-	printers bool // see reach.go
-	members  string
-	damaged  string
 }
 
 func (c *Core) peer(id uint64) *peer {
@@ -130,112 +105,6 @@ func (c *Core) noteStatus(from uint64, s *nodepb.Status) error {
 		}
 	}
 	return c.passHeld(from)
-}
-
-// knownMembers tracks the member records by which this member authenticates the others: its own records, or newer ones from another
-// member's status. Without the newer records, a member that was down would reject a leader that has joined meanwhile, and so would
-// never receive the entry that adds that leader.
-type knownMembers struct {
-	changedAt uint64         // the index at which this member's own records last changed
-	told      *nodepb.Status // the newest records from another member, with its applied index; nil if none
-}
-
-// publishMembers passes the changed member records to the shell, unless the shell already has newer records from another member.
-func (c *Core) publishMembers() {
-	c.known.changedAt = c.applied.Index
-	if c.applied.Index >= c.known.told.GetApplied() {
-		c.shell.Members(c.queue.Members())
-	}
-}
-
-// introduceMembers adds the members to a status frame if its receiver may not know all of them.
-func (c *Core) introduceMembers(to uint64, s *nodepb.Status) {
-	if c.peer(to).applied >= c.known.changedAt || c.apart(to) {
-		return
-	}
-	for _, m := range c.queue.Members() {
-		b, err := proto.Marshal(m)
-		if err != nil {
-			panic(err) // it was decoded from protobuf
-		}
-		s.Members = append(s.Members, b)
-	}
-}
-
-// Introduction returns the member records that were received from another member, if they are newer than the store. Otherwise it
-// returns nil. The shell saves them and passes them to LearnMembers after a restart, because their sender may be gone by then.
-func (c *Core) Introduction() *nodepb.Status {
-	if c.known.told.GetApplied() <= c.Stored().Index {
-		return nil
-	}
-	return c.known.told
-}
-
-// LearnMembers adopts the member records in a status, if they are newer than those that this member knows.
-func (c *Core) LearnMembers(s *nodepb.Status) {
-	if len(s.GetMembers()) == 0 || s.GetApplied() <= max(c.applied.Index, c.known.told.GetApplied()) {
-		return
-	}
-	var told []*queue.Member
-	for _, b := range s.GetMembers() {
-		m := new(queue.Member)
-		if proto.Unmarshal(b, m) != nil {
-			return
-		}
-		told = append(told, m)
-	}
-	c.known.told = &nodepb.Status{Applied: s.GetApplied(), Members: s.GetMembers()}
-	c.shell.Members(told)
-}
-
-// keptCheckpoints is how many checkpoints a member keeps, to compare them with those of members that lag behind.
-const keptCheckpoints = 8
-
-func (c *Core) keepCheckpoint(p queue.Checkpoint) {
-	c.checkpoints = append(c.checkpoints, checkpoint{p.Index, p.Chain, p.Digest})
-	if n := len(c.checkpoints); n > keptCheckpoints {
-		c.checkpoints = slices.Delete(c.checkpoints, 0, n-keptCheckpoints)
-	}
-	c.sendStatus()
-}
-
-// contradicts reports whether another member's checkpoint differs from this member's at the same entry.
-func (c *Core) contradicts(theirs checkpoint) bool {
-	return slices.ContainsFunc(c.checkpoints, func(own checkpoint) bool { return own.index == theirs.index && own != theirs })
-}
-
-// SetLowDisk tells the core whether the disk is nearly full.
-func (c *Core) SetLowDisk(low bool) { c.setShortage(&c.alarms.lowDisk, low) }
-
-// SetOverfull tells the core whether so many files are open that the log cannot start a new segment.
-func (c *Core) SetOverfull(overfull bool) {
-	if overfull && !c.alarms.overfull {
-		c.logger.Warn("too many files are open for the log to begin another: documents are refused until it can")
-	}
-	c.setShortage(&c.alarms.overfull, overfull)
-}
-
-// SetDamaged raises an alarm about damage on this member's disk.
-func (c *Core) SetDamaged(what string) { c.alarms.damaged = what }
-
-// Alarms returns this member's current alarms, one sentence each.
-func (c *Core) Alarms() (texts []string) {
-	a := c.alarms
-	texts = c.historyAlarms()
-	texts = slices.Concat(texts, c.upgradeAlarms(), c.spaceAlarms(), c.lineAlarms(), c.lagAlarms())
-	if a.overfull {
-		texts = append(texts, "too many files are open: this member refuses new documents until fewer are, or its limit is raised (LimitNOFILE, ulimit -n)")
-	}
-	texts = append(texts, c.unfitAlarms()...)
-	if c.lead.active && refusesDocuments(c.shortage()) && (c.spaceHindrance() == nil || c.pinned()) && len(c.Others()) > 0 && len(c.handoverCandidates()) == 0 {
-		texts = append(texts, c.whyNoSuccessor())
-	}
-	for _, text := range []string{a.members, a.damaged} {
-		if text != "" {
-			texts = append(texts, text)
-		}
-	}
-	return texts
 }
 
 // IsVoter reports whether a member may vote.

@@ -86,7 +86,7 @@ type stream struct {
 	cancel   context.CancelFunc
 	response io.Closer
 	fed      chan struct{} // closed when the response has ended
-	broken   error         // why it has; nil: in order
+	broken   error         // why the response has ended; nil if it was complete
 
 	job              Job
 	written, resumed atomic.Pointer[time.Time] // the end of the last write, and the beginning of the last one after a pause

@@ -14,6 +14,10 @@ const (
 	maxRun = 2 << 20
 	// pieceWidth divides a strip that has sharp shades, so that one word does not keep all of it at the full resolution.
 	pieceWidth = 512
+	// A size may be off by one part in slack: such a reduction is not worth its loss, and estimates allow for that much.
+	slack = 16
+	// quality is that of JPEG images.
+	quality = 88
 )
 
 // A cutter cuts a picture into strips, and makes an image of each run of strips that have the same format.
@@ -86,22 +90,16 @@ func (c *cutter) flush() {
 func (c *cutter) format(s *strip, r image.Rectangle) format {
 	white := s.count(0xff)
 	full := r.Size()
-	pixels := c.all.Size
 	if white == len(s.own()) {
 		return format{}
 	}
 	// The dark parts of a color photo stay RGB, for which printers mix other toners than for gray.
-	if s.depth == 3 && (c.last.depth != 3 || white > len(s.own())/2) {
+	if mostlyWhite := white > len(s.own())/2; s.depth == 3 && (c.last.depth != 3 || mostlyWhite) {
 		s.dropColor()
 	}
-	f, below := format{size: c.at(photoPPI, full), lines: full.Y, depth: s.depth, lossy: c.JPEG}, pixels.Y-r.Max.Y
-	if r.Max.X < pixels.X {
-		below += full.Y
-	}
-	rest := c.at(photoPPI, image.Pt(pixels.X, below+below/16))
-	roomy := f.size == full || len(s.own())+min(rest.X*rest.Y, pixels.X*below)*c.all.Depth <= c.Room
-	fine := c.DPI >= photoPPI && 10*pixels.X >= 9*c.area.Dx() && 10*pixels.Y >= 9*c.area.Dy()
-	if roomy && s.depth == 1 && (s.count(0xff)+s.count(0) == len(s.own()) || fine && s.threshold()) {
+	f := format{size: c.at(photoPPI, full), lines: full.Y, depth: s.depth, lossy: c.JPEG}
+	roomy := f.size == full || len(s.own())+c.restAsPhoto(r) <= c.Room
+	if roomy && s.depth == 1 && (s.count(0xff)+s.count(0) == len(s.own()) || c.isNearlyDotForDot() && s.threshold()) {
 		f.size, f.lossy = full, false
 	} else if sharp, smooth := s.detail(roomy && f.size != full); sharp {
 		f.size, f.sharp = full, true
@@ -115,10 +113,28 @@ func (c *cutter) format(s *strip, r image.Rectangle) format {
 	return f
 }
 
+// restAsPhoto returns the bytes that the picture needs after the pixels r, at the resolution of a photo.
+func (c *cutter) restAsPhoto(r image.Rectangle) int {
+	pixels := c.all.Size
+	lines := pixels.Y - r.Max.Y
+	if r.Max.X < pixels.X { // other pieces of this strip follow
+		lines += r.Dy()
+	}
+	rest := c.at(photoPPI, image.Pt(pixels.X, lines+lines/slack))
+	return min(rest.X*rest.Y, pixels.X*lines) * c.all.Depth
+}
+
+// isNearlyDotForDot reports whether the picture has at least nine pixels for ten dots of a fine printer. Gray edges can then be
+// rounded to black and white.
+func (c *cutter) isNearlyDotForDot() bool {
+	pixels, dots := c.all.Size, c.area.Size()
+	return c.DPI >= photoPPI && 10*pixels.X >= 9*dots.X && 10*pixels.Y >= 9*dots.Y
+}
+
 // at returns what is left of so many pixels at a resolution. A picture that is only a little finer keeps them all.
 func (c *cutter) at(ppi int, size image.Point) image.Point {
 	reduce := func(n, pixels, dots int) int {
-		if want := share(dots, ppi, c.DPI); want < pixels-pixels/16 {
+		if want := share(dots, ppi, c.DPI); want < pixels-pixels/slack {
 			return max(1, share(n, want, pixels))
 		}
 		return n
@@ -139,7 +155,7 @@ func pack(m display.Image, lossy bool) *display.Image {
 			source = rgba
 		}
 		var file bytes.Buffer
-		_ = jpeg.Encode(&file, source, &jpeg.Options{Quality: 88}) // Clean refuses what is incomplete
+		_ = jpeg.Encode(&file, source, &jpeg.Options{Quality: quality}) // Clean refuses what is incomplete
 		if packed := baseline.Clean(file.Bytes(), m.Depth, true); packed != nil && len(packed.Data) < len(m.Data) {
 			packed.Box = m.Box
 			return packed
