@@ -10,6 +10,8 @@ import { administers } from "./server.js";
 import { cluster } from "./watch.js";
 import { nameBesidePlace, printerName, upper } from "./words.js";
 
+export { Outages } from "./board-outages.js";
+
 /** @typedef {import("./supplies.js").Supply} Supply */
 /** @typedef {import("./redirect.js").Printer & {low_supplies?: Supply[]}} Printer */
 

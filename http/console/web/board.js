@@ -10,7 +10,6 @@ import { addPrinter, later } from "./later.js";
 import { inRow, t } from "./messages.js";
 import { needInWords, needOf, troubleFor } from "./needs.js";
 import { useMishaps } from "./mishaps.js";
-import { Outages } from "./outages.js";
 import { administers, may, mayAnswer, owns } from "./server.js";
 import { idleKind } from "./supplies.js";
 import { answersAll, followersOf, isRedirected, isStopped, ownPrinters, paperAt, triage, waitingAt } from "./triage.js";
@@ -62,13 +61,13 @@ export function Board({ wall = false }) {
 
 /** The user's printers, by what they need. */
 function Sections({ list, sorted, failedAt, mishaps, wall, searched }) {
-  const { doubts, doubtAt, kindOf, needsOf, stops, urgency } = sorted, { LowSupplies, Paused, Redirected } = later.value;
+  const { doubts, doubtAt, kindOf, needsOf, stops, urgency } = sorted, { LowSupplies, Outages, Paused, Redirected } = later.value;
   const { needed = [], waiting = [], printing = [], ready = [], paused = [], off = [] } = Object.groupBy(list, kindOf);
   const room = needed.length < many ? many : Math.min(Math.max(6, needed.filter((p) => doubtAt.has(p.name)).length), many);
   const bays = needed.toSorted((a, b) => urgency(b) - urgency(a)).slice(0, room), inBay = new Set(bays);
   const idle = wholePlaces(ready, mostLines), idleAs = (kind) => (p) => (idleKind(p) === "on" ? "ready" : idleKind(p)) === kind;
   return html`
-    <${Outages} printers=${list} wall=${wall}/>
+    ${Outages && html`<${Outages} printers=${list} wall=${wall}/>`}
     ${needed.length > 0 && html`<ul class="bays wide">${bays.map((p) => doubtAt.has(p.name)
       ? html`<${DoubtBay} key=${p.name} p=${p} job=${doubtAt.get(p.name)} doubts=${doubts}/>`
       : stops(p) ? html`<${StoppedBay} key=${p.name} p=${p}/>`
