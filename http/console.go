@@ -3,6 +3,7 @@ package http
 import (
 	"fmt"
 	nethttp "net/http"
+	"path"
 	"strings"
 
 	"printq/http/console"
@@ -22,7 +23,7 @@ func (s *Server) root(w *call.Response, r *nethttp.Request) error {
 
 // consoleFile answers with a file of the console, or with its page if the path names none.
 func (s *Server) consoleFile(w *call.Response, r *nethttp.Request) error {
-	file := console.Find(r.PathValue("file"))
+	file := console.Find(path.Join(r.PathValue("folder"), r.PathValue("file")))
 	if file == nil {
 		return fmt.Errorf("%w: %s: the console is at /console/", call.ErrNoRoute, r.URL.Path)
 	}

@@ -20,6 +20,7 @@ func (s *Server) routes() []call.Route {
 		{Methods: "GET HEAD", Path: "/", Handle: s.root},
 		{Methods: "GET HEAD", Path: "/console/", Handle: s.consoleFile},
 		{Methods: "GET HEAD", Path: "/console/{file}", Handle: s.consoleFile},
+		{Methods: "GET HEAD", Path: "/console/{folder}/{file}", Handle: s.consoleFile},
 
 		{Methods: "GET HEAD", Path: "/livez", Handle: s.livez},
 		{Methods: "GET HEAD", Path: "/readyz", Handle: s.readyz},

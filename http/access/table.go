@@ -58,7 +58,7 @@ var table = []struct {
 		right: Anybody,
 		routes: []string{
 			"GET /livez", "GET /readyz", "GET /openapi.json", "GET /icons/{icon}", "GET /ca.pem", "GET /v1/whoami",
-			"GET /", "GET /console/", "GET /console/{file}", "POST /v1/session", "DELETE /v1/session",
+			"GET /", "GET /console/", "GET /console/{file}", "GET /console/{folder}/{file}", "POST /v1/session", "DELETE /v1/session",
 			"GET /v1/sign-in", "POST /v1/sign-in", "GET /v1/sign-in/provider", "GET /v1/sign-in/callback",
 			"POST /v1/sign-in/code", "POST /v1/sign-in/code/check",
 			"POST /v1/members/join", // by the secret of an invitation

@@ -32,7 +32,7 @@ type File struct {
 
 var files = sync.OnceValue(load)
 
-// Find returns a file by its name without folders, or the page if the name is empty. Without such a file, it returns nil.
+// Find returns a file by its path, or the page if the name is empty. Without such a file, it returns nil.
 func Find(name string) *File {
 	if name == "" {
 		name = page
@@ -48,7 +48,7 @@ var types = map[string]string{
 	".mjs": "text/javascript; charset=utf-8", ".svg": "image/svg+xml", ".woff2": "font/woff2",
 }
 
-// load reads the embedded files. Their names are unique, whatever folder they are in.
+// load reads the embedded files.
 func load() map[string]*File {
 	found := map[string]*File{}
 	err := fs.WalkDir(web, "web", func(file string, d fs.DirEntry, err error) error {
@@ -58,7 +58,8 @@ func load() map[string]*File {
 		}
 		content, err := web.ReadFile(file)
 		sum := sha256.Sum256(content)
-		found[d.Name()] = &File{content, mediaType, fmt.Sprintf("%q", base64.RawURLEncoding.EncodeToString(sum[:12])), d.Name() == page}
+		name := strings.TrimPrefix(file, "web/")
+		found[name] = &File{content, mediaType, fmt.Sprintf("%q", base64.RawURLEncoding.EncodeToString(sum[:12])), name == page}
 		return err
 	})
 	if err != nil {
@@ -84,7 +85,7 @@ func preload(found map[string]*File) {
 	found[page].Content = bytes.Replace(found[page].Content, []byte(script), []byte(links+script), 1)
 }
 
-var imported = regexp.MustCompile(`(?m)^import .*"\./([a-z-]+\.js)";$`)
+var imported = regexp.MustCompile(`(?m)^import .*"(\.[a-z./-]+\.js)";$`)
 
 // addImports adds a module and all that it needs before it can run.
 func addImports(to map[string]bool, found map[string]*File, module string) {
@@ -93,9 +94,12 @@ func addImports(to map[string]bool, found map[string]*File, module string) {
 	}
 	to[module] = true
 	for _, m := range imported.FindAllSubmatch(found[module].Content, -1) {
-		addImports(to, found, string(m[1]))
+		addImports(to, found, resolve(module, string(m[1])))
 	}
 }
+
+// resolve returns the path of a file that another one names.
+func resolve(from, relative string) string { return path.Join(path.Dir(from), relative) }
 
 var importMap = regexp.MustCompile(`(?s)<script type="importmap">(.*?)</script>`)
 

@@ -12,17 +12,17 @@ import (
 
 // Everything that a file names is in the program: the pages work without a network beyond the servers.
 func TestFilesAreThere(t *testing.T) {
-	named := regexp.MustCompile(`(?:from |import |src=|href=|url\(|: )"(?:\./)?([a-z0-9-]+\.(?:m?js|css|svg|woff2))"`)
+	named := regexp.MustCompile(`(?:from |import |src=|href=|url\(|: )"([a-z0-9./-]+\.(?:m?js|css|svg|woff2))"`)
 	size, found := 0, 0
 	first := map[string]bool{"start-check.js": true} // the other modules are loaded after the first view
 	addImports(first, files(), "main.js")
 	for name, file := range files() {
-		if first[name] || !strings.HasSuffix(name, ".js") && name != "later.css" { // pages.js loads that
+		if first[name] || !strings.HasSuffix(name, ".js") && name != "styles/later.css" { // pages.js loads that
 			size += len(file.Content)
 		}
 		for _, m := range named.FindAllStringSubmatch(string(file.Content), -1) {
 			found++
-			if Find(m[1]) == nil {
+			if Find(resolve(name, m[1])) == nil {
 				t.Errorf("%s names %s, which is not there", name, m[1])
 			}
 		}
@@ -32,7 +32,7 @@ func TestFilesAreThere(t *testing.T) {
 	}
 	translation := 0 // a browser loads the first part of one catalog
 	for _, language := range append(translations(t), "en") {
-		translation = max(translation, len(Find("messages-"+language+".js").Content))
+		translation = max(translation, len(Find("messages/"+language+".js").Content))
 	}
 	size += translation
 	if found < 50 {
@@ -83,7 +83,7 @@ func TestActions(t *testing.T) {
 
 // One import of a missing name keeps all pages from loading, and .ci/check-js does not check every module.
 func TestImportsAreExported(t *testing.T) {
-	imports := regexp.MustCompile(`(?m)^(?:im|ex)port \{([^}]*)\} from "\./(.*)"`)
+	imports := regexp.MustCompile(`(?m)^(?:im|ex)port \{([^}]*)\} from "(\..*)"`)
 	exports := regexp.MustCompile(`(?m)^export (?:const|let|class|(?:async )?function\*?) (\w+)|\), (\w+) = `) // the second form is for several constants in a line
 	exported := map[[2]string]bool{}
 	for module, file := range files() {
@@ -94,7 +94,7 @@ func TestImportsAreExported(t *testing.T) {
 	for module, file := range files() {
 		for _, m := range imports.FindAllStringSubmatch(string(file.Content), -1) {
 			for item := range strings.SplitSeq(m[1], ",") {
-				if words := strings.Fields(item); len(words) > 0 && !exported[[2]string{m[2], words[0]}] {
+				if words := strings.Fields(item); len(words) > 0 && !exported[[2]string{resolve(module, m[2]), words[0]}] {
 					t.Errorf("%s imports %s, which %s does not export", module, words[0], m[2])
 				}
 			}
@@ -106,12 +106,12 @@ func TestImportsAreExported(t *testing.T) {
 // imports are set. Calls of import() with a fixed name count too, so that the pages do not depend on the code that loads them.
 func TestNoImportCycles(t *testing.T) {
 	jsDoc := regexp.MustCompile(`(?s)/\*\*.*?\*/`) // it imports only types
-	imports := regexp.MustCompile(`(?:from |import |import\()"\./([^"]+)"`)
+	imports := regexp.MustCompile(`(?:from |import |import\()"(\.[^"]+)"`)
 	graph := map[string][]string{}
 	for module, file := range files() {
 		code := jsDoc.ReplaceAllString(string(file.Content), "")
 		for _, m := range imports.FindAllStringSubmatch(code, -1) {
-			graph[module] = append(graph[module], m[1])
+			graph[module] = append(graph[module], resolve(module, m[1]))
 		}
 	}
 	if len(graph) < 50 {

@@ -11,10 +11,10 @@ import (
 	"printq/printer/quirk"
 )
 
-var rewrite = flag.Bool("rewrite", false, "rewrite web/printer-languages.js")
+var rewrite = flag.Bool("rewrite", false, "rewrite web/printers/printer-languages.js")
 
 func TestPrinterLanguagesAreGenerated(t *testing.T) {
-	const file = "web/printer-languages.js"
+	const file = "web/printers/printer-languages.js"
 	want := "// Code generated from printer/language by go test ./http/console -rewrite. DO NOT EDIT.\n\nexport const languages = [\n"
 	for _, l := range language.Table {
 		size := ""

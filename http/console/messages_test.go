@@ -29,9 +29,9 @@ var (
 // readCatalog reads a part of a catalog, which is JSON but for comments, bare names and trailing commas.
 func readCatalog(t *testing.T, name string) catalog {
 	t.Helper()
-	file := Find("messages-" + name + ".js")
+	file := Find("messages/" + name + ".js")
 	if file == nil {
-		t.Fatalf("messages-%s.js is missing", name)
+		t.Fatalf("messages/%s.js is missing", name)
 	}
 	source := strings.TrimSpace(comment.ReplaceAllString(string(file.Content), ""))
 	source = strings.TrimSuffix(strings.TrimPrefix(source, "export default"), ";")
@@ -46,7 +46,7 @@ func readCatalog(t *testing.T, name string) catalog {
 	})
 	var c catalog
 	if err := json.Unmarshal([]byte(source), &c); err != nil {
-		t.Fatalf("messages-%s.js: %v", name, err)
+		t.Fatalf("messages/%s.js: %v", name, err)
 	}
 	return c
 }
@@ -66,7 +66,7 @@ func wholeCatalog(t *testing.T, language string) catalog {
 // translations returns the languages beside English that messages.js offers.
 func translations(t *testing.T) (languages []string) {
 	t.Helper()
-	list := regexp.MustCompile(`(?s)const languages = \{(.*?)\}`).FindSubmatch(Find("messages.js").Content)
+	list := regexp.MustCompile(`(?s)const languages = \{(.*?)\}`).FindSubmatch(Find("lib/messages.js").Content)
 	for _, m := range regexp.MustCompile(`(\w+): "`).FindAllSubmatch(list[1], -1) {
 		languages = append(languages, string(m[1]))
 	}
@@ -85,7 +85,7 @@ func TestMessagesAreUsed(t *testing.T) {
 	}
 	languages := append(translations(t), "en")
 	for name, file := range files() {
-		if language, is := strings.CutPrefix(name, "messages-"); is {
+		if language, is := strings.CutPrefix(name, "messages/"); is {
 			if language = strings.TrimSuffix(strings.TrimSuffix(language, ".js"), "-later"); !slices.Contains(languages, language) {
 				t.Errorf("messages.js does not offer %s", name)
 			}
@@ -118,12 +118,12 @@ func TestMessagesOfFirstView(t *testing.T) {
 	for _, language := range append(translations(t), "en") {
 		part := readCatalog(t, language)
 		for name := range first {
-			if strings.HasPrefix(name, "messages") {
+			if strings.HasPrefix(name, "messages/") || name == "lib/messages.js" {
 				continue
 			}
 			for _, m := range looksLikeAKey.FindAllStringSubmatch(string(Find(name).Content), -1) {
 				if key := m[1] + m[2]; english[key] != nil && part[key] == nil {
-					t.Errorf("%s needs %s in messages-%s.js", name, key, language)
+					t.Errorf("%s needs %s in messages/%s.js", name, key, language)
 				}
 			}
 		}

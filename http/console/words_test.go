@@ -21,7 +21,7 @@ func repositoryFile(t *testing.T, name string) string {
 
 // The board, the command line and the mail have the same words for a trouble.
 func TestTroublesAsOnTheCommandLine(t *testing.T) {
-	table := regexp.MustCompile(`(?s)const troubles = \{.*?\n\}`).FindString(string(Find("words.js").Content))
+	table := regexp.MustCompile(`(?s)const troubles = \{.*?\n\}`).FindString(string(Find("lib/words.js").Content))
 	rows := regexp.MustCompile(`([\w-]+)"?: (?:\["(\w+)"|(away))`).FindAllStringSubmatch(table, -1)
 	if len(rows) < 20 {
 		t.Fatalf("found only %q", rows)
@@ -72,7 +72,7 @@ func TestCancelNeverConfirms(t *testing.T) {
 		messages := wholeCatalog(t, language)
 		dismissals := []string{"Cancel", variantsOf(messages["action"])["cancel"]}
 		for name, file := range files() {
-			if !strings.HasSuffix(name, ".js") || strings.HasPrefix(name, "messages-") {
+			if !strings.HasSuffix(name, ".js") || strings.HasPrefix(name, "messages/") {
 				continue
 			}
 			for _, m := range button.FindAllStringSubmatch(comment.ReplaceAllString(string(file.Content), ""), -1) {

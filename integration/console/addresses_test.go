@@ -52,7 +52,7 @@ func TestConsoleOverTLS(t *testing.T) {
 	h.Kill(h.Members[0])
 	b.reads("This page now uses server")
 	b.printsBed(r, "B")
-	if at := evaluate[string](b, `import("./server.js").then(({ server }) => server.value)`); !strings.HasPrefix(at, "https://") || r.beds() != "AB" {
+	if at := evaluate[string](b, `import("./lib/server.js").then(({ server }) => server.value)`); !strings.HasPrefix(at, "https://") || r.beds() != "AB" {
 		t.Errorf("the page uses %s, and has printed %s", at, r.beds())
 	}
 }

@@ -56,7 +56,7 @@ func (h *hospital) bringAbout(ctx context.Context, name string, p plight) {
 }
 
 // marks says for each printer whether the table marks it, and whether the headline of a board with only that printer is marked.
-const marks = `Promise.all(["preact", "./headline.js", "./triage.js", "./watch.js", "./printer-rows.js", "./fetched.js", "./pages.js"].map((name) => import(name)))
+const marks = `Promise.all(["preact", "./board/headline.js", "./board/triage.js", "./lib/watch.js", "./printers/printer-rows.js", "./lib/fetched.js", "./pages.js"].map((name) => import(name)))
 	.then(async ([{ h, render }, { Call }, { triage }, { printers }, { rowOf }, { getAllJobs }]) => {
 		const { kindOf } = triage((await getAllJobs("/v1/jobs?state=held&reason=in-doubt")).jobs);
 		return Object.fromEntries([...printers.value.values()].map((p) => {

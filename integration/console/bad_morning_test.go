@@ -235,7 +235,7 @@ func TestConsoleStaysCalm(t *testing.T) {
 	}
 	b.readable("morning-calm")
 	said := evaluate[string](b, `(async () => {
-		const { render } = await import("preact"), { sentenceOf } = await import("./lines.js"), line = document.createElement("p");
+		const { render } = await import("preact"), { sentenceOf } = await import("./audit/lines.js"), line = document.createElement("p");
 		return [{ printed: 0 }, { printed: 1, sent: 2 }].map((count) => {
 			render(sentenceOf({ type: "printed", job: 1, ...count }), line);
 			return line.textContent;

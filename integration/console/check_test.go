@@ -53,7 +53,7 @@ func TestConsolePrinterCheck(t *testing.T) {
 	b.open("#/log")
 	b.reads("started a check of Payslips")
 	for state, want := range map[string]string{"completed": "The check of Payslips is finished", "aborted": "The check of Payslips ended early"} {
-		if got := evaluate[string](b, fmt.Sprintf(`Promise.all([import("preact"), import("/console/lines.js")]).then(([preact, lines]) => {
+		if got := evaluate[string](b, fmt.Sprintf(`Promise.all([import("preact"), import("/console/audit/lines.js")]).then(([preact, lines]) => {
 			const p = document.createElement("p");
 			preact.render(lines.sentenceOf({ type: "checked", printer: "payslips", state: %q }), p);
 			return p.textContent;
@@ -87,7 +87,7 @@ func TestConsoleLabelDoubts(t *testing.T) {
 		"labels-short":     "The printer cannot say whether the document came out.",
 	} {
 		job := fmt.Sprintf(`{ format: "zpl", units: 3, copies: 1, in_doubt: { code: %q, copy: 1, from: 2 } }`, code)
-		if got := evaluate[string](b, `import("/console/words.js").then((words) => words.accident(`+job+`))`); got != want {
+		if got := evaluate[string](b, `import("/console/lib/words.js").then((words) => words.accident(`+job+`))`); got != want {
 			t.Errorf("%s reads %q, want %q", code, got, want)
 		}
 	}

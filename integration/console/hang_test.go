@@ -65,7 +65,7 @@ func (h *hospital) wantJobs(ctx context.Context, want int) {
 // inUse returns the member that the page talks to.
 func (b *browser) inUse(h *hospital) *harness.Member {
 	b.t.Helper()
-	origin := evaluate[string](b, `import("./server.js").then(({ server }) => server.value)`)
+	origin := evaluate[string](b, `import("./lib/server.js").then(({ server }) => server.value)`)
 	for _, m := range h.Members {
 		if origin == "http://"+m.Addr {
 			return m

@@ -77,7 +77,7 @@ func (d *desk) finished(id uint64) {
 // asAna sends a request from the page, in which Ana is signed in, and returns the response.
 func (d *desk) asAna(method, path, body string) string {
 	d.T.Helper()
-	return evaluate[string](d.b, fmt.Sprintf(`import("./server.js").then(({call}) => call(%q, %q, {body: %q || undefined, change: false, slow: true, read: (answer) => answer.text()}))`, method, path, body))
+	return evaluate[string](d.b, fmt.Sprintf(`import("./lib/server.js").then(({call}) => call(%q, %q, {body: %q || undefined, change: false, slow: true, read: (answer) => answer.text()}))`, method, path, body))
 }
 
 // become opens a page for somebody else.
@@ -137,7 +137,7 @@ func (d *desk) words() {
 }
 
 func (d *desk) sentences(lines []string) []string {
-	return evaluate[[]string](d.b, fmt.Sprintf(`Promise.all([import("./lines.js"), import("preact"), import("./pages.js")]).then(([{sentenceOf}, {render}]) => [%s].map((line) => {
+	return evaluate[[]string](d.b, fmt.Sprintf(`Promise.all([import("./audit/lines.js"), import("preact"), import("./pages.js")]).then(([{sentenceOf}, {render}]) => [%s].map((line) => {
 		const p = document.createElement("p");
 		render(sentenceOf(line), p);
 		return p.textContent;

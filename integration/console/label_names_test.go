@@ -55,7 +55,7 @@ func TestConsoleNamesLabelsByWhatDiffers(t *testing.T) {
 		{"long fields leave room for short ones", "a" + long + ",b" + long + ",7001,Ann;c" + long + ",d" + long + ",7002,Bo", "a" + long + " · 7001 · Ann|"},
 		{"another field has the same value", "Tube,2,of,2;Tube,1,of,2", "2|Tube · of"},
 	} {
-		got := evaluate[string](b, fmt.Sprintf(`import("./doubt-names.js").then(({ nameOf }) => {
+		got := evaluate[string](b, fmt.Sprintf(`import("./doubt/doubt-names.js").then(({ nameOf }) => {
 			const { differs, shared } = nameOf(%q.split(";").map((label) => label.split(",")), 0);
 			return differs + "|" + shared;
 		})`, c.labels))
@@ -92,7 +92,7 @@ func TestConsoleTrimsLandscapeBands(t *testing.T) {
 	if !whole {
 		t.Error("a band with dots in its corners was trimmed")
 	}
-	cut := evaluate[[]string](b, `import("./ink.js").then(({ inkedPart }) => [[160, 14], [14, 160], [60, 40]].flatMap(([width, height]) => {
+	cut := evaluate[[]string](b, `import("./doubt/ink.js").then(({ inkedPart }) => [[160, 14], [14, 160], [60, 40]].flatMap(([width, height]) => {
 		const canvas = Object.assign(document.createElement("canvas"), { width, height }), pen = canvas.getContext("2d");
 		return Array.from({ length: 160 }, (_, i) => [i % width, i % height]).filter(([x, y]) => {
 			pen.fillStyle = "#fff";

@@ -3,7 +3,6 @@ package console
 import (
 	"net/http"
 	"net/http/httptest"
-	"path"
 	"strings"
 	"testing"
 	"time"
@@ -65,7 +64,7 @@ func TestPolyfills(t *testing.T) {
 	})()`
 	want := evaluate[string](b, results)
 	got := evaluate[string](b, `delete Array.prototype.toSorted; delete Array.prototype.toReversed;
-		delete Map.groupBy; delete Object.groupBy; delete AbortSignal.any;`+string(console.Find("polyfills.js").Content)+results)
+		delete Map.groupBy; delete Object.groupBy; delete AbortSignal.any;`+string(console.Find("lib/polyfills.js").Content)+results)
 	if got != want {
 		t.Errorf("got  %s\nwant %s", got, want)
 	}
@@ -84,16 +83,16 @@ func TestConsoleSaysWhyItCannotStart(t *testing.T) {
 		change     func(source string) string // an empty result is a failed request
 		want       string
 	}{
-		{"a missing module", "board.js", func(string) string { return "" }, failed},
-		{"a syntax error", "board.js", prefix("?"), failed},
-		{"an exception", "board.js", prefix("null.x;"), failed},
+		{"a missing module", "board/board.js", func(string) string { return "" }, failed},
+		{"a syntax error", "board/board.js", prefix("?"), failed},
+		{"an exception", "board/board.js", prefix("null.x;"), failed},
 		{"no import maps", "start-check.js", prefix("delete HTMLScriptElement.supports;"), old},
 		{"Chrome 102", "start-check.js", prefix("delete AbortSignal.timeout;"), old},
 		{"in French", "start-check.js", prefix(`delete AbortSignal.timeout; Object.defineProperty(navigator, "languages", {value: ["it", "fr-CH", "en"]});`), "trop ancien"},
-		{"a slow module", "board.js", func(source string) string { time.Sleep(time.Second); return source }, ""},
+		{"a slow module", "board/board.js", func(source string) string { time.Sleep(time.Second); return source }, ""},
 	} {
 		server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-			name := path.Base(r.URL.Path)
+			name := strings.TrimPrefix(r.URL.Path, "/")
 			file := console.Find(name)
 			if file == nil {
 				http.NotFound(w, r)

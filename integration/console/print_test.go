@@ -61,7 +61,7 @@ func TestConsolePrintPage(t *testing.T) {
 	b.signOut()
 	b.reads("You are signed out")
 	b.signIn(ben.Token)
-	b.run(chromedp.Evaluate[chromedp.Void](`import("./frame.js").then(({ keepPrinter }) => keepPrinter("kitchen"))`, chromedp.EvalAwaitPromise))
+	b.run(chromedp.Evaluate[chromedp.Void](`import("./lib/frame.js").then(({ keepPrinter }) => keepPrinter("kitchen"))`, chromedp.EvalAwaitPromise))
 	b.open("#/print")
 	b.sees(".options:not(:has(.readiness)) [role=combobox]:invalid") // of two printers, none is guessed
 	b.drop("first.txt", "Dear patient,")

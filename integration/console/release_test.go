@@ -211,7 +211,7 @@ func TestConsoleReleaseSign(t *testing.T) {
 	b.choose("Light or dark theme")
 	b.wantSign("release-sign-letter", 8.5, 11, address)
 
-	b.run(chromedp.Evaluate[chromedp.Void](`import("./watch.js").then(({ cluster }) => {
+	b.run(chromedp.Evaluate[chromedp.Void](`import("./lib/watch.js").then(({ cluster }) => {
 		cluster.value = { ...cluster.value, members: cluster.value.members.map((m) => (m.id === 2 ? { ...m, http: "print.example.org:8631" } : m)) };
 	})`, chromedp.EvalAwaitPromise))
 	b.reads("This is the address of server 2 alone.")

@@ -43,7 +43,7 @@ func (b *browser) lacks(texts ...string) {
 func (b *browser) pass() (pass string) {
 	b.t.Helper()
 	harness.Until(b.ctx, b.t, "the page has a pass", func() bool {
-		pass = evaluate[string](b, `import("./server.js").then(({ session }) => session.value?.pass ?? "")`)
+		pass = evaluate[string](b, `import("./lib/server.js").then(({ session }) => session.value?.pass ?? "")`)
 		return pass != ""
 	})
 	return pass
@@ -175,7 +175,7 @@ func TestNextUserStartsAfresh(t *testing.T) {
 	b.lacks("Ana", "payslips", "diagnosis", "#/print")
 
 	b.signIn(ben.Token)
-	b.run(chromedp.Evaluate[chromedp.Void](`import("./frame.js").then(({ keepPrinter }) => keepPrinter("payslips"))`, chromedp.EvalAwaitPromise))
+	b.run(chromedp.Evaluate[chromedp.Void](`import("./lib/frame.js").then(({ keepPrinter }) => keepPrinter("payslips"))`, chromedp.EvalAwaitPromise))
 	b.open("#/print")
 	b.reads("Drop a file here")
 	b.reads(". Basement.")
@@ -214,7 +214,7 @@ func TestNextUserSeesNoSearches(t *testing.T) {
 	b.lacks("muller")
 	back("#/log")
 	b.open("#/jobs?find=pasted")
-	b.run(chromedp.Evaluate[chromedp.Void](fmt.Sprintf(`import("./session.js").then(({ signIn }) => signIn(%q))`, h.tokenFor(ctx, "Ben")), chromedp.EvalAwaitPromise))
+	b.run(chromedp.Evaluate[chromedp.Void](fmt.Sprintf(`import("./lib/session.js").then(({ signIn }) => signIn(%q))`, h.tokenFor(ctx, "Ben")), chromedp.EvalAwaitPromise))
 	b.reads("Ben")
 	b.reads("pasted")
 }

@@ -42,7 +42,7 @@ func TestConsoleAsksAboutJobsTogether(t *testing.T) {
 	b.reads("so compare names and numbers. Do not use a half printed label.")
 	// A job with little time to live is not sent ahead, so a copy of the question gets the expired job.
 	expired := evaluate[string](b, fmt.Sprintf(`(async () => {
-		const { h, render } = await import("preact"), { AskTogether } = await import("./doubt-together.js");
+		const { h, render } = await import("preact"), { AskTogether } = await import("./doubt/doubt-together.js");
 		const job = async (id, ttl) => ({ ...await (await fetch("/v1/jobs/" + id)).json(), ttl });
 		const page = document.createElement("div");
 		render(h(AskTogether, { group: [await job(%d, "1ms"), await job(%d, "1h0m0s")] }), page);

@@ -62,7 +62,7 @@ func (b *browser) usePseudoLocale() {
 	b.t.Cleanup(func() { stop(); server.Wait() })
 	requests := chromedp.Events(ctx, fetch.RequestPaused)
 	b.run(chromedp.Func(func(ctx context.Context, t *chromedp.Target) error {
-		_, err := cdp.Call(ctx, t, fetch.Enable, fetch.EnableParams{Patterns: []*fetch.RequestPattern{{URLPattern: "*/messages-de*.js"}}})
+		_, err := cdp.Call(ctx, t, fetch.Enable, fetch.EnableParams{Patterns: []*fetch.RequestPattern{{URLPattern: "*/messages/de*.js"}}})
 		return err
 	}))
 	server.Go(func() {
@@ -163,12 +163,12 @@ func TestConsoleTranslated(t *testing.T) {
 		}
 	}
 
-	b.run(chromedp.Evaluate[chromedp.Void](`Promise.all([import("./server.js"), import("./clock.js")]).then(([{ session }, { latest }]) => {
+	b.run(chromedp.Evaluate[chromedp.Void](`Promise.all([import("./lib/server.js"), import("./lib/clock.js")]).then(([{ session }, { latest }]) => {
 		const ends = new Date(latest() + 59_000).toISOString();
 		session.value = { ...session.value, ends, idle_ends: ends };
 	})`, chromedp.EvalAwaitPromise))
 	b.readsGerman("Ihre Sitzung endet")
-	b.run(chromedp.Evaluate[chromedp.Void](`import("./session.js").then(({ renew }) => renew())`, chromedp.EvalAwaitPromise))
+	b.run(chromedp.Evaluate[chromedp.Void](`import("./lib/session.js").then(({ renew }) => renew())`, chromedp.EvalAwaitPromise))
 	h.Kill(h.Members[0])
 	b.readsGerman("Diese Seite nutzt jetzt Server")
 	b.pressGerman("Abmelden")
@@ -178,7 +178,7 @@ func TestConsoleTranslated(t *testing.T) {
 var unmarked = regexp.MustCompile(`[A-Za-z]([^\x{2060}]|$)`)
 
 // rareStates returns the words for states that take long to bring about.
-const rareStates = `Promise.all([import("./words.js"), import("./job-words.js"), import("./sign-in-words.js"), import("./dialog.js")]).then(([w, { stateOf }, signIn, { failure }]) => {
+const rareStates = `Promise.all([import("./lib/words.js"), import("./jobs/job-words.js"), import("./people/sign-in-words.js"), import("./lib/dialog.js")]).then(([w, { stateOf }, signIn, { failure }]) => {
 	const job = { id: 1, units: 9, copies: 2, in_doubt: { copy: 1, from: 2 } }, since = "2020-01-02T03:04:05Z";
 	const printers = ["media-empty", "media-jam", "timed-out", "restored", "new"].map((reason) => ({ state: "stopped", reason, since, detail: "English" }));
 	const states = ["pending", "processing", "stopped", "completed", "canceled", "aborted", "held"];
@@ -199,8 +199,8 @@ func (b *browser) fallsBack(home string) {
 	for _, c := range []struct{ languages, lost, page, text, lang string }{
 		{"fr-CA,de", "none", "#/sign-in", "Jeton d’accès", "fr-CA"},
 		{"it,en-GB,de", "none", "#/sign-in", "Access token", "en"},
-		{"es", "messages-es.js", "#/sign-in", "Access token", "en"},
-		{"es", "messages-es-later.js", "#/print", "Drop a file here", "en"},
+		{"es", "messages/es.js", "#/sign-in", "Access token", "en"},
+		{"es", "messages/es-later.js", "#/print", "Drop a file here", "en"},
 	} {
 		b.prefer(c.languages)
 		b.block(home + c.lost)
@@ -233,7 +233,7 @@ func (b *browser) fitsInEveryLanguage(home, password string) {
 			for (const label of document.querySelectorAll(".evidence .sheet")) label.style.aspectRatio = "210 / 297"`)) // pages are taller
 		b.showsBothAnswers(language + " page")
 		b.savePicture(language + " question")
-		job := b.measure(`import("./server.js").then(({ get }) => get("/v1/jobs?reason=in-doubt")).then(({ jobs }) => "#/jobs/" + jobs[0].id)`)
+		job := b.measure(`import("./lib/server.js").then(({ get }) => get("/v1/jobs?reason=in-doubt")).then(({ jobs }) => "#/jobs/" + jobs[0].id)`)
 		for name, page := range map[string][2]string{"board": {"#/", ".bay"}, "wall": {"#/wall", ".bay"}, "jobs": {"#/jobs", "table.jobs"}, "job": {job, "#readers"}} {
 			b.open(page[0])
 			b.sees(page[1])

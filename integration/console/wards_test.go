@@ -154,7 +154,7 @@ func (w *wards) rules(context.Context) {
 	if err != nil || !json.Valid(cases) || len(cases) < 1000 {
 		w.b.t.Fatalf("the table of cases has %d bytes: %v", len(cases), err)
 	}
-	wrong := evaluate[[]string](w.b, fmt.Sprintf(`import("/console/search.js").then(({search, searchText}) =>
+	wrong := evaluate[[]string](w.b, fmt.Sprintf(`import("/console/lib/search.js").then(({search, searchText}) =>
 		%s.filter((c) => (Object.values(search([c.fields], c.query, searchText)).flat().length === 1) !== c.match).map((c) => c.name))`, cases))
 	if len(wrong) > 0 {
 		w.b.t.Errorf("the console and the servers disagree about %q", wrong)

@@ -1,22 +1,22 @@
 // The page: one document, whose part after # says what it shows. So it needs its server only for data, and any server
 // will do.
 
-import "./polyfills.js";
+import "./lib/polyfills.js";
 import { signal } from "@preact/signals";
 import { render } from "preact";
 import { useEffect, useRef } from "preact/hooks";
-import { Board } from "./board.js";
-import { Expiry } from "./expiry.js";
-import { offers, Strip, Top } from "./frame.js";
-import { html } from "./html.js";
+import { Board } from "./board/board.js";
+import { Expiry } from "./lib/expiry.js";
+import { offers, Strip, Top } from "./lib/frame.js";
+import { html } from "./lib/html.js";
 import { later } from "./later.js";
-import { chooseLanguage, readerLanguage, setTranslated, t } from "./messages.js";
-import { administers, may, me, onLoopback, server } from "./server.js";
-import { begin, ending, readPlace, signIn } from "./session.js";
-import { SignIn } from "./sign-in.js";
-import { decoded } from "./text.js";
-import { afterVisit } from "./visit.js";
-import { cluster, watch } from "./watch.js";
+import { chooseLanguage, readerLanguage, setTranslated, t } from "./lib/messages.js";
+import { administers, may, me, onLoopback, server } from "./lib/server.js";
+import { begin, ending, readPlace, signIn } from "./lib/session.js";
+import { SignIn } from "./people/sign-in.js";
+import { decoded } from "./lib/text.js";
+import { afterVisit } from "./lib/visit.js";
+import { cluster, watch } from "./lib/watch.js";
 
 const place = signal(readPlace());
 addEventListener("hashchange", () => { place.value = readPlace(); scrollTo(0, 0); });
@@ -40,7 +40,7 @@ const pages = {
 /** Whether a page follows the browser's language, as signing in does. Only those for administrators and auditors are English. */
 const isTranslated = (name) => !["People", "Sites", "Log"].includes(name) && !(name === "Servers" && (administers() || may("audit")));
 
-const loadOthers = () => Promise.all([import("./pages.js"), import("./board-later.js")]).then(([others, parts]) => { later.value = { ...others, ...parts }; }, () => { later.value = { Missing }; });
+const loadOthers = () => Promise.all([import("./pages.js"), import("./board/board-later.js")]).then(([others, parts]) => { later.value = { ...others, ...parts }; }, () => { later.value = { Missing }; });
 
 /** Stands for the pages that did not load. A browser does not ask for a module twice, so only a new document helps. */
 function Missing() {
