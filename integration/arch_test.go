@@ -25,11 +25,13 @@ type wall struct {
 }
 
 var walls = []wall{
+	{of: "printq/internal", never: []string{"printq"}, allowed: []string{"printq/internal"}},
+	{of: "printq/http", never: []string{"printq/cmd"}},
 	{of: "printq/queue", never: []string{"printq"}, allowed: []string{"printq/queue", "printq/queue/evidence", "printq/internal/decision", "printq/internal/winpath"}},
 	// Without the package time, a decision table cannot read a clock.
 	{of: "printq/queue/evidence", never: []string{"printq", "time"}, allowed: []string{"printq/internal/decision"}},
 	{of: "printq/printer/internal/risk", never: []string{"printq", "time"}, allowed: []string{"printq/internal/decision"}},
-	{of: "printq/log", never: []string{"printq/queue", "printq/node", "printq/http", "printq/printer"}},
+	{of: "printq/log", never: []string{"printq"}, allowed: []string{"printq/log", "printq/internal"}},
 	{of: "printq/printer", never: []string{"printq/node", "printq/http"}},
 	{of: "printq/node", never: []string{"printq/http", "printq/printer"}},
 	{
@@ -61,18 +63,16 @@ var documentDetails = []string{"crypto/aes", "printq/printer/internal/lineprinte
 // subjects says, for the folders of the JSON API and of the command line, which of their packages each one may import directly.
 var subjects = map[string]map[string][]string{
 	apiFolder: {
-		"wire": nil, "view": nil, "intake": nil, "history": nil,
-		"call":     {"wire"},
+		"call": nil, "view": nil, "history": nil,
 		"usage":    {"call"},
-		"qrlink":   {"call"},
 		"jobs":     {"call", "view", "history"},
 		"checks":   {"call", "view"},
-		"people":   {"call", "qrlink", "view"},
+		"people":   {"call", "view"},
 		"cluster":  {"call", "view"},
 		"sites":    {"call", "view"},
-		"printers": {"call", "qrlink", "view", "intake"},
+		"printers": {"call", "view"},
 		"stream":   {"call", "view", "jobs", "history"},
-		"submit":   {"call", "view", "jobs", "intake", "wire"},
+		"submit":   {"call", "view", "jobs"},
 	},
 	cliFolder: {
 		"cli":          nil,
@@ -193,6 +193,7 @@ func TestImportRules(t *testing.T) {
 		{source{path: "printq/queue", deps: []string{"fmt", "log", "printq/queue/queuepb"}}, 0},
 		{source{path: "printq/queue", deps: []string{"printq/log"}}, 1},
 		{source{path: "printq/queue/queuepb", deps: []string{"printq/node"}}, 1},
+		{source{path: "printq/internal/disk", deps: []string{"printq/internal/wait", "printq/queue"}}, 1},
 		{source{path: "printq/log", deps: []string{"printq/queue"}}, 1},
 		{source{path: "printq/log/logtest", deps: []string{"printq/log", "printq/queue/queuepb"}}, 1},
 		{source{path: "printq/printer/tray", deps: []string{"printq/queue", "printq/printer/device"}}, 0},
@@ -211,7 +212,7 @@ func TestImportRules(t *testing.T) {
 		{source{path: "printq/printer/render", imports: []string{"github.com/klippa-app/go-pdfium"}}, 0},
 		{source{path: "printq/http", imports: []string{"log/slog"}, tests: []string{"log"}}, 1},
 		{source{path: apiFolder + "submit", imports: []string{apiFolder + "call", apiFolder + "jobs"}}, 0},
-		{source{path: apiFolder + "jobs", imports: []string{apiFolder + "people", apiFolder + "wire"}}, 2},
+		{source{path: apiFolder + "jobs", imports: []string{apiFolder + "people", apiFolder + "cluster"}}, 2},
 		{source{path: cliFolder + "cli/people", imports: []string{cliFolder + "cli", cliFolder + "login", cliFolder + "cli/jobs"}}, 1},
 		{source{path: cliFolder + "fleet", imports: []string{cliFolder + "cli"}}, 1},
 	} {

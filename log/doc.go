@@ -111,4 +111,6 @@
 // To recycle a file, the log renames it to .free, and later to its new name. The log syncs the directory before it overwrites any byte
 // of the file, so an old name never shows new contents. Checksums depend on the file's generation, which is never reused, so records
 // from an earlier use of the file are never mistaken for new records.
+//
+// Package logtest, below this one, has a simulated disk.
 package log

@@ -12,7 +12,7 @@ import (
 // skips files in which nothing was released since the last call.
 //
 // An entry's Data may begin with a head: a prefix that is not retained, but need not be erased. Erase does not copy an entry merely to
-// remove its head. The function head returns the length of that prefix. It is given the first HeadPrefix bytes of Data, or all of Data
+// remove its head. The function head returns the length of that prefix. It is given the first headPrefix bytes of Data, or all of Data
 // if that is shorter.
 //
 // If Erase returns an error, it has still erased what it could, and may be called again. A *DamageError means the same as for Reclaim.
@@ -39,8 +39,8 @@ func (l *Log) Erase(ctx context.Context, head func(prefix []byte) int) error {
 	return errs
 }
 
-// HeadPrefix is how many bytes of an entry's Data Erase passes to its head function.
-const HeadPrefix = 16
+// headPrefix is how many bytes of an entry's Data Erase passes to its head function.
+const headPrefix = 16
 
 // unerased returns the files that Erase has to look at, and the newest generation. It marks them as erased at once, so that
 // a Release that comes while Erase works is not forgotten.

@@ -51,8 +51,8 @@ var (
 	ErrBase = errors.New("base does not belong to this log")
 	// ErrGap means that the entries are not consecutive, or leave a gap after the log's last entry. Nothing was written.
 	ErrGap = errors.New("entries leave a gap")
-	// ErrTooLarge means that a batch exceeds 1 GiB, in which case nothing was written, or that a carry has grown too large.
-	ErrTooLarge = errors.New("batch is too large")
+	// errTooLarge means that a batch exceeds 1 GiB, in which case nothing was written, or that a carry has grown too large.
+	errTooLarge = errors.New("batch is too large")
 )
 
 // DamageError says where a file of the log does not hold what was written to it. Nothing has been

@@ -73,8 +73,8 @@ func (l *Log) examine(ctx context.Context, s *segment, head func([]byte) int) (k
 // examine returns the size of the record, and whether it has nonzero bytes outside its head and its retained parts. The size is valid
 // only if there are no such bytes.
 func (k kept) examine(head func([]byte) int) (size int64, released bool, err error) {
-	// This read cannot pass the end of the file, because a sealed file has more than HeadPrefix bytes after its last record.
-	var b [recordHeaderSize + HeadPrefix]byte
+	// This read cannot pass the end of the file, because a sealed file has more than headPrefix bytes after its last record.
+	var b [recordHeaderSize + headPrefix]byte
 	if _, err := k.seg.readAt(b[:], k.at.from); err != nil {
 		return 0, false, k.seg.readError(err, k.at)
 	}
@@ -83,7 +83,7 @@ func (k kept) examine(head func([]byte) int) (size int64, released bool, err err
 		return 0, false, err
 	}
 	data := k.at.from + recordHeaderSize
-	prefix := b[recordHeaderSize:][:min(HeadPrefix, h.bytes)]
+	prefix := b[recordHeaderSize:][:min(headPrefix, h.bytes)]
 	for gap := range between(k.spans(), span{data + int64(head(prefix)), data + int64(h.bytes)}) {
 		if blank, err := k.seg.blank(gap); err != nil || !blank {
 			return 0, true, err

@@ -28,8 +28,8 @@ import (
 // ErrWiped: the data directory was emptied after the cluster was formed.
 var ErrWiped = errors.New("this member's data directory was emptied")
 
-// ErrMembers: the members were given different --cluster lists.
-var ErrMembers = errors.New("members disagree on --cluster")
+// errMembers: the members were given different --cluster lists.
+var errMembers = errors.New("members disagree on --cluster")
 
 // A probe is what a member says about itself to others that form a cluster.
 type probe struct {
@@ -83,7 +83,7 @@ func (p *probe) decide(answers map[uint64]*probe) (m *manifest, waiting string, 
 		case a.refusal != "":
 			silent = append(silent, fmt.Sprintf("member %d (%s: %s)", id, p.Members[id], a.refusal))
 		case a.Member != id:
-			return nil, "", fmt.Errorf("%w: %s is member %d, not %d", ErrMembers, p.Members[id], a.Member, id)
+			return nil, "", fmt.Errorf("%w: %s is member %d, not %d", errMembers, p.Members[id], a.Member, id)
 		case a.Version < queue.OldestVersion:
 			return nil, fmt.Sprintf("member %d runs a release older than %s: start it with this release", id, queue.OldestRelease), nil
 		case a.Legacy.Cluster != p.Legacy.Cluster:

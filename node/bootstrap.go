@@ -184,8 +184,8 @@ func (n *Node) ServeProbe(context.Context) ([]byte, error) {
 	return n.probe.encode(), nil
 }
 
-// ErrOtherCluster: the members that --cluster names belong to another cluster than the data directory.
-var ErrOtherCluster = errors.New("the data directory belongs to another cluster")
+// errOtherCluster: the members that --cluster names belong to another cluster than the data directory.
+var errOtherCluster = errors.New("the data directory belongs to another cluster")
 
 // checkCluster asks the members that --cluster names, once and briefly, which cluster they belong to. Members of
 // another cluster would refuse this one for good, without a word that an administrator could see.
@@ -199,7 +199,7 @@ func (n *Node) checkCluster(ctx context.Context, m *manifest) error {
 				"cluster lacks, and join with an empty directory by printq member add", m.Cluster, theirs, n.cfg.Members[id], n.cfg.Dir))
 		default:
 			return fmt.Errorf("%w: %s belongs to cluster %s, member %d at %s to cluster %s: correct --data or --cluster",
-				ErrOtherCluster, n.cfg.Dir, m.Cluster, id, n.cfg.Members[id], theirs)
+				errOtherCluster, n.cfg.Dir, m.Cluster, id, n.cfg.Members[id], theirs)
 		}
 	}
 	return nil

@@ -140,7 +140,7 @@ func (p *probe) checkConverted(running *probe) error {
 	switch b := running.Birth; {
 	case running.Cluster != p.Legacy.Cluster:
 		return fmt.Errorf("%w: it belongs to cluster %s, member %d to cluster %s: correct --data or --cluster",
-			ErrOtherCluster, p.Legacy.Cluster, running.Member, running.Cluster)
+			errOtherCluster, p.Legacy.Cluster, running.Member, running.Cluster)
 	case !bytes.Equal(b.Keys[p.Member], p.Key):
 		return fmt.Errorf("cluster %s was converted from da0f913 without this data directory: move it away, run `printq member add` "+
 			"on a machine of the cluster, and start this member with the line that it prints", running.Cluster)

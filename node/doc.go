@@ -9,4 +9,13 @@
 //     idempotency key finds out.
 //   - A write or a sync that fails ends Run with an error: a member that cannot write does not go on.
 //   - Neither the replay at the start nor a snapshot drives a printer.
+//
+// # Packages below
+//
+//	consensus  Raft, proposals and reads, without I/O
+//	peer       the authenticated transport between members
+//	authority  the cluster's certificate authority
+//	backup     the envelope of a backup
+//	audit      reads the lines of the audit log, and adds up usage
+//	nodepb     the messages between members
 package node

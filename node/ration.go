@@ -28,8 +28,8 @@ func WithClaim(ctx context.Context, c Claim) context.Context {
 	return context.WithValue(ctx, claimKey{}, c)
 }
 
-// ClaimOf returns the claim of a context, or the zero Claim, which gets no share.
-func ClaimOf(ctx context.Context) Claim {
+// claimOf returns the claim of a context, or the zero Claim, which gets no share.
+func claimOf(ctx context.Context) Claim {
 	c, _ := ctx.Value(claimKey{}).(Claim)
 	return c
 }

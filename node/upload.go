@@ -23,7 +23,7 @@ func (n *Node) Upload(ctx context.Context, r io.Reader, limit int64) (*Document,
 // UploadFor is Upload for a job that waits for its document. Each chunk extends the time for which the job waits.
 func (n *Node) UploadFor(ctx context.Context, job uint64, r io.Reader, limit int64) (*Document, error) {
 	ctx, cancel := context.WithCancel(ctx)
-	u := &upload{n: n, job: job, claim: ClaimOf(ctx), r: r, hash: sha256.New(), limit: limit, id: randomBytes(16)}
+	u := &upload{n: n, job: job, claim: claimOf(ctx), r: r, hash: sha256.New(), limit: limit, id: randomBytes(16)}
 	defer func() {
 		cancel()
 		for len(u.window) > 0 { // after an error: nobody waits for these any more

@@ -34,7 +34,20 @@
 //   - Formats, plans and warnings: format.go, plan.go, warn.go, findings.go, left_out.go, redirect.go.
 //   - Monitoring and checks: idle.go, news.go, watchdog.go, check.go.
 //
-// Package printer/internal/prepare turns a job's document into the bytes that its device receives.
+// # Packages below
+//
+//	device                   what the driver asks of a device
+//	stream, ipp, lpd, tray   the kinds of devices
+//	agent, site              the programs that drive a printer for the cluster, and the tunnel to a site
+//	uri, reach               device URIs, and the files and addresses that they may name
+//	codec                    the commands and answers of PJL, ZPL, ESC/POS, Star, Brother QL and SNMP
+//	language, quirk          what is known of page languages, and of printer models
+//	detect, check, profile   what a printer is, whether it tells the truth, and what it can do
+//	document, ticket         the formats and pages of documents, and the options of jobs
+//	render                   draws pages, and encodes them for a printer
+//	preview, picture         pictures of pages for people
+//	printersetting           the settings of a printer
+//	internal/prepare         turns a job's document into the bytes that its device receives
 package printer
 
 import (

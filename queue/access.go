@@ -189,8 +189,8 @@ func (t *transition) allowNetwork(m *queuepb.AllowNetwork) error {
 		return refuse("network-not-allowed", text, p.Name)
 	case !m.End && has && plain == slices.Contains(p.PlainNetworks, text):
 		return nil
-	case !has && len(p.Networks) >= MaxNetworks:
-		return refuse("too-many", "networks", MaxNetworks, len(p.Networks)+1)
+	case !has && len(p.Networks) >= maxNetworks:
+		return refuse("too-many", "networks", maxNetworks, len(p.Networks)+1)
 	}
 	kind := "network-allowed"
 	if m.End {

@@ -147,7 +147,7 @@ func TestNetworks(t *testing.T) {
 func TestAccessRefusals(t *testing.T) {
 	w := setUp(t, nil)
 	w.must(addToken("a", "ann", "submit"))
-	many := make([]string, MaxRoles+1)
+	many := make([]string, maxRoles+1)
 	for i := range many {
 		many[i] = "submit"
 	}
@@ -178,7 +178,7 @@ func TestAccessRefusals(t *testing.T) {
 			t.Errorf("%v: %v", c.command, err)
 		}
 	}
-	for i := range MaxNetworks {
+	for i := range maxNetworks {
 		w.must(allowNetwork("p", fmt.Sprintf("10.%d.0.0/16", i), false))
 	}
 	if _, err := w.ask(allowNetwork("p", "11.0.0.0/8", false)); !errors.Is(err, ErrInvalid) {

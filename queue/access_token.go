@@ -59,16 +59,16 @@ func (t *transition) checkToken(m *queuepb.AddToken) error {
 	case len(m.Sha256) != sha256.Size:
 		return refuse("sha256", sha256.Size, len(m.Sha256))
 	case !isTokenName(m.Name):
-		return refuse("token-name", m.Name, MaxTokenName)
+		return refuse("token-name", m.Name, maxTokenName)
 	case m.Name == Administrator:
 		return refuse("token-name-taken", m.Name)
-	case len(m.Roles) == 0 || len(m.Roles) > MaxRoles:
-		return refuse("token-roles", MaxRoles, len(m.Roles))
+	case len(m.Roles) == 0 || len(m.Roles) > maxRoles:
+		return refuse("token-roles", maxRoles, len(m.Roles))
 	case m.Expires < 0:
 		return refuse("negative", "expires")
 	case m.Expires != 0 && m.Expires <= t.time:
 		return refuse("token-expired", stamp(m.Expires))
-	case len(t.accessTokens) >= MaxTokens:
+	case len(t.accessTokens) >= maxTokens:
 		return refuse("too-many-tokens", len(t.accessTokens))
 	}
 	for _, a := range t.accessTokens {
@@ -89,7 +89,7 @@ func (t *transition) checkToken(m *queuepb.AddToken) error {
 	return nil
 }
 
-// isTokenName reports whether name consists of 1 to MaxTokenName letters, digits and the characters . _ - @ +. It must begin with a
+// isTokenName reports whether name consists of 1 to maxTokenName letters, digits and the characters . _ - @ +. It must begin with a
 // letter, because a number would be mistaken for a token's ID.
 func isTokenName(name string) bool {
 	letter := func(c byte) bool { return c >= 'a' && c <= 'z' || c >= 'A' && c <= 'Z' }
@@ -98,7 +98,7 @@ func isTokenName(name string) bool {
 			return false
 		}
 	}
-	return name != "" && len(name) <= MaxTokenName && letter(name[0])
+	return name != "" && len(name) <= maxTokenName && letter(name[0])
 }
 
 // checkRole checks that a role is valid. If the role is for a single printer, that printer must exist.
@@ -152,8 +152,8 @@ func (t *transition) changeRole(m *queuepb.ChangeRole) error {
 		return refuse("role-not-given", a.Id, a.Name, m.Role)
 	case !m.Take && has:
 		return nil
-	case !m.Take && len(a.Roles) >= MaxRoles:
-		return refuse("token-roles", MaxRoles, len(a.Roles)+1)
+	case !m.Take && len(a.Roles) >= maxRoles:
+		return refuse("token-roles", maxRoles, len(a.Roles)+1)
 	}
 	if m.Take {
 		t.takeRole(a, m.Role, m.Cause)

@@ -90,7 +90,7 @@ func (t *transition) executeOnce(c *queuepb.Command) (job uint64, repeated bool,
 			subject = j
 			receipts = &j.Receipts
 		}
-		*receipts = append((*receipts)[max(0, len(*receipts)+1-MaxReceipts):], receipt)
+		*receipts = append((*receipts)[max(0, len(*receipts)+1-maxReceipts):], receipt)
 		t.touch(subject)
 	}
 	return job, repeated, err

@@ -86,11 +86,11 @@ func TestScopeOfActionKeys(t *testing.T) {
 	w.is(a, Pending, "")
 	w.must(by("ann", withKey("k", holdJob(a))))
 	w.is(a, Held, reasonHold)
-	for i := range MaxReceipts {
+	for i := range maxReceipts {
 		w.must(withKey(fmt.Sprint(i), holdJob(a)))
 	}
 	w.repeats(withKey("0", holdJob(a)))
-	if n := len(w.job(a).Receipts); n != MaxReceipts {
+	if n := len(w.job(a).Receipts); n != maxReceipts {
 		t.Errorf("%d receipts", n)
 	}
 }

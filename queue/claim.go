@@ -197,7 +197,7 @@ func (t *transition) checkAnswer(m *queuepb.Resume) error {
 		return refuse("unknown-class", m.Class, t.version)
 	case m.Feedback > uint32(Confirms):
 		return refuse("unknown-class", m.Feedback, t.version)
-	case max(len(m.Learned), len(m.About), len(m.Identity), len(m.Address)) > MaxText || len(m.Formats) > MaxFormats || len(m.Capabilities) > MaxCapability:
+	case max(len(m.Learned), len(m.About), len(m.Identity), len(m.Address)) > MaxText || len(m.Formats) > maxFormats || len(m.Capabilities) > maxCapability:
 		return refuse("answer-too-long")
 	}
 	for _, format := range m.Formats {

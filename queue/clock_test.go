@@ -51,7 +51,7 @@ func TestWhatEndedInTheFutureIsKeptAsLongAsUsual(t *testing.T) {
 			t.Errorf("due at once: %v", due)
 		}
 	}
-	w.now = w.now.Add(max(KeyRetain, DefaultRetain) + time.Minute)
+	w.now = w.now.Add(max(keyRetain, DefaultRetain) + time.Minute)
 	w.entry(w.tag(&queuepb.Command{Body: &queuepb.Command_Expire{Expire: w.dueAt(w.now, 10)}}))
 	if w.HasJob(id) || w.keys > 0 {
 		t.Errorf("the job is kept: %v; keys: %d", w.HasJob(id), w.keys)

@@ -69,7 +69,7 @@ func (t *transition) keepRemovedDevice(identity string, attempt uint64) *removed
 	}
 	r.Attempt = attempt
 	t.touch(r)
-	if len(t.removedDevices) > MaxRemovedDevices {
+	if len(t.removedDevices) > maxRemovedDevices {
 		t.dropRemovedDevice()
 	}
 	return r

@@ -108,10 +108,10 @@ func TestHistoryLostPool(t *testing.T) {
 func TestRemovedDevicesAreBounded(t *testing.T) {
 	w := setUp(t, nil)
 	s := &transition{State: w.State}
-	for i := range uint64(MaxRemovedDevices + 2) {
+	for i := range uint64(maxRemovedDevices + 2) {
 		s.keepLastAttempt(&device{Device: Device{Identity: fmt.Sprint("tray", i), LastAttempt: i + 1}})
 	}
-	if n := len(w.removedDevices); n != MaxRemovedDevices || w.droppedAttempt != 2 {
+	if n := len(w.removedDevices); n != maxRemovedDevices || w.droppedAttempt != 2 {
 		t.Fatalf("%d removed devices, attempts up to %d dropped", n, w.droppedAttempt)
 	}
 	w.drain()

@@ -1,7 +1,6 @@
 package queue
 
 import (
-	"printq/queue/evidence"
 	"printq/queue/queuepb"
 )
 
@@ -58,12 +57,6 @@ const (
 // MayCountOthers reports whether an increase of the counter may be due to another host's job, in which case it confirms nothing. That
 // includes a counter that lags, because it may still be counting the other host's pages when printq's job begins.
 func (t Traits) MayCountOthers() bool { return t&(Shared|CountsLate) != 0 }
-
-// MayBeSheets reports whether the page counter may count sheets rather than sides, judging by rise: the counter's increase while the
-// given number of two-sided sheets was sent.
-func (t Traits) MayBeSheets(rise uint64, sheets int) bool {
-	return t&CountsSides == 0 && evidence.FitsSheets(rise, uint64(sheets))
-}
 
 func (d *device) has(trait Traits) bool { return Traits(d.Traits)&trait != 0 }
 

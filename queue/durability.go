@@ -15,9 +15,6 @@ const (
 
 var durabilities = []Durability{ByMajority, InAllZones, ByAll}
 
-// Valid reports whether d is one of the durabilities.
-func (d Durability) Valid() bool { return slices.Contains(durabilities, d) }
-
 // Or returns the stronger of two durabilities.
 func (d Durability) Or(other Durability) Durability {
 	return durabilities[max(slices.Index(durabilities, d), slices.Index(durabilities, other), 0)]

@@ -44,15 +44,15 @@ func (s *State) Due(now, settled time.Time, calm time.Duration, limit int) *queu
 		slices.Sort(m.Finished)
 		m.Finished = slices.Compact(m.Finished)
 	}
-	excess := s.keys - MaxKeys
+	excess := s.keys - maxKeys
 	for k := range s.keyEnds.all() {
-		if len(m.Keys) >= limit || !over(k.ended, int64(KeyRetain)) && len(m.Keys) >= excess {
+		if len(m.Keys) >= limit || !over(k.ended, int64(keyRetain)) && len(m.Keys) >= excess {
 			break
 		}
 		m.Keys = append(m.Keys, k.key)
 	}
 	for _, id := range slices.Sorted(maps.Keys(s.sessions)) {
-		if over(s.sessions[id].Touched, int64(SessionIdle)) {
+		if over(s.sessions[id].Touched, int64(sessionIdle)) {
 			m.Sessions = append(m.Sessions, id)
 		}
 	}
@@ -225,7 +225,7 @@ func (t *transition) expireKeys(keys []string) (n uint64) {
 			continue
 		}
 		k := t.usedKey(key)
-		if k == nil || !t.elapsed(k.Ended, int64(KeyRetain)) && t.keys <= MaxKeys {
+		if k == nil || !t.elapsed(k.Ended, int64(keyRetain)) && t.keys <= maxKeys {
 			continue
 		}
 		t.dropKey(k)
@@ -236,7 +236,7 @@ func (t *transition) expireKeys(keys []string) (n uint64) {
 
 func (t *transition) expireSessions(ids []uint64) (n uint64) {
 	for _, id := range ids {
-		if s := t.sessions[id]; s != nil && t.elapsed(s.Touched, int64(SessionIdle)) {
+		if s := t.sessions[id]; s != nil && t.elapsed(s.Touched, int64(sessionIdle)) {
 			t.dropSession(s)
 			n++
 		}

@@ -17,8 +17,8 @@ type Group = queuepb.Group
 // Everyone is the group that every person is in.
 const Everyone = "everyone"
 
-// MaxGroups is the number of groups that may have roles.
-const MaxGroups = 10_000
+// maxGroups is the number of groups that may have roles.
+const maxGroups = 10_000
 
 type group struct {
 	record
@@ -76,10 +76,10 @@ func (t *transition) changeGroupRole(m *queuepb.ChangeGroupRole) error {
 		return nil
 	case m.Group == "" || len(m.Group) > MaxText:
 		return refuse("group-name", MaxText, len(m.Group))
-	case g == nil && len(t.groups) >= MaxGroups:
+	case g == nil && len(t.groups) >= maxGroups:
 		return refuse("too-many-groups", len(t.groups))
-	case g != nil && len(g.Roles) >= MaxRoles:
-		return refuse("too-many", "roles", MaxRoles, len(g.Roles)+1)
+	case g != nil && len(g.Roles) >= maxRoles:
+		return refuse("too-many", "roles", maxRoles, len(g.Roles)+1)
 	}
 	if err := t.checkRole(m.Role); err != nil {
 		return err

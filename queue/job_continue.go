@@ -21,7 +21,7 @@ func (j *job) beginning() uint32 {
 		from, _ := j.span(a)
 		begin = min(begin, from)
 	}
-	if j.Of == 0 || len(j.Attempts) == MaxAttempts || begin == j.pieces().in(j.total()) {
+	if j.Of == 0 || len(j.Attempts) == maxAttempts || begin == j.pieces().in(j.total()) {
 		return 0
 	}
 	return begin

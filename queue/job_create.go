@@ -20,8 +20,8 @@ func (t *transition) create(m *queuepb.CreateJob) (id uint64, repeated bool, err
 		Hold: m.Hold, Ttl: m.Ttl, PageRanges: m.PageRanges, Options: m.Options, Warnings: m.Warnings, Created: true, Owner: t.origin.By,
 		HoldUntil: holdUntil(m.Hold, m.HoldUntil),
 	}}
-	if len(m.PageRanges) > MaxRanges {
-		return 0, false, refuse("too-long", "page_ranges", MaxRanges, len(m.PageRanges))
+	if len(m.PageRanges) > maxRanges {
+		return 0, false, refuse("too-long", "page_ranges", maxRanges, len(m.PageRanges))
 	}
 	if err := j.checkTicket(Edition(t.version)); err != nil {
 		return 0, false, err
@@ -33,7 +33,7 @@ func (t *transition) create(m *queuepb.CreateJob) (id uint64, repeated bool, err
 	switch {
 	case err != nil:
 		return 0, false, err
-	case len(t.incoming.list) >= MaxOpen:
+	case len(t.incoming.list) >= maxOpen:
 		return 0, false, refuse("too-many-open", len(t.incoming.list))
 	}
 	j.Ttl = cmp.Or(j.Ttl, p.Settings.GetTtl())

@@ -280,7 +280,7 @@ func TestAttachUpload(t *testing.T) {
 func TestOpenJobsAreBounded(t *testing.T) {
 	w := setUp(t, nil)
 	var cmds []*queuepb.Command
-	for range MaxOpen {
+	for range maxOpen {
 		cmds = append(cmds, createJob("p"))
 	}
 	w.entry(cmds...)

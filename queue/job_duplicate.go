@@ -116,14 +116,14 @@ func (t *transition) keepDuplicateHeld(j *job) bool {
 	return true
 }
 
-// pruneUnseen drops unseen responses, oldest first, until the oldest has not expired and fewer than MaxUnseen are left.
+// pruneUnseen drops unseen responses, oldest first, until the oldest has not expired and fewer than maxUnseen are left.
 func (t *transition) pruneUnseen() {
 	for {
 		var oldest *unseen
 		for oldest = range t.unseen.byAge.all() {
 			break
 		}
-		if oldest == nil || oldest.Until > t.time && len(t.unseen.byJob) < MaxUnseen {
+		if oldest == nil || oldest.Until > t.time && len(t.unseen.byJob) < maxUnseen {
 			return
 		}
 		t.dropUnseen(oldest)

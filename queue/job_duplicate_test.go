@@ -125,7 +125,7 @@ func TestNoDuplicateDetection(t *testing.T) {
 // Unseen answers are limited by time and number.
 func TestUnseenIsBounded(t *testing.T) {
 	w := setUp(t, nil)
-	for i := range MaxUnseen + 3 {
+	for i := range maxUnseen + 3 {
 		w.unseen.add(&unseen{Unseen: queuepb.Unseen{
 			Job: uint64(1000 + i), Print: []byte{byte(i), byte(i >> 8), byte(i >> 16)}, Until: dawn.Add(time.Hour).UnixNano(), Index: 1,
 		}})
@@ -134,7 +134,7 @@ func TestUnseenIsBounded(t *testing.T) {
 	a := attachTo(id, "x")
 	a.GetAttachDocument().UnseenFor = int64(time.Minute)
 	w.attachCommand(a, "x")
-	if n := len(w.unseen.byJob); n != MaxUnseen || w.unseen.byJob[1000] != nil || w.unseen.byJob[id] == nil || len(w.unseen.byPrint) != n {
+	if n := len(w.unseen.byJob); n != maxUnseen || w.unseen.byJob[1000] != nil || w.unseen.byJob[id] == nil || len(w.unseen.byPrint) != n {
 		t.Errorf("%d answers are kept", n)
 	}
 	w.now = w.now.Add(time.Hour)

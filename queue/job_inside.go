@@ -17,7 +17,7 @@ func leftPaper(a *queuepb.Attempt) bool {
 // noteOutput records that j is the last job to have printed on the device.
 func (d *device) noteOutput(j *job) {
 	d.Output = append(slices.DeleteFunc(d.Output, func(id uint64) bool { return id == j.Id }), j.Id)
-	if len(d.Output) > MaxInside+1 {
+	if len(d.Output) > maxInside+1 {
 		d.Output = slices.Delete(d.Output, 0, 1)
 	}
 }
@@ -38,7 +38,7 @@ func (d *device) noteOutputInOrder(j *job) {
 }
 
 // outputAfter returns the jobs that the device has printed since the last page of j. If j has already dropped out of Device.Output,
-// the result is all of that list, which is longer than MaxInside.
+// the result is all of that list, which is longer than maxInside.
 func (d *device) outputAfter(j *Job) []uint64 {
 	i := slices.Index(d.Output, j.Id)
 	if i < 0 && !slices.ContainsFunc(j.Attempts, func(a *queuepb.Attempt) bool { return a.Device == d.Id && leftPaper(a) }) {
@@ -62,7 +62,7 @@ func addInside(j *Job, others []uint64) {
 	for _, id := range others {
 		switch {
 		case slices.Contains(j.Inside, id):
-		case len(j.Inside) < MaxInside:
+		case len(j.Inside) < maxInside:
 			j.Inside = append(j.Inside, id)
 		default:
 			j.MoreInside = true

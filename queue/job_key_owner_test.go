@@ -57,7 +57,7 @@ func TestKeysOfOwners(t *testing.T) {
 				w.wantKey(user, uint64(i+1))
 			}
 		}
-		w.now = w.now.Add(KeyRetain)
+		w.now = w.now.Add(keyRetain)
 		w.expire(t)
 		if o := w.submitAs(users[1], "later"); w.Stats().Keys != 0 || o.Err != nil || o.Repeated {
 			t.Errorf("after their time, %d keys are left: %+v", w.Stats().Keys, o)
@@ -94,7 +94,7 @@ func TestSharedKeyOutlivesItsJob(t *testing.T) {
 	w.raise(backupVersion)
 	id := w.submitAs("ann", "ann").Job
 	w.done(1, 1, false, "")
-	w.now = w.now.Add(KeyRetain / 2)
+	w.now = w.now.Add(keyRetain / 2)
 	w.expire(t)
 	w.raise(fleetVersion)
 	w.drain()

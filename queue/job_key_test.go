@@ -31,7 +31,7 @@ func TestIdempotencyKey(t *testing.T) {
 			t.Errorf("%s: another request: %+v", ended, o)
 		}
 	}
-	w.now = w.now.Add(KeyRetain)
+	w.now = w.now.Add(keyRetain)
 	w.expire(t)
 	if n := w.Stats().Keys; n != 0 {
 		t.Errorf("%d keys are left", n)

@@ -10,9 +10,9 @@ import (
 // OptionLimit returns how many options a job of an [Edition] may have.
 func OptionLimit(edition uint32) int {
 	if edition >= DrawerEdition {
-		return 2 * MaxOptions
+		return 2 * maxOptions
 	}
-	return MaxOptions
+	return maxOptions
 }
 
 // checkOptions validates a job's options. It also validates a printer's offers and defaults, which have the same form.

@@ -9,10 +9,10 @@ import (
 
 // Defaults and limits of [LogSettings]. There are minimums because notifications and the console need the newest lines.
 const (
-	DefaultLogKeep  = 30 * 24 * time.Hour
-	MinLogKeep      = time.Hour
+	defaultLogKeep  = 30 * 24 * time.Hour
+	minLogKeep      = time.Hour
 	MaxLogKeep      = 10 * 366 * 24 * time.Hour
-	DefaultLogLines = 1_000_000
+	defaultLogLines = 1_000_000
 	MinLogLines     = 10_000
 	MaxLogLines     = 1_000_000_000
 )
@@ -43,14 +43,14 @@ type logSettings struct {
 // LogSettings returns the settings of the audit log.
 func (s *State) LogSettings() LogSettings {
 	return LogSettings{
-		Keep: cmp.Or(time.Duration(s.log.keep), DefaultLogKeep), Lines: cmp.Or(s.log.lines, DefaultLogLines), JobNames: !s.log.hideNames,
+		Keep: cmp.Or(time.Duration(s.log.keep), defaultLogKeep), Lines: cmp.Or(s.log.lines, defaultLogLines), JobNames: !s.log.hideNames,
 	}
 }
 
 // setLog changes all the settings that a command names, or none.
 func (t *transition) setLog(m *queuepb.SetLog) error {
 	switch keep := time.Duration(m.Keep); {
-	case keep != 0 && (keep < MinLogKeep || keep > MaxLogKeep):
+	case keep != 0 && (keep < minLogKeep || keep > MaxLogKeep):
 		return refuse("log-keep", keep)
 	case m.Lines != 0 && (m.Lines < MinLogLines || m.Lines > MaxLogLines):
 		return refuse("log-lines", MinLogLines, MaxLogLines, m.Lines)

@@ -82,7 +82,7 @@ func namingSaga(w *world) {
 
 func TestSetLog(t *testing.T) {
 	w := newWorldAt(t, firstVersion)
-	want := LogSettings{Keep: DefaultLogKeep, Lines: DefaultLogLines, JobNames: true}
+	want := LogSettings{Keep: defaultLogKeep, Lines: defaultLogLines, JobNames: true}
 	w.raise(ticketVersion)
 	if _, err := w.ask(setLog(&queuepb.SetLog{JobNames: new(false)})); !errors.Is(err, ErrVoid) || w.LogSettings() != want {
 		t.Errorf("before its cluster version: %v, %+v", err, w.LogSettings())
@@ -90,9 +90,9 @@ func TestSetLog(t *testing.T) {
 	w.raise(backupVersion)
 	for _, m := range []*queuepb.SetLog{
 		{Keep: -1},
-		{Keep: int64(MinLogKeep - 1)},
+		{Keep: int64(minLogKeep - 1)},
 		{Keep: int64(MaxLogKeep + 1)},
-		{Keep: int64(MinLogKeep), Lines: MinLogLines - 1},
+		{Keep: int64(minLogKeep), Lines: MinLogLines - 1},
 		{Lines: MaxLogLines + 1, JobNames: new(false)},
 	} {
 		if _, err := w.ask(setLog(m)); !errors.Is(err, ErrInvalid) || w.LogSettings() != want {
@@ -100,7 +100,7 @@ func TestSetLog(t *testing.T) {
 		}
 	}
 	lines := len(w.lines)
-	if w.must(setLog(&queuepb.SetLog{Lines: DefaultLogLines, JobNames: new(true)})); len(w.lines) != lines {
+	if w.must(setLog(&queuepb.SetLog{Lines: defaultLogLines, JobNames: new(true)})); len(w.lines) != lines {
 		t.Errorf("nothing has changed: %s", w.lines[lines])
 	}
 	w.must(setLog(&queuepb.SetLog{Keep: int64(MaxLogKeep), JobNames: new(false)}))

@@ -120,7 +120,7 @@ func (t *transition) checkInvitation(m *queuepb.InviteMember) error {
 			count++
 		}
 	}
-	if count >= MaxMembers {
+	if count >= maxMembers {
 		return refuse("too-many-members", count)
 	}
 	return nil
@@ -227,7 +227,7 @@ func (t *transition) promote(m *queuepb.PromoteMembers) error {
 	return nil
 }
 
-// dismiss records that a member has left. The record is kept, so that the member can be told why it is refused. Beyond MaxLeftMembers
+// dismiss records that a member has left. The record is kept, so that the member can be told why it is refused. Beyond maxLeftMembers
 // such records, those with the lowest ids are deleted.
 func (t *transition) dismiss(m *queuepb.DismissMember) error {
 	x, err := t.findMember(m.Member)
@@ -240,7 +240,7 @@ func (t *transition) dismiss(m *queuepb.DismissMember) error {
 	t.num("member", x.Id)
 	t.end()
 	gone := slices.DeleteFunc(t.memberList(), func(m *member) bool { return m.Left == 0 })
-	for len(gone) > MaxLeftMembers {
+	for len(gone) > maxLeftMembers {
 		t.forgetMember(gone[0])
 		gone = gone[1:]
 	}

@@ -153,7 +153,7 @@ func TestInvitationExpires(t *testing.T) {
 // An id is not given out again, not even if its record is gone.
 func TestMemberIDIsNeverUsedTwice(t *testing.T) {
 	w := newMembers(t, 1)
-	for i := range uint64(2 * MaxLeftMembers) {
+	for i := range uint64(2 * maxLeftMembers) {
 		name := fmt.Sprint(i)
 		id, code := w.invite(name, 0)
 		w.expect("invite", id, code, 2+i, "")

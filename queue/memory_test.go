@@ -30,7 +30,7 @@ func TestMemoryEstimate(t *testing.T) {
 	testsize.SkipQuick(t, "it makes thousands of jobs")
 	const jobs = 2000
 	var options []*queuepb.Option
-	for i := range MaxOptions {
+	for i := range maxOptions {
 		options = append(options, &queuepb.Option{Name: fmt.Sprintf("x-%02d", i), Value: "v"})
 	}
 	crowd(t, 1, 1).Drain() // protobuf builds its tables on first use, which must not count for the first case

@@ -24,11 +24,11 @@ const (
 	MaxPeople = 100_000
 	// MaxPersonName is the maximum length of a user name or a full name, in bytes.
 	MaxPersonName = 255
-	// MaxPersonGroups is the number of groups with roles that a person may be in.
-	MaxPersonGroups = 256
-	// PersonRetain is how long a record is kept after its last update. The record of a blocked person never expires. If a person keeps
+	// maxPersonGroups is the number of groups with roles that a person may be in.
+	maxPersonGroups = 256
+	// personRetain is how long a record is kept after its last update. The record of a blocked person never expires. If a person keeps
 	// signing in, the members renew the record long before it expires.
-	PersonRetain = 400 * 24 * time.Hour
+	personRetain = 400 * 24 * time.Hour
 )
 
 // ErrNoPerson is the kind of [Refusal] for a person of whom there is no record.
@@ -151,8 +151,8 @@ func checkAccount(a *queuepb.Account) error {
 		return refuse("too-long", "an id or a group of the account", MaxText, longest)
 	case max(len(a.Login), len(a.Name)) > MaxPersonName:
 		return refuse("too-long", "name", MaxPersonName, max(len(a.Login), len(a.Name)))
-	case len(a.Groups) > MaxPersonGroups:
-		return refuse("too-many", "groups with roles", MaxPersonGroups, len(a.Groups))
+	case len(a.Groups) > maxPersonGroups:
+		return refuse("too-many", "groups with roles", maxPersonGroups, len(a.Groups))
 	}
 	return nil
 }
@@ -209,7 +209,7 @@ func (t *transition) personChanged(p *person) {
 	t.touch(p)
 }
 
-func (p *person) expires() int64 { return p.Updated + int64(PersonRetain) }
+func (p *person) expires() int64 { return p.Updated + int64(personRetain) }
 
 // duePeople returns the sorted ids of up to limit records that have expired.
 func (s *State) duePeople(at int64, limit int) (due []string) {
@@ -217,7 +217,7 @@ func (s *State) duePeople(at int64, limit int) (due []string) {
 	if at < r.quietUntil {
 		return nil
 	}
-	r.quietUntil = at + int64(PersonRetain)
+	r.quietUntil = at + int64(personRetain)
 	for id, p := range r.byID {
 		if p.Blocked {
 			continue

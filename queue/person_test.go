@@ -61,7 +61,7 @@ func TestGoldenV6People(t *testing.T) {
 	w.must(blockPerson(zoe, true))
 	w.must(disablePerson("1", "Zoë O'Brien"))
 	w.entry(w.tag(&queuepb.Command{Body: &queuepb.Command_Checkpoint{Checkpoint: &queuepb.Checkpoint{}}}))
-	w.now = w.now.Add(PersonRetain + time.Hour)
+	w.now = w.now.Add(personRetain + time.Hour)
 	w.expireDue()
 	golden(t, w, "testdata/golden-v6-people.ndjson", []string{
 		"group-role-given", "group-role-taken", "person-added", "person-changed", "person-signed-out", "person-blocked", "person-unblocked",
@@ -133,7 +133,7 @@ func TestPeopleExpire(t *testing.T) {
 			t.Errorf("the people are %q, want %q", names, want)
 		}
 	}
-	w.now = w.now.Add(PersonRetain - time.Hour)
+	w.now = w.now.Add(personRetain - time.Hour)
 	w.must(setPerson("renewed", "renewed"))
 	check("blocked", "gone", "renewed")
 	w.now = w.now.Add(2 * time.Hour)
@@ -187,7 +187,7 @@ func TestPeopleRefusals(t *testing.T) {
 	}{
 		{setPerson("", "Zoë"), ErrInvalid, "stable id"},
 		{setPerson("1", strings.Repeat("x", MaxPersonName+1)), ErrInvalid, "256"},
-		{setPerson("1", "Zoë", make([]string, MaxPersonGroups+1)...), ErrInvalid, "257"},
+		{setPerson("1", "Zoë", make([]string, maxPersonGroups+1)...), ErrInvalid, "257"},
 		{blockPerson("person:x", false), ErrNoPerson, "person list"},
 		{signOutPerson("person:x"), ErrNoPerson, "person list"},
 		{changeGroupRole("", "submit", false), ErrInvalid, "name of a group"},

@@ -147,8 +147,8 @@ func (t *transition) settingsOf(m *queuepb.SetPrinter) (*queuepb.PrinterSettings
 		return nil, refuse("reprint-by", s.ReprintBy)
 	case s.MaxCopies > MaxCopies:
 		return nil, refuse("copies", MaxCopies, s.MaxCopies)
-	case len(s.Devices) > MaxDevices:
-		return nil, refuse("too-many", "devices", MaxDevices, len(s.Devices))
+	case len(s.Devices) > maxDevices:
+		return nil, refuse("too-many", "devices", maxDevices, len(s.Devices))
 	}
 	return s, checkPrinterName(m.Name)
 }

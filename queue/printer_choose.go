@@ -115,7 +115,7 @@ func (t *transition) bind(d *device, j *job) {
 	j.device = d
 	j.Device = d.Id
 	j.PrintsAt = j.elsewhere(d.printer)
-	if len(j.Attempts) >= MaxAttempts {
+	if len(j.Attempts) >= maxAttempts {
 		j.Attempts = slices.Delete(j.Attempts, 0, 1)
 	}
 	token := d.Token

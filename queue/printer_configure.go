@@ -100,13 +100,13 @@ func networksOf(prefixes []string) (networks []string, err error) {
 		}
 		networks = append(networks, prefix.String())
 	}
-	if networks = sortedSet(networks); len(networks) > MaxNetworks {
-		return nil, refuse("too-many", "networks", MaxNetworks, len(networks))
+	if networks = sortedSet(networks); len(networks) > maxNetworks {
+		return nil, refuse("too-many", "networks", maxNetworks, len(networks))
 	}
 	return networks, nil
 }
 
-// replaceNetworks sets a printer's networks. It removes the old ones before it adds new ones, to stay within MaxNetworks.
+// replaceNetworks sets a printer's networks. It removes the old ones before it adds new ones, to stay within maxNetworks.
 func (t *transition) replaceNetworks(p *printer, networks, plain []string, c *queuepb.Cause) {
 	for _, old := range slices.Clone(p.Networks) {
 		if !slices.Contains(networks, old) {

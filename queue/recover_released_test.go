@@ -108,7 +108,7 @@ func (t *transition) oldJudge(d *device, m *queuepb.Resume, replaced bool) oldVe
 func (d *device) mayHaveCountedSheets(m *queuepb.Resume) bool {
 	twoSided := strings.HasPrefix(OptionValue(d.job.Options, "sides"), "two-sided")
 	sheets := (d.Intended - d.Base) * ((d.job.pagesPerUnit() + 1) / 2)
-	return twoSided && d.Batch == nil && d.counterMayMislead() && Traits(d.Traits).MayBeSheets(m.Counter-d.Counter, int(sheets))
+	return twoSided && d.Batch == nil && d.counterMayMislead() && Traits(d.Traits).mayBeSheets(m.Counter-d.Counter, int(sheets))
 }
 
 type oldVerdict struct {
@@ -227,4 +227,10 @@ func (t *transition) addsUp(d *device, m *queuepb.Resume) bool {
 		return false
 	}
 	return m.Counter == d.Due || d.Ahead[0].Batch != nil && m.Counter < d.Due
+}
+
+// mayBeSheets reports whether the page counter may count sheets rather than sides, judging by rise: the counter's increase while the
+// given number of two-sided sheets was sent.
+func (t Traits) mayBeSheets(rise uint64, sheets int) bool {
+	return t&CountsSides == 0 && evidence.FitsSheets(rise, uint64(sheets))
 }

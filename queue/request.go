@@ -14,8 +14,8 @@ import (
 // may still propose the request at any time. Command.request prevents the request from being carried out twice, and Command.deadline
 // prevents it from being carried out late.
 
-// MaxRequests is how many changes are remembered by their Command.request. New jobs and job actions use idempotency keys instead.
-const MaxRequests = 1024
+// maxRequests is how many changes are remembered by their Command.request. New jobs and job actions use idempotency keys instead.
+const maxRequests = 1024
 
 // A requestList holds the hashes of the latest requests that were carried out. Access shares the slice, so its elements must never be
 // overwritten.
@@ -28,7 +28,7 @@ func (*requestList) bucket() Bucket { return Requests }
 
 func (*requestList) key() []byte { return []byte(Requests) }
 
-// CarriedOut reports whether one of the last MaxRequests changes had this Command.request.
+// CarriedOut reports whether one of the last maxRequests changes had this Command.request.
 func (a *Access) CarriedOut(request []byte) bool { return containsHash(a.requests, request) }
 
 func containsHash(hashes [][]byte, hash []byte) bool {
@@ -48,7 +48,7 @@ func (t *transition) executeRequest(c *queuepb.Command) (job uint64, repeated bo
 		return 0, true, nil
 	}
 	if job, repeated, err = t.executeInTime(c); err == nil {
-		r.Hashes = append(r.Hashes[max(0, len(r.Hashes)+1-MaxRequests):], bytes.Clone(c.Request))
+		r.Hashes = append(r.Hashes[max(0, len(r.Hashes)+1-maxRequests):], bytes.Clone(c.Request))
 		t.access = nil
 		t.touch(r)
 	}

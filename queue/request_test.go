@@ -75,7 +75,7 @@ func TestRequestIsCarriedOutOnce(t *testing.T) {
 		t.Errorf("a refused request (%v) is remembered", err)
 	}
 	before := w.Access()
-	for i := range MaxRequests - 1 {
+	for i := range maxRequests - 1 {
 		w.must(asRequest(fmt.Sprint(i), accepting("p", true)))
 	}
 	if a := w.Access(); a.CarriedOut([]byte("reject")) || !a.CarriedOut([]byte("token")) || before.CarriedOut([]byte("0")) {

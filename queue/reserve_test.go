@@ -199,7 +199,7 @@ func TestInside(t *testing.T) {
 		printed uint32
 		want    int
 		more    bool
-	}{{0, 2, 0, false}, {2, 2, 2, false}, {2, 0, 0, false}, {2, 4, 0, false}, {MaxInside, 2, MaxInside, false}, {MaxInside + 1, 2, MaxInside, true}} {
+	}{{0, 2, 0, false}, {2, 2, 2, false}, {2, 0, 0, false}, {2, 4, 0, false}, {maxInside, 2, maxInside, false}, {maxInside + 1, 2, maxInside, true}} {
 		w := blindWorld(t, &queuepb.PrinterSettings{}, 1)
 		w.submit("p", 1, 1)
 		w.finish(1)
@@ -212,7 +212,7 @@ func TestInside(t *testing.T) {
 			others = append(others, w.submit("p", 1, 1))
 			w.finish(1)
 		}
-		if got := w.job(a).Inside; !slices.Equal(got, others[:min(c.others, MaxInside)]) {
+		if got := w.job(a).Inside; !slices.Equal(got, others[:min(c.others, maxInside)]) {
 			t.Errorf("%+v: before the answer, inside is %v", c, got)
 		}
 		w.must(resolveJob(a, c.printed, 0))

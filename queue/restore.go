@@ -88,7 +88,7 @@ func (s *State) mayBeLost(now time.Time) uint64 {
 func (t *transition) beginCluster(r Restoration, lost uint64) {
 	room := (math.MaxInt32 - min(t.nextJob, math.MaxInt32)) / 2 // IPP's job ids have 31 bits
 	gap := &queuepb.Gap{LastJob: t.LastJob(), NextJob: t.nextJob + min(lost, room), LastSeq: t.seq, NextSeq: t.seq + linesPerJob*lost}
-	t.gaps = append(t.gaps[max(0, len(t.gaps)-MaxGaps+1):], gap)
+	t.gaps = append(t.gaps[max(0, len(t.gaps)-maxGaps+1):], gap)
 	old, asOf := t.cluster, t.time
 	t.cluster = r.Cluster
 	t.term = t.entry.Term

@@ -241,10 +241,10 @@ func TestWalkOverGaps(t *testing.T) {
 
 func TestGapsAreBounded(t *testing.T) {
 	w := trays(t)
-	for i := range MaxGaps + 1 {
+	for i := range maxGaps + 1 {
 		w.restore(fmt.Sprint("c", i+2))
 	}
-	if len(w.gaps) != MaxGaps || w.gaps[MaxGaps-1].NextJob != w.LastJob()+1 {
+	if len(w.gaps) != maxGaps || w.gaps[maxGaps-1].NextJob != w.LastJob()+1 {
 		t.Errorf("%d gaps, the last is %v", len(w.gaps), w.gaps[len(w.gaps)-1])
 	}
 }

@@ -57,7 +57,7 @@ func (t *transition) evictSessions(member uint64) (forgotten uint64) {
 	slices.SortFunc(own, func(a, b *session) int {
 		return cmp.Or(cmp.Compare(b.Created, a.Created), cmp.Compare(b.Id, a.Id))
 	})
-	for _, s := range own[min(len(own), MaxSessions-1):] {
+	for _, s := range own[min(len(own), maxSessions-1):] {
 		forgotten = max(forgotten, s.Last)
 		t.dropSession(s)
 	}

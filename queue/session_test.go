@@ -37,13 +37,13 @@ func TestSessions(t *testing.T) {
 		t.Errorf("a refusal, and its repeat: %+v, %+v", a, b)
 	}
 
-	for s := uint64(10); s < 10+MaxSessions; s++ {
+	for s := uint64(10); s < 10+maxSessions; s++ {
 		request(s, 1, 0)
 	}
 	if w.sessions[9] != nil || w.sessions[10] == nil {
 		t.Error("only the oldest session of the member must be dropped")
 	}
-	w.now = w.now.Add(SessionIdle)
+	w.now = w.now.Add(sessionIdle)
 	w.entry(w.tag(&queuepb.Command{Body: &queuepb.Command_Checkpoint{Checkpoint: &queuepb.Checkpoint{}}}))
 	w.expire(t)
 	if len(w.sessions) != 0 {
@@ -53,7 +53,7 @@ func TestSessions(t *testing.T) {
 }
 
 func TestRequestDelayedOverRestarts(t *testing.T) {
-	for restarts := range uint64(3 * MaxSessions) {
+	for restarts := range uint64(3 * maxSessions) {
 		w := traysAt(t, Version)
 		request := func(session, earliest uint64) Outcome {
 			c := submit("p", 1, 1)

@@ -17,8 +17,8 @@ import (
 const (
 	// SignInCodeTime is how long a sign-in code can be used, and how long its browser can then retry.
 	SignInCodeTime = 5 * time.Minute
-	// MaxCodeSession is the longest session that a sign-in code can give.
-	MaxCodeSession = 90 * 24 * time.Hour
+	// maxCodeSession is the longest session that a sign-in code can give.
+	maxCodeSession = 90 * 24 * time.Hour
 
 	// maxSignInCodes is how many codes a token keeps. A further code replaces the oldest code.
 	maxSignInCodes = 16
@@ -74,7 +74,7 @@ func (t *transition) addSignInCode(m *queuepb.AddSignInCode) error {
 		return refuse("no-token", m.Token)
 	case len(m.Sha256) != sha256.Size:
 		return refuse("sha256", sha256.Size, len(m.Sha256))
-	case m.Lasts < int64(time.Minute) || m.Lasts > int64(MaxCodeSession):
+	case m.Lasts < int64(time.Minute) || m.Lasts > int64(maxCodeSession):
 		return refuse("code-lasts")
 	}
 	code := &queuepb.SignInCode{Sha256: bytes.Clone(m.Sha256), Lasts: m.Lasts, Expires: t.time + int64(SignInCodeTime)}

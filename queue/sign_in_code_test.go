@@ -11,7 +11,7 @@ import (
 
 func addCode(code string) *queuepb.Command {
 	sum := hashOf(code)
-	m := &queuepb.AddSignInCode{Token: 1, Sha256: sum[:], Lasts: int64(MaxCodeSession)}
+	m := &queuepb.AddSignInCode{Token: 1, Sha256: sum[:], Lasts: int64(maxCodeSession)}
 	return by("root", &queuepb.Command{Body: &queuepb.Command_AddSignInCode{AddSignInCode: m}})
 }
 
@@ -86,9 +86,9 @@ func TestSignInCodeNeedsVersion(t *testing.T) {
 
 func TestSignOutsElsewhereSpareCodeSession(t *testing.T) {
 	w := withWardToken(t, adoptionVersion)
-	phone := browserSession(1, w.now.Add(MaxCodeSession))
+	phone := browserSession(1, w.now.Add(maxCodeSession))
 	phone.FromCode = true
-	for n := range MaxSignOuts + 1 {
+	for n := range maxSignOuts + 1 {
 		w.must(signOut("ward", browserSession(2+n, w.now.Add(time.Hour))))
 	}
 	before := w.Access().SignedOut("ward", phone)

@@ -16,9 +16,9 @@ import (
 const (
 	// SessionIDSize is the length of the id of a browser's session, in bytes.
 	SessionIDSize = 16
-	// MaxSignOuts is how many ended sessions are listed for a user. When the list overflows, its oldest session is dropped, and all of
+	// maxSignOuts is how many ended sessions are listed for a user. When the list overflows, its oldest session is dropped, and all of
 	// the user's sessions that began no later than that session end too.
-	MaxSignOuts = 128
+	maxSignOuts = 128
 )
 
 // A signOutList holds the ended sessions of a user, sorted by when they began. Access shares the slice, so the slice must be replaced
@@ -76,7 +76,7 @@ func (t *transition) signOut(m *queuepb.SignOut) error {
 	l.Until = max(l.Until, m.Ends)
 	t.begin("signed-out", "", 0)
 	t.str("session", hex.EncodeToString(m.Id))
-	if oldest := l.Sessions[0]; len(l.Sessions) > MaxSignOuts {
+	if oldest := l.Sessions[0]; len(l.Sessions) > maxSignOuts {
 		l.BeganBefore, l.Sessions = oldest.Began+1, l.Sessions[1:]
 		if oldest.Ends > t.time { // otherwise the earlier sessions have expired anyway
 			t.str("all_before", stamp(l.BeganBefore))

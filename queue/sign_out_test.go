@@ -59,7 +59,7 @@ func TestTooManySignOuts(t *testing.T) {
 	w := withSessions(t)
 	ends := w.now.Add(time.Hour)
 	older, newer := browserSession(1, ends), browserSession(11, ends)
-	for n := range MaxSignOuts + 1 {
+	for n := range maxSignOuts + 1 {
 		if w.Access().SignedOut("ann", older) {
 			t.Fatalf("another session has ended after %d sign-outs", n)
 		}
@@ -74,14 +74,14 @@ func TestTooManySignOuts(t *testing.T) {
 func TestSignedOutForGood(t *testing.T) {
 	w, rnd := withSessions(t), rand.New(rand.NewPCG(1, 2))
 	var model []*queuepb.SignOut
-	for i, n := range rnd.Perm(4 * MaxSignOuts) {
+	for i, n := range rnd.Perm(4 * maxSignOuts) {
 		s := browserSession(n, w.now.Add(time.Duration(1+rnd.IntN(600))*time.Minute))
 		model = append(model, s)
 		w.must(signOut("ann", s))
 		if i%200 == 199 {
 			w.now = w.now.Add(5 * time.Hour)
 		}
-		if n := len(w.signOuts["ann"].Sessions); n > MaxSignOuts {
+		if n := len(w.signOuts["ann"].Sessions); n > maxSignOuts {
 			t.Fatalf("%d sessions are listed", n)
 		}
 	}

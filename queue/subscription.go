@@ -24,7 +24,7 @@ func (t *transition) subscribe(m *queuepb.Subscribe) error {
 		return err
 	}
 	switch {
-	case len(t.subscriptions) >= MaxSubscriptions:
+	case len(t.subscriptions) >= maxSubscriptions:
 		return refuse("too-many-subscriptions", len(t.subscriptions))
 	case m.Printer != "" && t.printers[m.Printer] == nil:
 		return refuse("no-printer", m.Printer)
@@ -55,8 +55,8 @@ func checkSubscribe(m *queuepb.Subscribe) error {
 	switch {
 	case m.Printer != "" && m.Job != 0:
 		return refuse("printer-and-job")
-	case len(m.Events) == 0 || len(m.Events) > MaxEvents || slices.ContainsFunc(m.Events, long):
-		return refuse("events", MaxEvents, MaxEvent)
+	case len(m.Events) == 0 || len(m.Events) > maxEvents || slices.ContainsFunc(m.Events, long):
+		return refuse("events", maxEvents, MaxEvent)
 	case len(m.User) > MaxText || len(m.UserData) > MaxEvent || len(m.Language) > MaxEvent:
 		return refuse("subscriber-too-long", MaxText, MaxEvent)
 	case m.Lease < 0:

@@ -42,7 +42,7 @@ func TestSubscribe(t *testing.T) {
 	if out, s := w.subscribe(subscribeTo("", 0, "all")); out.Subscription != 3 || s.Lease != int64(DefaultLease) {
 		t.Errorf("everything: %+v, %v", out, s)
 	}
-	many := make([]string, MaxEvents+1)
+	many := make([]string, maxEvents+1)
 	for name, c := range map[string]struct {
 		cmd  *queuepb.Command
 		want error
@@ -115,7 +115,7 @@ func TestSubscribe(t *testing.T) {
 
 func TestSubscriptionsAreBounded(t *testing.T) {
 	w := setUp(t, nil)
-	for range MaxSubscriptions {
+	for range maxSubscriptions {
 		w.subscribe(subscribeTo("p", 0, "all"))
 	}
 	if out, _ := w.subscribe(subscribeTo("p", 0, "all")); !errors.Is(out.Err, ErrLimit) {

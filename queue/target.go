@@ -16,11 +16,11 @@ type Target = queuepb.Target
 
 // Limits of targets.
 const (
-	MaxTargets = 32
-	// MaxTargetPrinters is the maximum number of names and prefixes in a target's list of printers.
-	MaxTargetPrinters = 256
-	// MaxTargetBytes is the maximum size of a target's encoded settings.
-	MaxTargetBytes = 64 << 10
+	maxTargets = 32
+	// maxTargetPrinters is the maximum number of names and prefixes in a target's list of printers.
+	maxTargetPrinters = 256
+	// maxTargetBytes is the maximum size of a target's encoded settings.
+	maxTargetBytes = 64 << 10
 	// MaxTold is the maximum number of open problems that a target remembers as already reported.
 	MaxTold = 20_000
 )
@@ -62,12 +62,12 @@ func (t *transition) addTarget(m *queuepb.AddTarget) error {
 func (t *transition) checkTarget(s *queuepb.TargetSettings) error {
 	switch {
 	case !isTokenName(s.GetName()):
-		return refuse("target-name", s.GetName(), MaxTokenName)
-	case len(s.Printers) > MaxTargetPrinters || proto.Size(s) > MaxTargetBytes:
-		return refuse("target-too-large", MaxTargetPrinters, MaxTargetBytes)
+		return refuse("target-name", s.GetName(), maxTokenName)
+	case len(s.Printers) > maxTargetPrinters || proto.Size(s) > maxTargetBytes:
+		return refuse("target-too-large", maxTargetPrinters, maxTargetBytes)
 	case t.targets[s.Name] != nil:
 		return refuse("target-exists", s.Name)
-	case len(t.targets) >= MaxTargets:
+	case len(t.targets) >= maxTargets:
 		return refuse("too-many-targets", len(t.targets))
 	}
 	for _, name := range s.Printers {

@@ -55,9 +55,9 @@ func TestTargetsAreChecked(t *testing.T) {
 	refused(addTarget("a b"), ErrInvalid)
 	refused(&queuepb.Command{Body: &queuepb.Command_AddTarget{AddTarget: &queuepb.AddTarget{}}}, ErrInvalid)
 	refused(addTarget("a", "none"), ErrNoPrinter)
-	refused(addTarget("a", slices.Repeat([]string{"x*"}, MaxTargetPrinters+1)...), ErrInvalid)
+	refused(addTarget("a", slices.Repeat([]string{"x*"}, maxTargetPrinters+1)...), ErrInvalid)
 	refused(removeTarget("a"), ErrNoTarget)
-	for i := range MaxTargets {
+	for i := range maxTargets {
 		w.must(addTarget(fmt.Sprint("t", i)))
 	}
 	refused(addTarget("t0"), ErrState)

@@ -227,7 +227,7 @@ func (t *transition) keepResult(r *keptResult) {
 	for _, kept := range t.results {
 		jobs += len(kept.Jobs)
 	}
-	for len(t.results) > MaxRequests || jobs > MaxResultJobs {
+	for len(t.results) > maxRequests || jobs > maxResultJobs {
 		jobs -= len(t.results[0].Jobs)
 		t.erase(t.results[0])
 		t.results = slices.Delete(t.results, 0, 1)

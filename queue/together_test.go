@@ -190,11 +190,11 @@ func TestMoveInPartsPausesThePrinter(t *testing.T) {
 
 func TestResultsAreBounded(t *testing.T) {
 	w := withWave(t)
-	for i := range MaxRequests + 3 {
+	for i := range maxRequests + 3 {
 		w.acts(fmt.Sprint(i), moveTo("q"))
 	}
 	w.drain()
-	if len(w.results) != MaxRequests || string(w.results[0].Id) != "3" {
+	if len(w.results) != maxRequests || string(w.results[0].Id) != "3" {
 		t.Errorf("%d results are kept, from %s on", len(w.results), w.results[0].Id)
 	}
 }

@@ -21,9 +21,9 @@ func (t *transition) chunk(m *queuepb.Chunk) (repeated bool, err error) {
 		u.Touched = t.time
 		t.touch(u)
 		return false, nil
-	case len(m.Upload) == 0 || len(m.Upload) > MaxUploadID || m.N >= MaxChunks || t.payload.Length == 0 || t.payload.Length > MaxInline:
+	case len(m.Upload) == 0 || len(m.Upload) > maxUploadID || m.N >= MaxChunks || t.payload.Length == 0 || t.payload.Length > MaxInline:
 		return false, refuse("chunk", m.N, t.payload.Length, MaxChunks, MaxInline)
-	case u == nil && len(t.uploads) >= MaxUploads:
+	case u == nil && len(t.uploads) >= maxUploads:
 		return false, refuse("too-many-uploads", len(t.uploads))
 	case u == nil:
 		u = &upload{Upload: queuepb.Upload{Id: m.Upload}}

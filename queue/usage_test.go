@@ -407,7 +407,7 @@ func TestLogOfNewClusters(t *testing.T) {
 	upgraded := counting(t)
 	upgraded.restore("c2")
 	for _, s := range []*State{NewAt("c1", usageVersion-1), upgraded.State} {
-		if got := s.LogSettings(); got.Keep != DefaultLogKeep || got.Lines != DefaultLogLines {
+		if got := s.LogSettings(); got.Keep != defaultLogKeep || got.Lines != defaultLogLines {
 			t.Errorf("an older cluster has %+v in version %d", got, s.Version())
 		}
 	}

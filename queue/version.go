@@ -72,7 +72,7 @@ const (
 	// last check and its late resets.
 	ownerVersion = 14
 	// dailyVersion added edition 6 of the rules for documents. It also lets a device have render=always or tls=on, and lets a job open a
-	// cash drawer (R38) and have more than MaxOptions options.
+	// cash drawer (R38) and have more than maxOptions options.
 	// A job that is closed because its document was refused keeps the cause as a warning. If a printer is out of labels or has its
 	// cover open, its label count is kept across a planned change of leader.
 	dailyVersion = 15

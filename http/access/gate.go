@@ -156,7 +156,7 @@ func (g *Gate) Stranger(r *nethttp.Request, via queue.Via) *Caller {
 
 // signInWith signs the caller in by the credentials of its Authorization header.
 func (g *Gate) signInWith(r *nethttp.Request, c *Caller, text string) error {
-	if g.directory != nil && !IsCredential(text) {
+	if g.directory != nil && !isCredential(text) {
 		if login, password, ok := r.BasicAuth(); ok {
 			return g.signInBasic(r.Context(), c, login, password)
 		}
@@ -174,7 +174,7 @@ func (a remote) String() string { return string(a) }
 // HTTP Basic does not matter: print dialogs fill in the name at the client's own system. Otherwise the user name may be the token.
 func credentials(r *nethttp.Request) string {
 	if login, password, ok := r.BasicAuth(); ok {
-		if IsCredential(login) && !IsCredential(password) {
+		if isCredential(login) && !isCredential(password) {
 			return login
 		}
 		return password

@@ -50,7 +50,7 @@ func (g *Gate) SignIn(ctx context.Context, c *Caller, login, password string) er
 // authenticate asks the directory about a password, unless there have been too many wrong ones.
 func (g *Gate) authenticate(ctx context.Context, c *Caller, login, password string) (session, error) {
 	login = norm.NFC.String(strings.TrimSpace(login)) // macOS sends Zoë as four characters
-	if IsCredential(login) {
+	if isCredential(login) {
 		return session{}, refusalFor(directory.ErrPassword)
 	}
 	refund, wait := g.throttle.take(login, c.Addr)
@@ -141,9 +141,9 @@ func asUTF8(text string) string {
 	return text
 }
 
-// IsCredential reports whether a password or a user name is meant to be a token or a session. Such a text is never sent to the
+// isCredential reports whether a password or a user name is meant to be a token or a session. Such a text is never sent to the
 // directory or stored as a name, even if it is mistyped.
-func IsCredential(text string) bool {
+func isCredential(text string) bool {
 	prefix, _, cut := strings.Cut(strings.ToLower(texts.Word([]byte(text))), "_")
 	prefix += "_"
 	return cut && (prefix == tokenPrefix || prefix == sessionPrefix || prefix == personPrefix)

@@ -25,10 +25,10 @@ import (
 var (
 	// ErrFetchScheme means that the URI's scheme is not one of FetchSchemes.
 	ErrFetchScheme = errors.New("unsupported URI scheme")
-	// ErrFetchPlace means that the URI is not in an allowed place.
-	ErrFetchPlace = errors.New("documents may not be fetched from there (see printq serve --fetch-from)")
-	// ErrFetchAccess means that the document could not be read.
-	ErrFetchAccess = errors.New("cannot fetch the document")
+	// errFetchPlace means that the URI is not in an allowed place.
+	errFetchPlace = errors.New("documents may not be fetched from there (see printq serve --fetch-from)")
+	// errFetchAccess means that the document could not be read.
+	errFetchAccess = errors.New("cannot fetch the document")
 )
 
 // A Fetcher fetches documents. It is safe for concurrent use.
@@ -71,10 +71,10 @@ func NewFetcher(places ...string) (*Fetcher, error) {
 }
 
 // FetchSchemes are the URI schemes that a request may use. RFC 8011 §5.4.27 requires ftp in this list, but no place can
-// allow it, so such documents are always refused with ErrFetchPlace.
+// allow it, so such documents are always refused with errFetchPlace.
 var FetchSchemes = []string{"ftp", "http", "https"}
 
-// Check returns ErrFetchScheme or ErrFetchPlace if the document must not be fetched.
+// Check returns ErrFetchScheme or errFetchPlace if the document must not be fetched.
 func (f *Fetcher) Check(uri string) error {
 	_, err := f.parse(uri)
 	return err
@@ -84,18 +84,18 @@ func (f *Fetcher) Check(uri string) error {
 func (f *Fetcher) parse(uri string) (*url.URL, error) {
 	u, err := url.Parse(uri)
 	if err != nil {
-		return nil, fmt.Errorf("%w: invalid URI %.256q", ErrFetchPlace, uri)
+		return nil, fmt.Errorf("%w: invalid URI %.256q", errFetchPlace, uri)
 	}
 	if !slices.Contains(FetchSchemes, u.Scheme) {
 		return nil, fmt.Errorf("%w %.64q: use http or https", ErrFetchScheme, u.Scheme)
 	}
 	if !slices.ContainsFunc(f.places, func(p place) bool { return p.contains(u) }) {
-		return nil, fmt.Errorf("%w: %.256q", ErrFetchPlace, uri)
+		return nil, fmt.Errorf("%w: %.256q", errFetchPlace, uri)
 	}
 	return u, nil
 }
 
-// Open requests a document. Its errors are those of Check, and ErrFetchAccess. Reading the document fails when ctx ends.
+// Open requests a document. Its errors are those of Check, and errFetchAccess. Reading the document fails when ctx ends.
 func (f *Fetcher) Open(ctx context.Context, uri string) (io.ReadCloser, error) {
 	u, err := f.parse(uri)
 	if err != nil {
@@ -103,17 +103,17 @@ func (f *Fetcher) Open(ctx context.Context, uri string) (io.ReadCloser, error) {
 	}
 	r, err := nethttp.NewRequestWithContext(ctx, nethttp.MethodGet, u.String(), nil)
 	if err != nil {
-		return nil, fmt.Errorf("%w: %w", ErrFetchAccess, err)
+		return nil, fmt.Errorf("%w: %w", errFetchAccess, err)
 	}
 	answer, err := f.client.Do(r)
 	switch {
-	case errors.Is(err, ErrFetchPlace), errors.Is(err, ErrFetchScheme): // a redirect
+	case errors.Is(err, errFetchPlace), errors.Is(err, ErrFetchScheme): // a redirect
 		return nil, err
 	case err != nil:
-		return nil, fmt.Errorf("%w: %w", ErrFetchAccess, err)
+		return nil, fmt.Errorf("%w: %w", errFetchAccess, err)
 	case answer.StatusCode != nethttp.StatusOK:
 		answer.Body.Close()
-		return nil, fmt.Errorf("%w: %s answers %s", ErrFetchAccess, u.Host, answer.Status)
+		return nil, fmt.Errorf("%w: %s answers %s", errFetchAccess, u.Host, answer.Status)
 	}
 	return answer.Body, nil
 }

@@ -40,32 +40,32 @@ func TestPlaces(t *testing.T) {
 		"http://DOCS.example:80/labels/b/c.pdf?x=1":   nil,
 		"https://docs.example:8443/any/thing":         nil,
 		"http://old.example/pub/form.pdf":             nil,
-		"http://old.example/pub/form.pdf.secret":      ErrFetchPlace,
-		"http://docs.example/labels":                  ErrFetchPlace,
-		"http://docs.example/labelsecret/a":           ErrFetchPlace,
-		"http://docs.example/labels/../secret":        ErrFetchPlace,
-		"http://docs.example/labels/%2e%2e/secret":    ErrFetchPlace,
-		"http://docs.example/labels/..%2fsecret":      ErrFetchPlace,
-		`http://docs.example/labels/..%5csecret`:      ErrFetchPlace,
-		"http://docs.example:8080/labels/a.pdf":       ErrFetchPlace,
-		"http://docs.example.evil.example/labels/a":   ErrFetchPlace,
-		"http://docs.example@evil.example/labels/a":   ErrFetchPlace,
-		"http://ann:secret@docs.example/labels/a":     ErrFetchPlace,
-		"http://169.254.169.254/labels/a":             ErrFetchPlace,
-		"https://docs.example/labels/a.pdf":           ErrFetchPlace,
-		"http://old.example/pub/form.pdf%0d%0aDELE a": ErrFetchPlace,
-		"ftp://docs.example/labels/a.pdf":             ErrFetchPlace,
+		"http://old.example/pub/form.pdf.secret":      errFetchPlace,
+		"http://docs.example/labels":                  errFetchPlace,
+		"http://docs.example/labelsecret/a":           errFetchPlace,
+		"http://docs.example/labels/../secret":        errFetchPlace,
+		"http://docs.example/labels/%2e%2e/secret":    errFetchPlace,
+		"http://docs.example/labels/..%2fsecret":      errFetchPlace,
+		`http://docs.example/labels/..%5csecret`:      errFetchPlace,
+		"http://docs.example:8080/labels/a.pdf":       errFetchPlace,
+		"http://docs.example.evil.example/labels/a":   errFetchPlace,
+		"http://docs.example@evil.example/labels/a":   errFetchPlace,
+		"http://ann:secret@docs.example/labels/a":     errFetchPlace,
+		"http://169.254.169.254/labels/a":             errFetchPlace,
+		"https://docs.example/labels/a.pdf":           errFetchPlace,
+		"http://old.example/pub/form.pdf%0d%0aDELE a": errFetchPlace,
+		"ftp://docs.example/labels/a.pdf":             errFetchPlace,
 		"file:///etc/passwd":                          ErrFetchScheme,
 		"bogus://bogus":                               ErrFetchScheme,
 		"":                                            ErrFetchScheme,
-		"http://[":                                    ErrFetchPlace,
+		"http://[":                                    errFetchPlace,
 	} {
 		if err := f.Check(uri); !errors.Is(err, want) {
 			t.Errorf("%q: %v, want %v", uri, err, want)
 		}
 	}
 	nowhere := fetcher(t)
-	for uri, want := range map[string]error{"http://127.0.0.1/a": ErrFetchPlace, "ftp://127.0.0.1/a": ErrFetchPlace, "file:///etc/passwd": ErrFetchScheme} {
+	for uri, want := range map[string]error{"http://127.0.0.1/a": errFetchPlace, "ftp://127.0.0.1/a": errFetchPlace, "file:///etc/passwd": ErrFetchScheme} {
 		if err := nowhere.Check(uri); !errors.Is(err, want) {
 			t.Errorf("without places, %q: %v, want %v", uri, err, want)
 		}
@@ -102,7 +102,7 @@ func TestHTTP(t *testing.T) {
 			t.Errorf("%s: %q, %v", path, got, err)
 		}
 	}
-	for path, want := range map[string]error{"away": ErrFetchPlace, "out": ErrFetchPlace, "none": ErrFetchAccess, "round": ErrFetchAccess, "short": io.ErrUnexpectedEOF} {
+	for path, want := range map[string]error{"away": errFetchPlace, "out": errFetchPlace, "none": errFetchAccess, "round": errFetchAccess, "short": io.ErrUnexpectedEOF} {
 		if got, err := read(t, f, server.URL+"/docs/"+path); !errors.Is(err, want) {
 			t.Errorf("%s: %q, %v, want %v", path, got, err, want)
 		}
@@ -115,7 +115,7 @@ func TestEnds(t *testing.T) {
 	defer silent.Close()
 	ctx, cancel := context.WithTimeout(t.Context(), 20*time.Millisecond)
 	defer cancel()
-	if _, err := fetcher(t, silent.URL).Open(ctx, silent.URL+"/a"); !errors.Is(err, ErrFetchAccess) {
+	if _, err := fetcher(t, silent.URL).Open(ctx, silent.URL+"/a"); !errors.Is(err, errFetchAccess) {
 		t.Error(err)
 	}
 }

@@ -165,7 +165,7 @@ func (f *FailoverPorts) open(ctx context.Context, group *errgroup.Group, p *Fail
 		return err
 	}
 	if p.Mute {
-		l = LingeringListener{Listener: l, Dismissed: f.dismissed}
+		l = lingeringListener{Listener: l, Dismissed: f.dismissed}
 	}
 	p.listener = l
 	f.Logger.Info("listening", "for", p.Protocol, "on", l.Addr())

@@ -41,7 +41,7 @@ func TestFailoverPorts(t *testing.T) {
 				Serve: func(ctx context.Context, l net.Listener) error {
 					open.Add(1)
 					defer open.Add(-1)
-					if mute, ok := l.(LingeringListener); ok {
+					if mute, ok := l.(lingeringListener); ok {
 						l = mute.Listener
 					}
 					select {

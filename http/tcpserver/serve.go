@@ -38,7 +38,7 @@ type Options struct {
 // longer than ctx. A connection that handle does not close with Conn.End is reset.
 //
 // The caller may close l to send clients to another member. Idle connections then end, and so does the context of handle
-// unless Options.Persist is set. Serve returns net.ErrClosed. With Options.Persist, a [LingeringListener]
+// unless Options.Persist is set. Serve returns net.ErrClosed. With Options.Persist, a [lingeringListener]
 // decides when its idle connections end.
 func Serve(ctx context.Context, l net.Listener, o Options, handle func(context.Context, *Conn)) error {
 	work, cancel := context.WithCancel(context.WithoutCancel(ctx))
@@ -58,7 +58,7 @@ func Serve(ctx context.Context, l net.Listener, o Options, handle func(context.C
 		close(ended)
 	}()
 	if err != nil && o.Persist {
-		if l, ok := l.(LingeringListener); ok {
+		if l, ok := l.(lingeringListener); ok {
 			select {
 			case <-l.Dismissed:
 			case <-ended:
@@ -73,8 +73,8 @@ func Serve(ctx context.Context, l net.Listener, o Options, handle func(context.C
 	return err
 }
 
-// A LingeringListener is a listener whose idle connections outlast it until the channel Dismissed is closed.
-type LingeringListener struct {
+// A lingeringListener is a listener whose idle connections outlast it until the channel Dismissed is closed.
+type lingeringListener struct {
 	net.Listener
 	Dismissed <-chan struct{}
 }

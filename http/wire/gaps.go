@@ -44,11 +44,11 @@ func (g *Gaps) Idle() time.Duration {
 	return time.Since(g.lastRead)
 }
 
-// Backlog reports whether data that arrived age ago came after a long pause, with a tolerance of CloseLag.
+// Backlog reports whether data that arrived age ago came after a long pause, with a tolerance of closeLag.
 func (g *Gaps) Backlog(age time.Duration) bool {
 	g.mu.Lock()
 	defer g.mu.Unlock()
-	return !g.resumed.IsZero() && age < time.Since(g.resumed)+CloseLag
+	return !g.resumed.IsZero() && age < time.Since(g.resumed)+closeLag
 }
 
 // MayHideClose reports whether c has unread data, and the last read was more than PromptClose ago. The client's close may be
@@ -56,9 +56,9 @@ func (g *Gaps) Backlog(age time.Duration) bool {
 func (g *Gaps) MayHideClose(c net.Conn) bool { return g.Idle() > PromptClose && hasUnread(c) }
 
 // AwaitQueuedClose gives a close that was queued behind the data time to arrive. If there was a long pause, it sleeps until
-// CloseLag after the last read, or until ctx ends.
+// closeLag after the last read, or until ctx ends.
 func (g *Gaps) AwaitQueuedClose(ctx context.Context) {
 	if g.Backlog(0) {
-		_ = wait.Sleep(ctx, CloseLag-g.Idle())
+		_ = wait.Sleep(ctx, closeLag-g.Idle())
 	}
 }

@@ -9,8 +9,8 @@ import (
 // PromptClose is how soon after its data a client closes the connection if it does not wait for a response.
 const PromptClose = 500 * time.Millisecond
 
-// CloseLag is how soon a close that was queued behind data follows that data.
-const CloseLag = 100 * time.Millisecond
+// closeLag is how soon a close that was queued behind data follows that data.
+const closeLag = 100 * time.Millisecond
 
 // ErrPortClosed is the cause with which requests are canceled when their listener closes.
 var ErrPortClosed = fmt.Errorf("the port has closed: %w", context.Canceled)

@@ -21,8 +21,8 @@ import (
 //
 // [Callers] limits in the same way what each caller has under way.
 
-// ErrCrowded means that a limit of this package is reached.
-var ErrCrowded = errors.New("too many connections")
+// errCrowded means that a limit of this package is reached.
+var errCrowded = errors.New("too many connections")
 
 const (
 	// maxConnections is how many connections a member has at most, whatever the system allows. An idle one takes about
@@ -73,10 +73,10 @@ func (l *Limiter) Admit(c net.Conn) *Guest {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	if err := l.addresses.Enter(guest.address); err != nil {
-		guest.Refused = fmt.Errorf("%w: %w", ErrCrowded, err)
+		guest.Refused = fmt.Errorf("%w: %w", errCrowded, err)
 	} else if len(l.guests) >= l.max && !l.makeRoom() {
 		l.addresses.Leave(guest.address)
-		guest.Refused = fmt.Errorf("%w: this member has %d, and all are busy: retry in a second, or ask another member", ErrCrowded, l.max)
+		guest.Refused = fmt.Errorf("%w: this member has %d, and all are busy: retry in a second, or ask another member", errCrowded, l.max)
 	}
 	if guest.Refused == nil {
 		l.guests[guest] = true

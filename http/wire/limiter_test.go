@@ -51,7 +51,7 @@ func TestSilentGiveWay(t *testing.T) {
 		}
 		// Two are busy, and the last one has only just come.
 		late := l.Admit(connect(t, "127.0.0.1:1"))
-		if !errors.Is(late.Refused, ErrCrowded) || !strings.Contains(late.Refused.Error(), "this member has 3") {
+		if !errors.Is(late.Refused, errCrowded) || !strings.Contains(late.Refused.Error(), "this member has 3") {
 			t.Errorf("beyond the limit: %v", late.Refused)
 		}
 		late.Leave()

@@ -4,8 +4,8 @@ import (
 	"fmt"
 	"net/http"
 	"path/filepath"
-	"strings"
 	"slices"
+	"strings"
 	"testing"
 	"time"
 

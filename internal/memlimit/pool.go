@@ -9,8 +9,8 @@ import (
 	"time"
 )
 
-// ErrLow ends a wait for memory that has taken too long.
-var ErrLow = errors.New("this member is low on memory: try again, or ask another member")
+// errLow ends a wait for memory that has taken too long.
+var errLow = errors.New("this member is low on memory: try again, or ask another member")
 
 const (
 	// ListedJob estimates the bytes that one job of a listing takes until the response is written.
@@ -59,7 +59,7 @@ func (r *Reservation) Try() bool {
 	return r.held
 }
 
-// Wait takes the memory. It returns ErrLow if ctx ends first.
+// Wait takes the memory. It returns errLow if ctx ends first.
 func (r *Reservation) Wait(ctx context.Context) error {
 	if r.Try() {
 		return nil
@@ -79,7 +79,7 @@ func (r *Reservation) Wait(ctx context.Context) error {
 			return nil
 		case <-ctx.Done():
 			p.update(func() { p.waiting = slices.DeleteFunc(p.waiting, func(w *Reservation) bool { return w == r }) })
-			return ErrLow
+			return errLow
 		case <-time.After(time.Second): // the heap or another pool may have shrunk
 			p.update(func() {})
 		case <-stalled:

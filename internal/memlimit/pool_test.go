@@ -36,7 +36,7 @@ func TestPool(t *testing.T) {
 		first.Release()
 		second.Release()
 		want("after a release", "bb", false)
-		if err := (&Reservation{Pool: p}).WaitAtMost(t.Context(), 2*time.Minute); err != ErrLow {
+		if err := (&Reservation{Pool: p}).WaitAtMost(t.Context(), 2*time.Minute); err != errLow {
 			t.Errorf("a wait ended with %v", err)
 		}
 		want("two minutes later", "", true)

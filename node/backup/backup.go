@@ -37,8 +37,8 @@ type Header struct {
 var (
 	// ErrFormat: the file is no backup, or one of a newer format.
 	ErrFormat = errors.New("not a backup that this printq can read")
-	// ErrCorrupt: the file has changed since it was written, or was cut off.
-	ErrCorrupt = errors.New("the backup is corrupt")
-	// ErrKey: the backup is encrypted, and none of the given keys opens it.
-	ErrKey = errors.New("the backup is encrypted")
+	// errCorrupt: the file has changed since it was written, or was cut off.
+	errCorrupt = errors.New("the backup is corrupt")
+	// errKey: the backup is encrypted, and none of the given keys opens it.
+	errKey = errors.New("the backup is encrypted")
 )

@@ -82,7 +82,7 @@ func TestEveryChangeIsNoticed(t *testing.T) {
 	for _, file := range [][]byte{write(t, snapshot), write(t, snapshot, key.Recipient())} {
 		check := func(what string, at int, changed []byte) {
 			got, err := read(changed, key)
-			if !errors.Is(err, ErrCorrupt) && !errors.Is(err, ErrFormat) && !errors.Is(err, ErrKey) || !bytes.HasPrefix(snapshot, got) {
+			if !errors.Is(err, errCorrupt) && !errors.Is(err, ErrFormat) && !errors.Is(err, errKey) || !bytes.HasPrefix(snapshot, got) {
 				t.Errorf("%s at byte %d of %d: %d bytes, and %v", what, at, len(file), len(got), err)
 			}
 		}
@@ -100,7 +100,7 @@ func TestFramesInAnotherOrder(t *testing.T) {
 	file := write(t, noise(3*maxFrame))
 	const frame, last = 4 + maxFrame + 32, 4 + 32
 	second := len(file) - last - 2*frame
-	if _, err := read(append(file[:second:second], file[second+frame:]...)); !errors.Is(err, ErrCorrupt) {
+	if _, err := read(append(file[:second:second], file[second+frame:]...)); !errors.Is(err, errCorrupt) {
 		t.Errorf("a missing frame: %v", err)
 	}
 }

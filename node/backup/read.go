@@ -76,11 +76,11 @@ func (r *Reader) decrypt(identities []age.Identity) error {
 		return r.file.err
 	}
 	if len(identities) == 0 {
-		return fmt.Errorf("%w: give its key with --identity FILE", ErrKey)
+		return fmt.Errorf("%w: give its key with --identity FILE", errKey)
 	}
 	plain, err := age.Decrypt(r.r, identities...)
 	if _, wrong := errors.AsType[*age.NoIdentityMatchError](err); wrong {
-		return fmt.Errorf("%w, and not to this key: give the one that belongs to its --recipient", ErrKey)
+		return fmt.Errorf("%w, and not to this key: give the one that belongs to its --recipient", errKey)
 	} else if err != nil {
 		return r.failed(err)
 	}
@@ -100,7 +100,7 @@ func (r *Reader) readMagic() error {
 	case strings.HasPrefix(magic+version, text):
 		return r.failed(err)
 	case text == magic+"1\r":
-		return fmt.Errorf("%w: its line ends were converted: copy it in binary mode", ErrCorrupt)
+		return fmt.Errorf("%w: its line ends were converted: copy it in binary mode", errCorrupt)
 	case strings.HasPrefix(text, magic):
 		return fmt.Errorf("%w: it has format %q: install a newer printq", ErrFormat, strings.TrimSpace(text[len(magic):]))
 	case strings.HasPrefix(text, "\xff\xfe"):
@@ -142,9 +142,9 @@ func (r *Reader) failed(err error) error {
 	case r.file.err != nil:
 		return r.file.err
 	case errors.Is(err, io.EOF), errors.Is(err, io.ErrUnexpectedEOF):
-		return fmt.Errorf("%w: it is cut off after %d bytes", ErrCorrupt, r.file.read)
+		return fmt.Errorf("%w: it is cut off after %d bytes", errCorrupt, r.file.read)
 	}
-	return fmt.Errorf("%w before byte %d: %v", ErrCorrupt, r.file.read, err)
+	return fmt.Errorf("%w before byte %d: %v", errCorrupt, r.file.read, err)
 }
 
 // Read implements io.Reader.

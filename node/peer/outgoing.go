@@ -161,7 +161,7 @@ func (t *Transport) dial(ctx context.Context, addr string, greet func(*secureCon
 	}
 	if !t.track(dialed) {
 		dialed.Close()
-		return nil, reply{}, ErrStopped
+		return nil, reply{}, errStopped
 	}
 	stop := context.AfterFunc(ctx, func() { dialed.SetDeadline(time.Unix(1, 0)) })
 	conn, answer, err := t.shakeHands(self, dialed, greet)

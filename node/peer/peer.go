@@ -35,11 +35,11 @@ import (
 	"printq/queue"
 )
 
-// ErrStopped: the transport has been stopped.
-var ErrStopped = errors.New("peer transport is stopped")
+// errStopped: the transport has been stopped.
+var errStopped = errors.New("peer transport is stopped")
 
-// ErrNoAddress: the member's address is not known.
-var ErrNoAddress = errors.New("no address for member")
+// errNoAddress: the member's address is not known.
+var errNoAddress = errors.New("no address for member")
 
 // Handler takes what other members send. The methods are called from the transport's goroutines.
 type Handler interface {

@@ -38,7 +38,7 @@ func (t *Transport) Stream(ctx context.Context, to uint64, header []byte) (io.Re
 	}
 	t.mu.RUnlock()
 	if o == nil || o.addr == "" {
-		return nil, fmt.Errorf("open stream: %w %d", ErrNoAddress, to)
+		return nil, fmt.Errorf("open stream: %w %d", errNoAddress, to)
 	}
 	greeting, cancel := context.WithTimeout(ctx, t.opts.HandshakeTimeout)
 	defer cancel()

@@ -73,7 +73,7 @@ func TestStream(t *testing.T) {
 		if _, err := read(t, a, "silent"); err == nil || time.Since(began) != 30*time.Second {
 			t.Errorf("silent: %v after %v", err, time.Since(began))
 		}
-		if _, err := a.Stream(t.Context(), 9, nil); !errors.Is(err, ErrNoAddress) {
+		if _, err := a.Stream(t.Context(), 9, nil); !errors.Is(err, errNoAddress) {
 			t.Errorf("to nobody: %v", err)
 		}
 	})

@@ -51,8 +51,8 @@ const (
 	Patience = 5 * time.Second
 	// FinishTime is how long a head that is told to stop should wait for the pages in its printer. The packaged services allow 30 seconds.
 	FinishTime = 20 * time.Second
-	// MaxUnit is the largest unit in bytes. It is stored in the data directory until it is out.
-	MaxUnit = 4 << 30
+	// maxUnit is the largest unit in bytes. It is stored in the data directory until it is out.
+	maxUnit = 4 << 30
 	maxJSON = 64 << 10 // bytes
 	maxWord = 128      // bytes of a keyword or an ID in an answer
 )

@@ -47,7 +47,7 @@ func (s *Server) receive(r *http.Request) error {
 	if err := read(strings.NewReader(r.Header.Get("Printq-Unit")), &u); err != nil {
 		return err
 	}
-	if u.Size < 0 || u.Size > MaxUnit || u.PerCopy < 1 || u.Copy < 1 || u.Page < 1 || u.Page > u.PerCopy {
+	if u.Size < 0 || u.Size > maxUnit || u.PerCopy < 1 || u.Copy < 1 || u.Page < 1 || u.Page > u.PerCopy {
 		return fmt.Errorf("bad unit: %d bytes, copy %d, page %d of %d", u.Size, u.Copy, u.Page, u.PerCopy)
 	}
 	if err := u.checkRun(); err != nil {

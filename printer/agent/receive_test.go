@@ -197,7 +197,7 @@ func TestPartsAreErased(t *testing.T) {
 			put(Unit{Page: page, Size: 1})
 		}
 		x.expect(0, maxParts)
-		put(Unit{Size: MaxUnit})
+		put(Unit{Size: maxUnit})
 		x.expect(0, 1)
 	})
 }

@@ -11,7 +11,7 @@ import (
 const (
 	// minPart is the size in bytes below which resuming saves nothing.
 	minPart = 1 << 10
-	// maxParts is how many parts a head keeps. Their units have at most MaxUnit bytes together.
+	// maxParts is how many parts a head keeps. Their units have at most maxUnit bytes together.
 	maxParts = 64
 	// keepTime is how long a part is kept that nobody sends or asks for.
 	keepTime = 10 * time.Minute
@@ -46,7 +46,7 @@ func (s *shelf) put(u Unit, f *os.File, size int64) *part {
 	s.erase(u.mayBe)
 	s.erase(func(p *part) bool { // the oldest are needed first
 		count, bytes = count+1, bytes+p.unit.Size
-		return count > maxParts || bytes > MaxUnit
+		return count > maxParts || bytes > maxUnit
 	})
 	p := &part{shelf: s, unit: u, file: f, size: size}
 	p.expiry = time.AfterFunc(keepTime, func() {

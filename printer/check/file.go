@@ -16,8 +16,8 @@ import (
 	"printq/printer/codec/dialect"
 )
 
-// MaxRecord is the most bytes of a record's file.
-const MaxRecord = 256 << 10
+// maxRecord is the most bytes of a record's file.
+const maxRecord = 256 << 10
 
 // maxNumber is above every time and every amount in a record, and far below overflow.
 const maxNumber = 1 << 40
@@ -59,11 +59,11 @@ func Read(from io.Reader) (Record, error) {
 }
 
 func read(from io.Reader) (r Record, err error) {
-	text, err := io.ReadAll(io.LimitReader(from, MaxRecord+1))
+	text, err := io.ReadAll(io.LimitReader(from, maxRecord+1))
 	if err != nil {
 		return r, err
-	} else if len(text) > MaxRecord {
-		return r, fmt.Errorf("it has more than %d KiB, so it is not a record", MaxRecord>>10)
+	} else if len(text) > maxRecord {
+		return r, fmt.Errorf("it has more than %d KiB, so it is not a record", maxRecord>>10)
 	}
 	if text, _, err = transform.Bytes(unicode.BOMOverride(transform.Nop), text); err != nil {
 		return r, err

@@ -28,7 +28,7 @@ func TestReadErrors(t *testing.T) {
 	with := func(old, new string) string { return edited(t, "zpl", old, new) }
 	for want, file := range map[string]string{
 		"it is empty":                           " \n",
-		"more than 256 KiB":                     strings.Repeat(" ", MaxRecord+1),
+		"more than 256 KiB":                     strings.Repeat(" ", maxRecord+1),
 		"line 1 is not JSON":                    "Dear printq,",
 		"line 3 is not JSON":                    "{\n\n",
 		"not a JSON object":                     "[]",
@@ -77,7 +77,7 @@ func FuzzRead(f *testing.F) {
 		v := Judge(r)
 		mustOpenFor(t, r, v)
 		var again bytes.Buffer
-		if _ = r.Write(&again); again.Len() <= MaxRecord && !reflect.DeepEqual(Judge(mustRead(t, again.String())), v) {
+		if _ = r.Write(&again); again.Len() <= maxRecord && !reflect.DeepEqual(Judge(mustRead(t, again.String())), v) {
 			t.Errorf("the verdict changes when the record is written again:\n%s", &again)
 		}
 	})

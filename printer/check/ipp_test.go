@@ -104,7 +104,7 @@ func TestIPPStopped(t *testing.T) {
 	withIPP(t, emulator.IPPOptions{}, func(t *testing.T, o *owner, p *emulator.IPP) {
 		o.says(askSoFar, "stop")
 		o.printer.Finished = func(*queuepb.CheckResult) { t.Error("a check that was stopped has a result") }
-		if _, err := o.run(t); !errors.Is(err, ErrStopped) || len(p.Jobs()) != 8 {
+		if _, err := o.run(t); !errors.Is(err, errStopped) || len(p.Jobs()) != 8 {
 			t.Fatalf("got %v with %d jobs", err, len(p.Jobs()))
 		}
 		before := len(p.Pages())

@@ -101,8 +101,8 @@ const (
 	maxSeen = 20
 )
 
-// ErrStopped means that the person has answered "stop".
-var ErrStopped = errors.New("the check was stopped")
+// errStopped means that the person has answered "stop".
+var errStopped = errors.New("the check was stopped")
 
 // words puts the dialect's words for its paper into a text.
 func (c *checker) words(text string) string {
@@ -150,7 +150,7 @@ func (c *checker) ask(q Question) Event {
 			line = strings.Join(slices.DeleteFunc(words, isStepsChoice), " ")
 		}
 		if line == "stop" {
-			c.fail(ErrStopped)
+			c.fail(errStopped)
 		}
 		if c.err != nil {
 			return Event{}

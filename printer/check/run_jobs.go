@@ -29,7 +29,7 @@ func (c *checker) wantsAllSteps() bool {
 	for range maxTries {
 		line, answered := c.listen(q, offerTime)
 		if line == "stop" {
-			c.fail(ErrStopped)
+			c.fail(errStopped)
 		}
 		if c.allSteps = line == AllSteps; c.allSteps {
 			return true

@@ -360,7 +360,7 @@ func TestStopAnywhere(t *testing.T) {
 				delete(o.instead, id)
 				o.says(askStray, "stop")
 				record, err := o.run(t)
-				if seen := record.step(stepFirst).seen(); !errors.Is(err, ErrStopped) || !slices.Equal(seen, []int{1}) || slices.ContainsFunc(o.p.Pages(), isStray) {
+				if seen := record.step(stepFirst).seen(); !errors.Is(err, errStopped) || !slices.Equal(seen, []int{1}) || slices.ContainsFunc(o.p.Pages(), isStray) {
 					t.Errorf("%s, %s: the next job printed %v: %v", uri, id, seen, err)
 				}
 			})

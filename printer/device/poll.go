@@ -9,7 +9,7 @@ import (
 // A Poller asks a device for its status while it has no job.
 type Poller interface {
 	// Poll returns the device's condition. It prints nothing and changes nothing that the other methods use. When its
-	// context ends, it closes its connection and returns within [PollGrace]. Only Release may be called meanwhile.
+	// context ends, it closes its connection and returns within 100 ms. Only Release may be called meanwhile.
 	//
 	// ErrUsed means that the device cannot be polled now, and errors.ErrUnsupported that it can never be polled. ErrRefused means that
 	// the device has changed, and must be opened again. Any other error means that the device does not answer.

@@ -2,13 +2,36 @@ package device
 
 import (
 	"context"
+	"io"
 	"net"
+	"time"
 )
 
-// PollGrace is how long an interrupted poll waits for the printer to close the connection. Until the printer has done so, it may reset
-// a job's connection if it serves only one connection at a time.
-const PollGrace = Grace
+const (
+	// pollGrace is how long an interrupted poll waits for the printer to close the connection. Until the printer has done so, it may
+	// reset a job's connection if it serves only one connection at a time.
+	pollGrace = 100 * time.Millisecond
+	// hangUpTime is how long any other poll waits for that.
+	hangUpTime = time.Second
+)
 
-// Visit runs talk on the connection of a poll, and then closes the connection gracefully. talk may be nil. Its reads fail once ctx has
-// ended.
-func Visit(ctx context.Context, conn *net.TCPConn, talk func()) { UseConn(ctx, conn, talk) }
+// A PollConn is a TCP connection, with or without TLS.
+type PollConn interface {
+	net.Conn
+	CloseWrite() error
+}
+
+// Visit runs talk on the connection of a poll, and then closes the connection in order. talk may be nil; its reads fail once ctx has ended.
+func Visit(ctx context.Context, conn PollConn, talk func()) {
+	defer func() { _ = conn.Close() }()
+	defer context.AfterFunc(ctx, func() {
+		_ = conn.CloseWrite()
+		time.AfterFunc(pollGrace, func() { _ = conn.Close() })
+	})()
+	if talk != nil {
+		talk()
+	}
+	_ = conn.CloseWrite()
+	_ = conn.SetReadDeadline(time.Now().Add(hangUpTime))
+	_, _ = io.Copy(io.Discard, conn) // however it ends, the connection is over
+}

@@ -33,11 +33,7 @@ func TestReceive(t *testing.T) {
 		"plain":         func(r io.Reader) io.Reader { return r },
 		"byte by byte":  iotest.OneByteReader,
 		"early error":   iotest.DataErrReader,
-		"format before": func(r io.Reader) io.Reader { _, r = Detect(r); return r },
-		"picked pages": func(r io.Reader) io.Reader {
-			r, _ = Pick(Text, r, func(int) bool { return true })
-			return r
-		},
+		"format before": func(r io.Reader) io.Reader { _, r = detect(r); return r },
 	}
 	stores := map[string]func(io.Reader) ([]byte, error){
 		"reads all": io.ReadAll,

@@ -11,14 +11,14 @@ import (
 	"printq/printer/device"
 )
 
-// A StatusError is a response whose status code is not successful. The printer has not carried out the request.
-type StatusError struct {
+// A statusError is a response whose status code is not successful. The printer has not carried out the request.
+type statusError struct {
 	Op      goipp.Op
 	Status  goipp.Status
 	Message string // the printer's status-message
 }
 
-func (e *StatusError) Error() string {
+func (e *statusError) Error() string {
 	if e.Message == "" {
 		return fmt.Sprintf("%v: the printer answers %v", e.Op, e.Status)
 	}
@@ -26,7 +26,7 @@ func (e *StatusError) Error() string {
 }
 
 // Is maps the status codes of RFC 8011 appendix B to the errors of package device.
-func (e *StatusError) Is(target error) bool {
+func (e *statusError) Is(target error) bool {
 	switch e.Status {
 	case goipp.StatusErrorBusy:
 		return target == device.ErrUsed || target == device.ErrUnreachable
@@ -42,9 +42,9 @@ func (e *StatusError) Is(target error) bool {
 	return false
 }
 
-// statusOf returns the status code of a StatusError, or 0 for any other error.
+// statusOf returns the status code of a statusError, or 0 for any other error.
 func statusOf(err error) goipp.Status {
-	if e, ok := errors.AsType[*StatusError](err); ok {
+	if e, ok := errors.AsType[*statusError](err); ok {
 		return e.Status
 	}
 	return 0
@@ -60,7 +60,7 @@ func checkStatus(op goipp.Op, m *goipp.Message) error {
 	if m.Code < 0x0100 { // successful-*
 		return nil
 	}
-	return &StatusError{op, goipp.Status(m.Code), texts.Clip(group(m.Operation).text("status-message"), 255)}
+	return &statusError{op, goipp.Status(m.Code), texts.Clip(group(m.Operation).text("status-message"), 255)}
 }
 
 var (

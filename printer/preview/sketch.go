@@ -16,7 +16,7 @@ import (
 // The kinds of sketches, which are also the values of api.HeaderApproximate.
 const (
 	Drawing = "drawing"
-	Text    = "text"
+	text    = "text"
 )
 
 // SketchKind returns the kind of sketch that a format has, or "" if it has none.
@@ -25,14 +25,14 @@ func SketchKind(format string) string {
 	case format == document.ZPL:
 		return Drawing
 	case language.Of(format).Roll() && format != language.QL: // which has no text
-		return Text
+		return text
 	}
 	return ""
 }
 
 // SketchNote tells people how the sketch of a format differs from the paper.
 func SketchNote(format string) string {
-	if SketchKind(format) == Text {
+	if SketchKind(format) == text {
 		return "this is an approximation: it shows only the text, without layout, barcodes or images"
 	}
 	return "this is an approximation: the printer draws the label itself, so fonts and spacing may differ"
@@ -70,7 +70,7 @@ type Sketch struct {
 	PNG []byte
 	// Width and Height are those of a Drawing's label, in hundredths of a millimeter.
 	Width, Height int
-	// Pieces is the number of labels or receipts in the document of a Text; 0: not known.
+	// Pieces is the number of labels or receipts in the document of a text; 0: not known.
 	Pieces int
 }
 

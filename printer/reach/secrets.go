@@ -14,9 +14,6 @@ import (
 // ports are the default ports of the devices and mail servers that have passwords.
 var ports = map[string]string{"smtp": "25", "smtps": "465", "ipp": "631", "ipps": "631", "http": "80", "https": "443", "head": "8634", "snmp": "161"}
 
-// DefaultPort returns the port of a device that can have a password and whose URI names no port, or "".
-func DefaultPort(scheme string) string { return ports[scheme] }
-
 // ReadSecrets reads a file with one device and its password on each line, such as
 //
 //	head://till-3        K3YB…

@@ -34,7 +34,7 @@ import (
 type Options struct {
 	// Dir holds the key and what was printed. It must be durable, and no other agent may use it or a copy.
 	Dir string
-	// Reach says what the printers may use. Without Nets or Paths they are DefaultNets or DefaultPaths.
+	// Reach says what the printers may use. Without Nets or Paths they are defaultNets or defaultPaths.
 	Reach reach.Options
 	// Addresses lead to the cluster, as tunnel.CheckAddress wants them. Empty: those of the code.
 	Addresses []string
@@ -46,8 +46,8 @@ type Options struct {
 	Logger *slog.Logger
 }
 
-// DefaultNets returns the ports of printers in private networks. The other ports there belong to tills and routers.
-func DefaultNets() (nets []string) {
+// defaultNets returns the ports of printers in private networks. The other ports there belong to tills and routers.
+func defaultNets() (nets []string) {
 	for _, network := range []string{"10.0.0.0/8", "172.16.0.0/12", "192.168.0.0/16", "fc00::/7"} {
 		for _, port := range []string{"161", "515", "631", "9100", "9101", "9102", "9143"} {
 			nets = append(nets, network+":"+port)
@@ -73,10 +73,10 @@ func (o Options) policy() (_ *reach.Policy, err error) {
 	}
 	r.Agent = true
 	if len(r.Nets) == 0 {
-		r.Nets = DefaultNets()
+		r.Nets = defaultNets()
 	}
 	if len(r.Paths) == 0 {
-		r.Paths = DefaultPaths()
+		r.Paths = defaultPaths()
 	}
 	return reach.New(r)
 }

@@ -10,8 +10,8 @@ import (
 	"printq/printer/uri"
 )
 
-// DefaultPaths returns the printer ports of this system.
-func DefaultPaths() (paths []string) {
+// defaultPaths returns the printer ports of this system.
+func defaultPaths() (paths []string) {
 	if runtime.GOOS == "windows" {
 		for i := range 256 {
 			paths = append(paths, fmt.Sprint("/COM", i+1))

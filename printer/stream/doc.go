@@ -21,7 +21,7 @@
 //	receipt           status=escpos and status=star
 //	brother           status=ql
 //
-// No protocol imports another. CONTRIBUTING.md explains how to add one.
+// No protocol imports another. printer/README.md explains how to add one.
 //
 // # What the package promises
 //

@@ -20,8 +20,8 @@ type Ranges []Range
 // lastPage ends a range that goes to the end of the document, as in CUPS.
 const lastPage = math.MaxInt32
 
-// ParseRanges parses a value of page-ranges, such as "7,1-3", "5-" or "-2". It returns nil if the value is empty or invalid.
-func ParseRanges(value string) Ranges {
+// parseRanges parses a value of page-ranges, such as "7,1-3", "5-" or "-2". It returns nil if the value is empty or invalid.
+func parseRanges(value string) Ranges {
 	var typed, merged Ranges
 	for part := range strings.SplitSeq(strings.NewReplacer("–", "-", ";", ",").Replace(value), ",") {
 		r, ok := parseRange(strings.TrimSpace(part))
@@ -55,8 +55,8 @@ var plainRanges = texts.LazyRegexp(`^[1-9]\d{0,8}(-\d{1,9})?( *, *[1-9]\d{0,8}(-
 
 // pageRanges keeps a value that the queue reads correctly as it is: idempotency keys of older members cover its spelling.
 func pageRanges(typed string) string {
-	ranges, parts := ParseRanges(typed), strings.Split(typed, ",")
-	inOrder := slices.EqualFunc(ranges, parts, func(r Range, part string) bool { return slices.Equal(ParseRanges(part), Ranges{r}) })
+	ranges, parts := parseRanges(typed), strings.Split(typed, ",")
+	inOrder := slices.EqualFunc(ranges, parts, func(r Range, part string) bool { return slices.Equal(parseRanges(part), Ranges{r}) })
 	if inOrder && plainRanges().MatchString(typed) && len(typed) <= maxValue {
 		return typed
 	}

@@ -127,11 +127,11 @@ func FuzzSet(f *testing.F) {
 			if len(sent) > maxValue || strings.Contains(value, ",") && !Find(name).Several {
 				continue
 			}
-			if again, err := Find(name).Normalize(sent); again != value && (name != PageRanges || !slices.Equal(ParseRanges(again), ParseRanges(value))) {
+			if again, err := Find(name).Normalize(sent); again != value && (name != PageRanges || !slices.Equal(parseRanges(again), parseRanges(value))) {
 				t.Errorf("%s=%q comes back as %q, %v", name, value, again, err)
 			}
 		}
-		if r := ParseRanges(o[PageRanges]); r != nil {
+		if r := parseRanges(o[PageRanges]); r != nil {
 			sheets := queue.NewSheets(20, func(name string) string { return Options{PageRanges: o[PageRanges]}[name] })
 			for page := 1; page <= 20; page++ {
 				if r.Has(page) != (sheets.Page(sheets.With(page)) == page) {

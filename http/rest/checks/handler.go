@@ -101,7 +101,7 @@ func (h *Handler) answer(w *call.Response, r *nethttp.Request) error {
 	if err != nil {
 		return err
 	}
-	if err := Send(r.Context(), h.leader, job.Id, body); err != nil {
+	if err := send(r.Context(), h.leader, job.Id, body); err != nil {
 		return err
 	}
 	return show(w, nethttp.StatusOK, job, api.Check{})

@@ -32,8 +32,8 @@ func Poll(ctx context.Context, leader Asker, job uint64, after int) (*api.Check,
 	return ask(ctx, leader, request{Job: job, After: after})
 }
 
-// Send answers a question. Repeating that is harmless. The error is queue.ErrState if the question does not wait for an answer.
-func Send(ctx context.Context, leader Asker, job uint64, answer api.CheckAnswer) error {
+// send answers a question. Repeating that is harmless. The error is queue.ErrState if the question does not wait for an answer.
+func send(ctx context.Context, leader Asker, job uint64, answer api.CheckAnswer) error {
 	_, err := ask(ctx, leader, request{Job: job, Answer: &answer})
 	return err
 }

@@ -105,7 +105,7 @@ func (l *Sessions) find(job uint64) (*session, <-chan struct{}) {
 	return l.sessions[job], l.begun
 }
 
-// Answer answers what Poll and Send ask the leader.
+// Answer answers what Poll and send ask the leader.
 func (l *Sessions) Answer(ctx context.Context, question []byte) ([]byte, error) {
 	var q request
 	if err := json.Unmarshal(question, &q); err != nil {

@@ -59,7 +59,7 @@ func TestAnswers(t *testing.T) {
 			{api.CheckAnswer{Step: 2, Text: "end"}, nil},
 			{api.CheckAnswer{}, queue.ErrState},
 		} {
-			if err := Send(t.Context(), l, 1, row.answer); !errors.Is(err, row.want) {
+			if err := send(t.Context(), l, 1, row.answer); !errors.Is(err, row.want) {
 				t.Errorf("%+v: got %v, want %v", row.answer, err, row.want)
 			}
 			synctest.Wait()
@@ -99,7 +99,7 @@ func TestPersonCannotKeepThePrinter(t *testing.T) {
 					}
 					if row.answerEvery > 0 && time.Since(asked)+time.Second >= row.answerEvery {
 						asked = time.Now()
-						_ = Send(t.Context(), l, 1, api.CheckAnswer{Step: seen}) // the check may have ended
+						_ = send(t.Context(), l, 1, api.CheckAnswer{Step: seen}) // the check may have ended
 					}
 				}
 				if err := <-done; err != row.want || time.Since(began) != row.after {

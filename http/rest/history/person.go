@@ -78,7 +78,7 @@ func (r *Reader) Trail(p *Person, people *queue.Access) *Trail {
 
 // Follow must be called for each line from the Reader's End on, in order, before Has.
 func (t *Trail) Follow(l queue.Line) {
-	if l.Seq >= t.end && Creates(l) {
+	if l.Seq >= t.end && creates(l) {
 		t.end = l.Seq + 1
 		t.note(l)
 	}
@@ -149,7 +149,7 @@ func (t *Trail) block(job uint64) *[blockJobs]origin {
 		}
 		t.blocks[n] = new([blockJobs]origin)
 		for l := range t.log.Forward(t.log.StartOfJob(n*blockJobs), t.end, nil) {
-			if !Creates(l) {
+			if !creates(l) {
 				continue
 			}
 			if l.Job/blockJobs != n {

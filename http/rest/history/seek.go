@@ -49,8 +49,8 @@ func (r *Reader) Range(p audit.Period) (from, to uint64) {
 	return at(p.Since, r.Oldest), at(p.Until, r.End)
 }
 
-// Creates reports whether a line is the first of its job.
-func Creates(l queue.Line) bool {
+// creates reports whether a line is the first of its job.
+func creates(l queue.Line) bool {
 	if l.Job == 0 {
 		return false
 	}
@@ -60,10 +60,10 @@ func Creates(l queue.Line) bool {
 
 // StartOfJob returns a seq before which the log has nothing about a job, nor about later jobs.
 func (r *Reader) StartOfJob(id uint64) uint64 {
-	if oldest, ok := r.first(r.Oldest, r.End, Creates); !ok || oldest.Job > id { // its first line was deleted, but others may be left
+	if oldest, ok := r.first(r.Oldest, r.End, creates); !ok || oldest.Job > id { // its first line was deleted, but others may be left
 		return r.Oldest
 	}
-	return r.seek(Creates, func(l queue.Line) bool { return l.Job >= id })
+	return r.seek(creates, func(l queue.Line) bool { return l.Job >= id })
 }
 
 // OldestTime returns the time of the oldest line, or zero if there is none.

@@ -21,7 +21,7 @@ type Wait struct {
 func ParseUntil(value string) (func(*node.JobStatus) bool, error) {
 	switch value {
 	case "ended":
-		return Ended, nil
+		return ended, nil
 	case "settled":
 		return settled, nil
 	case "attention":
@@ -40,7 +40,7 @@ func (x Wait) Check() error {
 // waitUntil returns a job once it is in the state that is waited for, which by default is its end.
 func (h *Handler) waitUntil(w *call.Response, r *nethttp.Request, job *node.JobStatus, wait Wait) (*node.JobStatus, error) {
 	if wait.Until == nil {
-		wait.Until = Ended
+		wait.Until = ended
 	}
 	if wait.Until(job) {
 		return job, nil
@@ -84,7 +84,7 @@ func (h *Handler) waitJob(w *call.Response, r *nethttp.Request, id, index uint64
 	return h.node.Job(id)
 }
 
-func Ended(job *node.JobStatus) bool { return queue.JobState(job.State).Ended() }
+func ended(job *node.JobStatus) bool { return queue.JobState(job.State).Ended() }
 
 func settled(job *node.JobStatus) bool {
 	return api.Settled(queue.JobState(job.State).String(), job.Reason)

@@ -17,7 +17,7 @@ var Groupings = []string{"user", "printer", "location", "site", "account", "day"
 
 // The limits of a report. Clients choose user names and accounts freely, so there may be any number of them.
 const (
-	MaxRows = 50_000
+	maxRows = 50_000
 	// maxRowText bounds the bytes of all keys and names.
 	maxRowText = 4 << 20
 	// MaxDays is a little more than a log can keep.
@@ -199,7 +199,7 @@ func (p *Report) rowOf(r *Record) *Amounts {
 	}
 	row := p.rows[key]
 	if row == nil {
-		if len(p.rows) >= MaxRows || p.rowText >= maxRowText {
+		if len(p.rows) >= maxRows || p.rowText >= maxRowText {
 			return &p.Other
 		}
 		key.text, text = strings.Clone(key.text), strings.Clone(text)

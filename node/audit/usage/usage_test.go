@@ -238,7 +238,7 @@ func TestDaysFollowTheZone(t *testing.T) {
 func TestRowsAreBounded(t *testing.T) {
 	q := november
 	q.By = "user"
-	for width, most := range map[int]int{1: MaxRows, 1000: maxRowText/2000 + 1} {
+	for width, most := range map[int]int{1: maxRows, 1000: maxRowText/2000 + 1} {
 		p, n := NewReport(q), most+10
 		for i := range n {
 			p.Add(&Record{Time: q.Since, User: fmt.Sprintf("%0*d", width, i), Sides: 1})

@@ -6,7 +6,7 @@
 // so on the same connection, also unasked ("unsolicited status").
 //
 // The package is a codec: it has no connection and no clock. Many printers speak PJL badly, so the [Reader] skips what
-// it does not understand, keeps at most [MaxLine] bytes of a line and [MaxLines] lines of a message, and fails only if
+// it does not understand, keeps at most [maxLine] bytes of a line and [maxLines] lines of a message, and fails only if
 // the underlying reader fails. A name or option cannot break out of the command that it is part of.
 package pjl
 
@@ -19,8 +19,8 @@ import (
 const UEL = "\x1b%-12345X"
 
 const (
-	// MaxName is the most bytes of a quoted string that are written. Printers keep at least that many (chapter 5, JOB).
-	MaxName = 80
+	// maxName is the most bytes of a quoted string that are written. Printers keep at least that many (chapter 5, JOB).
+	maxName = 80
 	newline = "\r\n"
 )
 
@@ -91,11 +91,11 @@ func sanitize(text string) string {
 		}
 		return r
 	}, text)
-	return text[:min(len(text), MaxName)]
+	return text[:min(len(text), maxName)]
 }
 
 func isWord(word string) bool {
-	return word != "" && len(word) <= MaxName && strings.IndexFunc(word, func(r rune) bool {
+	return word != "" && len(word) <= maxName && strings.IndexFunc(word, func(r rune) bool {
 		return !(r >= 'A' && r <= 'Z' || r >= 'a' && r <= 'z' || r >= '0' && r <= '9')
 	}) < 0
 }

@@ -40,9 +40,9 @@ func TestReader(t *testing.T) {
 		"@PJL INFO ID\r\n\"LASER\"\r\n\f":                                                   {{"INFO ID", []string{`"LASER"`}}},
 		"@PJL INFO ID\r\n\"cut off":                                                         nil,
 		"@PJL USTATUS JOB\r\nEND\r\n@PJL ECHO q\r\n":                                        {{"USTATUS JOB", []string{"END"}}, {"ECHO q", nil}},
-		strings.Repeat("x", 10*MaxLine) + "@PJL ECHO far\n":                                 {{"ECHO far", nil}},
+		strings.Repeat("x", 10*maxLine) + "@PJL ECHO far\n":                                 {{"ECHO far", nil}},
 		"@PJL INFO VARIABLES\n" + strings.Repeat("V=1\n", 1000) + "\f@PJL ECHO n\n": {
-			{"INFO VARIABLES", strings.Split(strings.TrimSuffix(strings.Repeat("V=1 ", MaxLines), " "), " ")}, {"ECHO n", nil},
+			{"INFO VARIABLES", strings.Split(strings.TrimSuffix(strings.Repeat("V=1 ", maxLines), " "), " ")}, {"ECHO n", nil},
 		},
 	} {
 		if got := readAll(t, text); !reflect.DeepEqual(got, want) {
@@ -126,7 +126,7 @@ func TestCommands(t *testing.T) {
 	if got != want {
 		t.Errorf("\n got %q\nwant %q", got, want)
 	}
-	if name := sanitize(strings.Repeat("n", 1000)); len(name) != MaxName {
+	if name := sanitize(strings.Repeat("n", 1000)); len(name) != maxName {
 		t.Errorf("the name has %d bytes", len(name))
 	}
 }
@@ -162,7 +162,7 @@ func FuzzReader(f *testing.F) {
 	}
 	f.Fuzz(func(t *testing.T, text string) {
 		for _, m := range readAll(t, text) {
-			if m.Head == "" || len(m.Head) > 2*MaxLine || len(m.Lines) > MaxLines {
+			if m.Head == "" || len(m.Head) > 2*maxLine || len(m.Lines) > maxLines {
 				t.Fatalf("%q", m)
 			}
 			m.Echo()

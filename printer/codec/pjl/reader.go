@@ -8,8 +8,8 @@ import (
 
 // Limits of what is kept of a message. The rest is read and dropped.
 const (
-	MaxLine  = 512
-	MaxLines = 128
+	maxLine  = 512
+	maxLines = 128
 )
 
 // A Message is an answer or an unsolicited status: a line that begins with @PJL and the lines after it, up to a form
@@ -29,7 +29,7 @@ type Reader struct {
 }
 
 // NewReader returns a Reader of what a printer sends.
-func NewReader(from io.Reader) *Reader { return &Reader{from: bufio.NewReaderSize(from, MaxLine)} }
+func NewReader(from io.Reader) *Reader { return &Reader{from: bufio.NewReaderSize(from, maxLine)} }
 
 const prefix = "@PJL "
 
@@ -52,7 +52,7 @@ func (r *Reader) Next() (Message, error) {
 		if r.next = head(line); r.next != "" {
 			return m, nil
 		}
-		if line != "" && len(m.Lines) < MaxLines {
+		if line != "" && len(m.Lines) < maxLines {
 			m.Lines = append(m.Lines, line)
 		}
 		if formFeed {
@@ -102,8 +102,8 @@ func (r *Reader) line() (text string, formFeed bool, err error) {
 		if b == '\n' || b == '\f' {
 			return strings.TrimSpace(string(kept)), b == '\f', nil
 		}
-		if len(kept) == 2*MaxLine {
-			kept = kept[:copy(kept, kept[MaxLine:])]
+		if len(kept) == 2*maxLine {
+			kept = kept[:copy(kept, kept[maxLine:])]
 		}
 		kept = append(kept, b)
 	}

@@ -35,8 +35,8 @@ const (
 // UnknownValue is the answer for a variable that the printer does not have.
 const UnknownValue = "?"
 
-// MaxValue is the length of the longest answer that a ValueScanner reports.
-const MaxValue = 64
+// maxValue is the length of the longest answer that a ValueScanner reports.
+const maxValue = 64
 
 // AfterFormat goes between a label format and a command in the same write, so that the command begins a line.
 const AfterFormat = "\r\n"
@@ -44,10 +44,10 @@ const AfterFormat = "\r\n"
 // GetVar returns the command that asks for a variable.
 func GetVar(name string) string { return `! U1 getvar "` + name + "\"\r\n" }
 
-// CreateBootID returns the command that creates BootID with a value of at most MaxValue letters and digits. It has no
+// CreateBootID returns the command that creates BootID with a value of at most maxValue letters and digits. It has no
 // answer, and no effect if the variable exists.
 func CreateBootID(value string) string {
-	return fmt.Sprintf("! U1 setvar \"device.user_vars.create\" \"%s:STRING:0-%d:%s\"\r\n", bootName, MaxValue, value)
+	return fmt.Sprintf("! U1 setvar \"device.user_vars.create\" \"%s:STRING:0-%d:%s\"\r\n", bootName, maxValue, value)
 }
 
 // CreateDue is the command that creates Due. It has no answer, and no effect if the variable exists.
@@ -98,7 +98,7 @@ type ValueScanner struct {
 	Found func(value string)
 
 	quoted bool
-	value  []byte // cut off after MaxValue+1 bytes
+	value  []byte // cut off after maxValue+1 bytes
 }
 
 // Write never fails.
@@ -106,7 +106,7 @@ func (s *ValueScanner) Write(p []byte) (int, error) {
 	for _, b := range p {
 		switch {
 		case b == '"':
-			if s.quoted && len(s.value) <= MaxValue {
+			if s.quoted && len(s.value) <= maxValue {
 				s.Found(string(s.value))
 			}
 			s.quoted, s.value = !s.quoted, s.value[:0]
@@ -115,7 +115,7 @@ func (s *ValueScanner) Write(p []byte) (int, error) {
 				s.Found(UnknownValue)
 			}
 			s.quoted, s.value = false, s.value[:0]
-		case len(s.value) <= MaxValue:
+		case len(s.value) <= maxValue:
 			s.value = append(s.value, b)
 		}
 	}

@@ -56,7 +56,7 @@ func FuzzScanner(f *testing.F) {
 			t.Fatalf("got %q at once, and %q in two writes", values, split)
 		}
 		for _, v := range values {
-			if uptime, _ := ParseUptime(v); len(v) > MaxValue || uptime < 0 || v != UnknownValue && !strings.Contains(sent, `"`+v+`"`) {
+			if uptime, _ := ParseUptime(v); len(v) > maxValue || uptime < 0 || v != UnknownValue && !strings.Contains(sent, `"`+v+`"`) {
 				t.Fatalf("found %q", v)
 			}
 		}

@@ -3,7 +3,7 @@
 // ignore ~HS. The answer to ~HQES (Host Query) then says why.
 //
 // The answer to ~HS is three lines, each between STX and ETX. It does not say which ~HS it belongs to, so the
-// caller has to count. The [Reader] skips what it does not understand, and keeps at most [MaxLine] bytes.
+// caller has to count. The [Reader] skips what it does not understand, and keeps at most [maxLine] bytes.
 package zpl
 
 import (
@@ -39,8 +39,8 @@ func Resolution(line string) int {
 // CancelPartial is the command that discards a format which has begun and is not complete. Complete ones still print.
 const CancelPartial = "~JX\r\n"
 
-// MaxLine is the most bytes between STX and ETX, with repeated spaces counted once. Answers have up to about 90.
-const MaxLine = 128
+// maxLine is the most bytes between STX and ETX, with repeated spaces counted once. Answers have up to about 90.
+const maxLine = 128
 
 // A Status is the state of a label printer.
 type Status struct {
@@ -126,7 +126,7 @@ func (s Status) String() string {
 type Reader struct{ from *bufio.Reader }
 
 // NewReader returns a Reader of what a printer sends.
-func NewReader(from io.Reader) *Reader { return &Reader{from: bufio.NewReaderSize(from, MaxLine)} }
+func NewReader(from io.Reader) *Reader { return &Reader{from: bufio.NewReaderSize(from, maxLine)} }
 
 const (
 	stx, etx = 2, 3
@@ -175,7 +175,7 @@ func (r *Reader) line() (string, error) {
 		case inside && b == etx:
 			return string(text), nil
 		case inside && b == ' ' && len(text) > 0 && text[len(text)-1] == ' ':
-		case inside && len(text) < MaxLine:
+		case inside && len(text) < maxLine:
 			text = append(text, b)
 		default:
 			inside = false

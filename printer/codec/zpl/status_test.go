@@ -26,7 +26,7 @@ func TestReader(t *testing.T) {
 		"\x02030,0,0,1245,012,1,0,1,000,0,0,1\x03\r\n\x02000,0,1,1,1,2,4,1,00000007,1,000\x03\r\n" + well3:     {Formats: 12, Full: true, Partial: true, TooHot: true, HeadOpen: true, NoRibbon: true, Waiting: true, Labels: 7},
 		"noise \x03" + well3 + "\x02no number\x03" + well + well2:                                              {},
 		"\x02030,0,\x02030,0,0,1245,003,0,0,0,000,0,0,0\x03\r\n\x02 000, 0,0,0,0,2,4,0,00000001,1,000\x03\r\n": {Formats: 3, Labels: 1},
-		strings.Repeat("\x02"+strings.Repeat("0", 10*MaxLine), 3) + well + well2:                               {},
+		strings.Repeat("\x02"+strings.Repeat("0", 10*maxLine), 3) + well + well2:                               {},
 		well + well3 + well + well2: {},
 		well + well + well2:         {}, // the first answer is incomplete
 

@@ -28,8 +28,8 @@ type Format struct {
 	LowBitFirst bool
 }
 
-// ErrCorrupt means that a part of the picture is lost.
-var ErrCorrupt = errors.New("corrupt fax data")
+// errCorrupt means that a part of the picture is lost.
+var errCorrupt = errors.New("corrupt fax data")
 
 // maxBadInARow is how many consecutive rows may be lost. That is half a line of small print at standard resolution.
 const maxBadInARow = 4
@@ -49,7 +49,7 @@ func (f Format) Decode(picture *image.Gray, data []byte) (bad int, err error) {
 			continue
 		}
 		if bad, inARow = bad+1, inARow+1; !d.hasEOL || inARow > maxBadInARow {
-			return bad, ErrCorrupt
+			return bad, errCorrupt
 		}
 		copy(row, above)
 		above = row

@@ -173,7 +173,7 @@ func (d Dialer) verify(state tls.ConnectionState) error {
 
 func (l *Line) greet(hello Hello) error {
 	hello.Version = Version
-	hello.Oldest = OldestVersion
+	hello.Oldest = oldestVersion
 	hello.System = runtime.GOOS
 	if err := writeMessage(l.conn, hello); err != nil {
 		return err
@@ -183,7 +183,7 @@ func (l *Line) greet(hello Hello) error {
 		return fmt.Errorf("the member has hung up: %w", err)
 	case l.Refusal != "":
 		return Refusal(texts.ClipLine(string(l.Refusal), maxProblem))
-	case l.Version < OldestVersion || l.Version > Version:
+	case l.Version < oldestVersion || l.Version > Version:
 		return fmt.Errorf("the member has chosen version %d of the protocol, which this agent does not speak", l.Version)
 	}
 	return nil

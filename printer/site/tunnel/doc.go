@@ -19,9 +19,9 @@ import (
 const (
 	// Path is where members accept tunnels.
 	Path = "/v1/tunnel"
-	// Version is the newest version of the protocol that this program speaks, and OldestVersion the oldest. A tunnel has the newest that
+	// Version is the newest version of the protocol that this program speaks, and oldestVersion the oldest. A tunnel has the newest that
 	// both ends speak. A member must send no request that the tunnel's version lacks.
-	Version, OldestVersion = 1, 1
+	Version, oldestVersion = 1, 1
 	// HandshakeTimeout limits the time from the first byte to the Welcome.
 	HandshakeTimeout = 10 * time.Second
 

@@ -14,8 +14,8 @@ import (
 	"printq/internal/wait"
 )
 
-// ForwardPath is where a member asks for a [Stream] to a TCP port at the site.
-const ForwardPath = "/v1/forward"
+// forwardPath is where a member asks for a [Stream] to a TCP port at the site.
+const forwardPath = "/v1/forward"
 
 const forwardHeader = "Printq-Forward"
 
@@ -42,7 +42,7 @@ func Forward(ctx context.Context, agent http.RoundTripper, f Forwarding) (net.Co
 	if err != nil {
 		return nil, err
 	}
-	return openStream(ctx, agent, ForwardPath, http.Header{forwardHeader: {string(header)}}, f.Job)
+	return openStream(ctx, agent, forwardPath, http.Header{forwardHeader: {string(header)}}, f.Job)
 }
 
 // HandleForwarding adds an agent's side of Forward to its routes.
@@ -56,7 +56,7 @@ func HandleForwarding(routes *http.ServeMux, dial func(context.Context, Forwardi
 			}
 		}
 	})
-	routes.HandleFunc("POST "+ForwardPath, func(w http.ResponseWriter, r *http.Request) {
+	routes.HandleFunc("POST "+forwardPath, func(w http.ResponseWriter, r *http.Request) {
 		var conn net.Conn
 		f, err := parseForwarding(r.Header)
 		if err == nil {

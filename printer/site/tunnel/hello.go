@@ -111,10 +111,10 @@ func readHello(r io.Reader) (h Hello, err error) {
 func (h Hello) agree() (int, Refusal) {
 	const versions = "the agent speaks versions %d to %d of the protocol, and the cluster %d to %d: upgrade printq %s"
 	switch {
-	case h.Version < OldestVersion:
-		return 0, Refusal(fmt.Sprintf(versions, h.Oldest, h.Version, OldestVersion, Version, "at the site"))
+	case h.Version < oldestVersion:
+		return 0, Refusal(fmt.Sprintf(versions, h.Oldest, h.Version, oldestVersion, Version, "at the site"))
 	case h.Oldest > Version:
-		return 0, Refusal(fmt.Sprintf(versions, h.Oldest, h.Version, OldestVersion, Version, "on the members first"))
+		return 0, Refusal(fmt.Sprintf(versions, h.Oldest, h.Version, oldestVersion, Version, "on the members first"))
 	}
 	return min(h.Version, Version), ""
 }

@@ -64,7 +64,7 @@ func TestVersions(t *testing.T) {
 		version int
 		refusal string
 	}{
-		{Hello{Version: Version, Oldest: OldestVersion}, Version, ""},
+		{Hello{Version: Version, Oldest: oldestVersion}, Version, ""},
 		{Hello{Version: Version + 1, Oldest: Version}, Version, ""},
 		{Hello{Version: Version + 2, Oldest: Version + 1}, 0, "on the members first"},
 		{Hello{}, 0, "at the site"},
@@ -167,7 +167,7 @@ func FuzzHello(f *testing.F) {
 		if len(h.Software) > 64 || len(h.Start) > 64 || !isLine(h.Software+h.Start) {
 			t.Errorf("%+v", h)
 		}
-		if version, refusal := h.agree(); refusal == "" && (version < OldestVersion || version > Version) {
+		if version, refusal := h.agree(); refusal == "" && (version < oldestVersion || version > Version) {
 			t.Errorf("%+v gets version %d", h, version)
 		}
 	})

@@ -22,8 +22,8 @@ import (
 	"printq/printer/uri"
 )
 
-// ErrViolation means that printq lost, doubled, mixed or altered a page.
-var ErrViolation = errors.New("printq broke its promise")
+// errViolation means that printq lost, doubled, mixed or altered a page.
+var errViolation = errors.New("printq broke its promise")
 
 // timeLimit is how long a demo may take, without Options.Serve. The first one on a slow machine has to compile the renderer.
 const timeLimit = 5 * time.Minute
@@ -42,7 +42,7 @@ type Options struct {
 	Progress func(format string, args ...any)
 }
 
-// Run runs the demo and writes a report to Out. The error is ErrViolation if a check failed.
+// Run runs the demo and writes a report to Out. The error is errViolation if a check failed.
 func Run(ctx context.Context, o Options) (err error) {
 	files, err := readFiles(o.Files)
 	if err != nil {
@@ -148,7 +148,7 @@ func inspect(ctx context.Context, c *cluster, t *traffic, f failover, out io.Wri
 		for _, v := range failed {
 			fmt.Fprintln(out, "VIOLATION:", v)
 		}
-		return fmt.Errorf("%w: %d violations", ErrViolation, len(failed))
+		return fmt.Errorf("%w: %d violations", errViolation, len(failed))
 	}
 	return nil
 }

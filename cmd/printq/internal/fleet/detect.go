@@ -130,7 +130,7 @@ func (l *List) grantOne(w wish, findings map[siteHost]Finding) {
 			l.refuse(w.Row, "%s: add a column kind with %s", cause, KindNames())
 			return
 		case w.guess == "":
-			l.refuse(w.Row, "%s: write a device URI instead, such as %s", cause, SocketAt(place, w.site))
+			l.refuse(w.Row, "%s: write a device URI instead, such as %s", cause, socketAt(place, w.site))
 			return
 		default:
 			uri = l.withDriver(w.Row, "socket://"+place)

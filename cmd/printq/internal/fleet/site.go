@@ -30,8 +30,8 @@ func AtSite(device, site string) (string, error) {
 	return uri.With(device, "site", site), nil
 }
 
-// SocketAt returns the URI of a raw TCP printer at an address, as an example for messages.
-func SocketAt(address, site string) string {
+// socketAt returns the URI of a raw TCP printer at an address, as an example for messages.
+func socketAt(address, site string) string {
 	uri, _ := AtSite("socket://"+Authority(address), site) // an address names no site
 	return uri
 }

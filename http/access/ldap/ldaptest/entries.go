@@ -95,19 +95,6 @@ func (s *Server) Enable(login string) {
 	s.Set(PersonDN(login), "pwdAccountLockedTime")
 }
 
-// SetPassword changes a person's password.
-func (s *Server) SetPassword(login, password string) {
-	s.t.Helper()
-	s.Set(PersonDN(login), "userPassword", password)
-	s.Set(PersonDN(login), "pwdReset") // slapd sets it when an administrator changes a password
-}
-
-// ExpirePassword makes a person have to change their password.
-func (s *Server) ExpirePassword(login string) {
-	s.t.Helper()
-	s.Set(PersonDN(login), "pwdReset", "TRUE")
-}
-
 // Rename changes a user name. The subject and the groups stay.
 func (s *Server) Rename(login, to string) {
 	s.t.Helper()

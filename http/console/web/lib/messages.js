@@ -1,4 +1,4 @@
-// Messages in the browser's language. CONTRIBUTING.md describes the catalogs, and how to add a language.
+// Messages in the browser's language. The console's README describes the catalogs, and how to add a language.
 //
 // Only some pages are translated, and they share sentences with the others. So a message is in the language of the page that is
 // shown, except for those of the frame around it, which are always in the reader's.

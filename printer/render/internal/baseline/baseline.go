@@ -12,8 +12,8 @@ import (
 	"printq/printer/render/internal/display"
 )
 
-// MaxBytes is the size of the largest file, and maxSide its largest width and height.
-const MaxBytes, maxSide = 24 << 20, 16_384
+// maxBytes is the size of the largest file, and maxSide its largest width and height.
+const maxBytes, maxSide = 24 << 20, 16_384
 
 // Markers, from table B.1.
 const (
@@ -61,7 +61,7 @@ func Clean(file []byte, components int, color bool) *display.Image {
 func (h *header) readOrdinary(file []byte, components int) (scan []byte, ok bool) {
 	scan, ok = h.read(file)
 	scan, _, ended := bytes.Cut(scan, []byte(eoi))
-	return scan, ok && ended && len(file) <= MaxBytes && len(h.components) == components && (!h.rgb || components == 1)
+	return scan, ok && ended && len(file) <= maxBytes && len(h.components) == components && (!h.rgb || components == 1)
 }
 
 func word(b []byte) int { return int(binary.BigEndian.Uint16(b)) }

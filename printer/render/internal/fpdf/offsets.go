@@ -1,7 +1,7 @@
 package fpdf
 
 // This file has the layout of PDFium's private objects in the build that go-pdfium embeds. Offsets are in bytes. Each group names the
-// tests in package render that depend on it. CONTRIBUTING.md says how to find the offsets for another build.
+// tests in package render that depend on it. printer/render/README.md says how to find the offsets for another build.
 
 // ModuleVersion is the version of go-pdfium that these offsets fit. Change it only after you have checked them against the new build.
 // TestModuleVersion fails if go.mod selects another version.

@@ -14,6 +14,6 @@ func TestModuleVersion(t *testing.T) {
 	// A replace directive is a second match.
 	lines := regexp.MustCompile(`github\.com/klippa-app/go-pdfium (\S+)`).FindAllSubmatch(mod, -1)
 	if len(lines) != 1 || string(lines[0][1]) != ModuleVersion {
-		t.Errorf("offsets.go fits go-pdfium %s, but go.mod has %q. Follow \"A new version of go-pdfium\" in CONTRIBUTING.md", ModuleVersion, lines)
+		t.Errorf("offsets.go fits go-pdfium %s, but go.mod has %q. Follow \"A new version of go-pdfium\" in printer/render/README.md", ModuleVersion, lines)
 	}
 }

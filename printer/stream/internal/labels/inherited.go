@@ -70,13 +70,13 @@ func (d *Printer) AwaitBatch(ctx context.Context, c *transport.Conn, in *Inherit
 		unwanted := (mayHaveMany && wait.Closed(discard) || followGap) && ctx.Err() == nil
 		switch shared := d.MayHoldOthersLabels(); {
 		case shared && stopped && in.Paused:
-			return ErrOthersLabels
+			return errOthersLabels
 		case shared && unwanted && !in.Paused:
 			if _, err := c.WriteAll(ctx, d.Probe, []byte(d.Dialect.Pause)); err != nil {
 				return d.Unreachable(err)
 			} else if stopped { // an operator may press Pause as part of a refill, so resuming would not show that the labels are wanted
 				_, _ = backlog(ctx) // the answer shows that the pause command has arrived
-				return ErrOthersLabels
+				return errOthersLabels
 			}
 			in.Paused = true
 		case !shared && unwanted && !canceled:
@@ -102,9 +102,9 @@ func (d *Printer) AwaitBatch(ctx context.Context, c *transport.Conn, in *Inherit
 	}
 }
 
-// ErrOthersLabels means that the printer may hold unwanted labels together with those of another program. The error leaves out the
+// errOthersLabels means that the printer may hold unwanted labels together with those of another program. The error leaves out the
 // printer's own reason, because following the usual advice for that reason would print the unwanted labels.
-var ErrOthersLabels = &device.Trouble{Reason: "other", Detail: "the printer may hold labels of a stopped job together with labels from another program. " +
+var errOthersLabels = &device.Trouble{Reason: "other", Detail: "the printer may hold labels of a stopped job together with labels from another program. " +
 	"To drop them all, turn the printer off and on before you load paper, press its Pause button if it is then paused, and reprint the other program's missing labels. " +
 	"To print them all, check the paper and press the printer's Pause button, and again if it stops"}
 

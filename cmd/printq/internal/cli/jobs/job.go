@@ -57,5 +57,5 @@ func PostJob(ctx context.Context, a *cli.App, c *client.Client, r client.Request
 	}
 	defer reportParts(ctx, a, c, job)
 	defer warnStopping(a, job)
-	return PrintJobs(a, job)
+	return printJobs(a, job)
 }

@@ -172,7 +172,7 @@ func act(ctx context.Context, a *cli.App, c *client.Client, x *jobAction, ids []
 	if x.force {
 		defer warnForced(a, jobs...)
 	}
-	return cmp.Or(PrintJobs(a, jobs...), err)
+	return cmp.Or(printJobs(a, jobs...), err)
 }
 
 // restoredJobs returns the restored jobs that an action selects, oldest first.

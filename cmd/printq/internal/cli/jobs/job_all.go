@@ -116,7 +116,7 @@ func (s *selector) act(ctx context.Context, a *cli.App, c *client.Client, verb, 
 	for _, r := range results {
 		sum.add(r)
 	}
-	printed := PrintJobs(a, sum.jobs...)
+	printed := printJobs(a, sum.jobs...)
 	for _, o := range sum.outcomes {
 		fmt.Fprintf(a.Stderr, "printq: %s (%s): %s\n", cli.Counted(len(o.jobs), "job"), cli.FirstNames(o.jobs, mostNamed), cli.Printable(o.text))
 	}

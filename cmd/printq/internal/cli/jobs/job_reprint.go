@@ -53,7 +53,7 @@ can also reprint other people's jobs, but only on that printer.`,
 					return which.act(ctx, a, c, "reprint", key, many)
 				}
 				jobs, err := actOnNamed(ctx, a, c, "reprint", key, many, ids)
-				return cmp.Or(PrintJobs(a, jobs...), err)
+				return cmp.Or(printJobs(a, jobs...), err)
 			})(cmd, nil)
 		},
 	}

@@ -53,7 +53,7 @@ func resolveTogether(ctx context.Context, a *cli.App, args []string, missing str
 			return fmt.Errorf("stopped at job %d, after %d of %d answers (printq status shows what is left): %w", j.ID, i, len(group), err)
 		}
 	}
-	return PrintJobs(a, answered...)
+	return printJobs(a, answered...)
 }
 
 // parseMissing returns the jobs, and for each how many sheets came out.

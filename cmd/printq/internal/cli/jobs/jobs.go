@@ -79,11 +79,11 @@ func recorded(j *api.Job, value any) any {
 	return value
 }
 
-func PrintJobs(a *cli.App, jobs ...api.Job) error {
+func printJobs(a *cli.App, jobs ...api.Job) error {
 	return cli.PrintList(a, jobs, slices.Concat(jobColumns, lastColumns))
 }
 
-// PrintBriefly is PrintJobs for a list, in which one long WHY would widen every row. If there are more columns, they replace lastColumns.
+// PrintBriefly is printJobs for a list, in which one long WHY would widen every row. If there are more columns, they replace lastColumns.
 func PrintBriefly(a *cli.App, jobs []api.Job, more ...cli.Column[api.Job]) error {
 	if more == nil {
 		more = lastColumns

@@ -16,7 +16,7 @@ func TestJSONText(t *testing.T) {
 		var out bytes.Buffer
 		a := &cli.App{Stdout: &out, Flags: cli.GlobalFlags{Output: format}}
 		job := api.Job{Name: "<a & b>"}
-		if err := errors.Join(cli.PrintOne(a, job, nil), PrintJobs(a, job)); err != nil {
+		if err := errors.Join(cli.PrintOne(a, job, nil), printJobs(a, job)); err != nil {
 			t.Fatal(err)
 		}
 		if n := strings.Count(out.String(), job.Name); n != 2 {
@@ -39,7 +39,7 @@ func TestListsNameTheDoubtOfAnEndedJob(t *testing.T) {
 		var out bytes.Buffer
 		a := &cli.App{Stdout: &out, Flags: cli.GlobalFlags{Output: "table"}}
 		job := api.Job{State: c.state, Progress: &api.Progress{Unit: "label", Out: c.out, Total: 18}, InDoubt: &api.Doubt{AtMost: 6}}
-		if err := errors.Join(PrintBriefly(a, []api.Job{job}), PrintJobs(a, job)); err != nil {
+		if err := errors.Join(PrintBriefly(a, []api.Job{job}), printJobs(a, job)); err != nil {
 			t.Fatal(err)
 		}
 		if strings.Count(out.String(), c.want) != 2 {
@@ -90,8 +90,8 @@ func TestOnlyACompletedJobIsSimplyConfirmed(t *testing.T) {
 		c.job.Output = "confirmed"
 		var table, csv, json bytes.Buffer
 		err := errors.Join(
-			PrintJobs(&cli.App{Stdout: &table, Flags: cli.GlobalFlags{Output: "table"}}, c.job),
-			PrintJobs(&cli.App{Stdout: &json, Flags: cli.GlobalFlags{Output: "ndjson"}}, c.job),
+			printJobs(&cli.App{Stdout: &table, Flags: cli.GlobalFlags{Output: "table"}}, c.job),
+			printJobs(&cli.App{Stdout: &json, Flags: cli.GlobalFlags{Output: "ndjson"}}, c.job),
 			writeCSV(&csv, []api.Job{c.job}),
 		)
 		if err != nil {

@@ -149,7 +149,7 @@ func submit(ctx context.Context, a *cli.App, f submitFlags, files []string) erro
 		}
 	}
 	if len(jobs) > 0 {
-		if err := PrintJobs(a, jobs...); err != nil {
+		if err := printJobs(a, jobs...); err != nil {
 			return err
 		}
 	}

@@ -1,0 +1,2 @@
+// Package announce tests that print dialogs find the printers that a cluster advertises.
+package announce
