@@ -41,7 +41,7 @@ var walls = []wall{
 	{of: "printq/printer/render/encode", never: []string{"printq", "net"}, allowed: []string{"printq/printer/render/encode", "printq/printer/render/internal/display", "printq/printer/render/raster", "printq/printer/document", "printq/internal/texts", "printq/printer/codec/zpl", "printq/printer/language", "printq/printer/codec/pjl", "printq/printer/codec/escpos", "printq/printer/codec/star", "printq/printer/codec/ql"}},
 	{of: "printq/node/peer", never: []string{"printq/node", "printq/queue"}, allowed: []string{"printq/node/peer", "printq/node/consensus", "printq/node/nodepb", "printq/queue"}},
 	{of: "printq/http/client", never: []string{"printq"}, allowed: []string{"printq/http/api", "printq/internal/connect"}},
-	{of: "printq/printer/uri", never: []string{"printq"}},
+	{of: "printq/printer/uri", never: []string{"printq"}, free: []string{"printq/printer/uri/field"}},
 	{of: "printq/printer/language", never: []string{"printq"}},
 	{of: "printq/printer/codec/dialect", never: []string{"printq/printer/stream", "printq/printer/check", "printq/printer/detect"}},
 	{of: "printq/printer/printersetting", never: []string{"printq/http", "printq/node", "printq/cmd"}},

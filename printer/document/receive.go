@@ -39,7 +39,7 @@ func receive[Stored any](body io.Reader, format string, store func(io.Reader) (S
 	source := &stickyReader{r: body}
 	whole := io.Reader(source)
 	if format == "" {
-		format, whole = Detect(source)
+		format, whole = detect(source)
 	}
 	count := NewCounter(format)
 	stored, err := store(io.TeeReader(whole, count))
@@ -50,8 +50,8 @@ func receive[Stored any](body io.Reader, format string, store func(io.Reader) (S
 	return stored, infoOf(format, count), nil
 }
 
-// Detect finds the format of a document by reading its beginning. The returned reader reads all of the document.
-func Detect(body io.Reader) (format string, whole io.Reader) {
+// detect finds the format of a document by reading its beginning. The returned reader reads all of the document.
+func detect(body io.Reader) (format string, whole io.Reader) {
 	source := &stickyReader{r: body}
 	head := make([]byte, SniffLen)
 	n, _ := io.ReadFull(source, head) // source returns the error again

@@ -23,7 +23,7 @@ func jsonNames[T any](exceptions string) (names []string) {
 
 func TestEveryFieldHasARow(t *testing.T) {
 	const status = "name device choices state reason pending held processing stopped needs_person warnings status etag created changed " +
-		"redirect_to prints_at prints_at_location pause paused_by to_adopt only_holds aliases redirected_from low_supplies held_by operator_message unchecked last_job"
+		"redirect_to prints_at prints_at_location pause paused_by to_adopt only_holds aliases redirected_from low_supplies held_by operator_message unchecked last_job needs_attention"
 	var stored []string
 	fields := new(queuepb.PrinterSettings).ProtoReflect().Descriptor().Fields()
 	for i := range fields.Len() {

@@ -10,7 +10,7 @@ import (
 )
 
 // No package of devices connects without a Policy, and none that gets a file's path from a URI opens it without one. Trays
-// and heads keep files of their own, and so does lpd, in the folder that the driver names.
+// and agents keep files of their own, and so does lpd, in the folder that the driver names.
 func TestNobodyForgetsThePolicy(t *testing.T) {
 	files, err := filepath.Glob("../*/*.go")
 	if err != nil || len(files) < 50 {
@@ -25,7 +25,7 @@ func TestNobodyForgetsThePolicy(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		ownFiles := dir == "tray" || dir == "head" || dir == "selfsigned" || dir == "lpd"
+		ownFiles := dir == "tray" || dir == "agent" || dir == "site" || dir == "lpd"
 		ast.Inspect(f, func(n ast.Node) bool {
 			s, ok := n.(*ast.SelectorExpr)
 			if !ok {
