@@ -2,13 +2,16 @@ package main
 
 import (
 	"regexp"
+	"slices"
 	"strings"
 	"testing"
 )
 
 func TestHelpBeginsWithDailyCommands(t *testing.T) {
 	for command, order := range map[string]string{
-		"--help":             `Every day:\n  job .*\n  status .*\n  backup .*Exit codes:`,
+		"--help":             `Every day:\n  status .*printq help all`,
+		"help options":       `\n  media +the paper size`,
+		"help all":           `Every day:\n  job .*\n  status .*\n  backup .*Exit codes:`,
 		"job --help":         `Every day:\n  cancel .*\n  resolve .*Less often:.*\n  step-aside `,
 		"printer --help":     `Every day:\n  add .*\n  edit .*Less often:.*superseded[^\n]*\n  describe [^\n]*\n  set `,
 		"job resolve --help": `Flags:\n +--came-out .*--missing .*--printed N +superseded.*--reprint-from N +superseded.*--done +superseded`,
@@ -31,6 +34,29 @@ func TestOtherSpellingsOfCommands(t *testing.T) {
 		got, want := s.printq(c.spelling, ""), s.printq(c.command, "")
 		if got != want || !strings.Contains(got, c.says) || strings.Contains(got, "exit ") {
 			t.Errorf("printq %s says\n%s\nwant\n%s", c.spelling, got, want)
+		}
+	}
+}
+
+func TestHelpFitsOneScreen(t *testing.T) {
+	said, _ := runWith(t, nil, "--help")
+	if lines := strings.Split(said, "\n"); len(lines) > 24 || slices.ContainsFunc(lines, func(l string) bool { return len(l) > 80 }) {
+		t.Errorf("the help takes more than 24 lines of 80 columns:\n%s", said)
+	}
+}
+
+func TestMistypedCommandGetsTheRightOne(t *testing.T) {
+	for typed, want := range map[string]string{
+		"cancel 1":                "use printq job cancel,",
+		"print menu.pdf":          "use printq submit,",
+		"print menu.pdf -p front": "use printq submit,",
+		"pause office":            "use printq printer pause,",
+		"show 1":                  "use printq job show or printq printer show,",
+		"statsu":                  "use printq status,",
+		"member delete 2":         "use printq member remove,",
+	} {
+		if said, code := runWith(t, nil, typed); code != 2 || !strings.Contains(said, want) {
+			t.Errorf("printq %s exits with %d, and says %q; want %q", typed, code, said, want)
 		}
 	}
 }

@@ -2,7 +2,6 @@ package main
 
 import (
 	"errors"
-	"slices"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -75,7 +74,7 @@ func newRootCmd(a *cli.App) *cobra.Command {
 	a.Flags.AddStaleFlag(root)
 	checkUsage(root)
 	cli.AcceptDays(root)
-	root.SetHelpTemplate(`{{if .HasParent}}` + root.HelpTemplate() + `{{else}}` + introduction + "\n\n{{.UsageString}}\n" + exitCodes + "\n{{end}}")
+	setHelp(root)
 	trimUsage(root, setup, configuration, serve, secret, head, demo, siteRun)
 	return root
 }
@@ -108,8 +107,12 @@ func flagUsages(flags *pflag.FlagSet) string {
 	return plain.FlagUsages()
 }
 
-// checkUsage makes a wrong number of arguments and an unknown command usage errors, in c and all commands below it.
+// checkUsage makes a wrong number of arguments and an unknown command usage errors, in c and all commands below it. It also
+// lets rm and remove stand for each other.
 func checkUsage(c *cobra.Command) {
+	if other := map[string]string{"rm": "remove", "remove": "rm"}[c.Name()]; other != "" {
+		c.Aliases, c.SuggestFor = []string{other}, []string{"delete"}
+	}
 	if check := c.Args; check != nil {
 		c.Args = func(c *cobra.Command, args []string) error {
 			if check(c, args) != nil {
@@ -122,7 +125,7 @@ func checkUsage(c *cobra.Command) {
 		c.Args = cobra.ArbitraryArgs
 		c.RunE = func(c *cobra.Command, args []string) error {
 			if len(args) > 0 {
-				return cli.Usage("%s has no command %q: see %s --help%s", c.CommandPath(), args[0], c.CommandPath(), suggestSynonym(c, args[0]))
+				return unknownCommand(c, args[0])
 			}
 			return c.Help()
 		}
@@ -132,19 +135,11 @@ func checkUsage(c *cobra.Command) {
 	}
 }
 
-// suggestSynonym returns a clause that names the subcommand of c that means the same as an unknown one, or "".
-func suggestSynonym(c *cobra.Command, typed string) string {
-	synonyms := []string{"rm", "remove", "delete"}
-	for _, sub := range c.Commands() {
-		if slices.Contains(synonyms, typed) && slices.Contains(synonyms, sub.Name()) {
-			return ", or use " + sub.CommandPath()
-		}
-	}
-	return ""
-}
-
 // flagError returns the usage error for a flag that could not be parsed.
 func flagError(c *cobra.Command, err error) error {
+	if words := c.Flags().Args(); len(words) > 0 && c.HasSubCommands() && c.Use == c.Name() { // the flag is that of the command that was meant
+		return unknownCommand(c, words[0])
+	}
 	unknown, ok := errors.AsType[*pflag.NotExistError](err)
 	if ok && unknown.GetSpecifiedName() == "by" && c.Flags().Lookup("for") != nil {
 		return cli.Usage("%v: use --for", err)

@@ -49,7 +49,11 @@ var (
 // commands lists a command, its flags and its subcommands, as their help shows them.
 func commands(t *testing.T, b build, path ...string) []string {
 	name := strings.Join(append([]string{"printq"}, path...), " ")
-	_, usage, _ := strings.Cut(mustRun(t, "", b.program, slices.Concat(path, []string{"--help"})...), "Usage:")
+	help := mustRun(t, "", b.program, slices.Concat(path, []string{"--help"})...)
+	if len(path) == 0 && strings.Contains(help, "printq help all") {
+		help = mustRun(t, "", b.program, "help", "all")
+	}
+	_, usage, _ := strings.Cut(help, "Usage:")
 	facts := []string{name}
 	for _, m := range flagLine.FindAllStringSubmatch(usage, -1) {
 		short, long, value := m[1], m[2], m[3]

@@ -39,16 +39,14 @@ var copied = []struct{ from, to string }{
 	{"packaging/examples", "usr/share/printq/examples"},
 	{"packaging/compose.yaml", "usr/share/printq/examples/compose.yaml"},
 	{"packaging/kubernetes.yaml", "usr/share/printq/examples/kubernetes.yaml"},
-	{"README.md", docDir + "/README.md"},
 	{"CHANGELOG.md", docDir + "/CHANGELOG.md"},
-	{"CONTRIBUTING.md", docDir + "/CONTRIBUTING.md"},
 	{"SECURITY.md", docDir + "/SECURITY.md"},
 	{"clients", docDir + "/clients"},
 	{"docs", docDir + "/docs"},
 }
 
-// forTests matches the files in those folders that are not shipped.
-var forTests = regexp.MustCompile(`\.go$|[._]test\.|/testdata/`)
+// forDevelopers matches the files in those folders that are not shipped.
+var forDevelopers = regexp.MustCompile(`\.go$|[._]test\.|/testdata/|docs/internals/`)
 
 // forSites returns the unit, the configuration and the udev rule of a site's agent. Archives have them too: a small computer may run a
 // distribution that takes neither deb nor rpm.
@@ -69,7 +67,7 @@ func (r *release) service() (files []file, err error) {
 			return nil, fmt.Errorf("git tracks no file in %s", c.from)
 		}
 		for name := range strings.SplitSeq(strings.TrimSuffix(list, "\x00"), "\x00") {
-			if forTests.MatchString(name) {
+			if forDevelopers.MatchString(name) {
 				continue
 			}
 			source := filepath.Join(r.root, name)

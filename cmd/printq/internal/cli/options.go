@@ -18,7 +18,7 @@ func ParseOptions(values []string) (ticket.Options, error) {
 			name, value, _ := strings.Cut(option, "=")
 			switch err := options.Set(name, value); {
 			case errors.Is(err, ticket.ErrUnknown):
-				return nil, Usage("unknown print option %q: see printq submit --help", name)
+				return nil, Usage("unknown print option %q: see printq help options", name)
 			case err != nil && value == "":
 				return nil, Usage("%s needs a value: %s", name, ticket.Find(name).Takes)
 			case err != nil:

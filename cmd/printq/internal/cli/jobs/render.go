@@ -71,7 +71,7 @@ receipt languages, the preview shows only the text. The languages of office prin
 	}
 	p := c.Flags()
 	p.StringVarP(&f.printer, "printer", "p", "", "preview the output for `PRINTER`")
-	p.StringArrayVarP(&options, "option", "O", nil, "set a print option: `NAME=VALUE`, as in printq submit --help; repeatable")
+	p.StringArrayVarP(&options, "option", "O", nil, "set a print option: `NAME=VALUE`, from printq help options; repeatable")
 	p.StringVar(&f.format, "format", "", "media `TYPE` of the document, such as application/pdf (default detected)")
 	p.IntVar(&f.page, "page", 1, "render page `N`, or with -p or -O sheet N")
 	p.BoolVar(&f.back, "back", false, "render the back of the sheet")

@@ -31,8 +31,9 @@ type submitFlags struct {
 func SubmitCmd(a *cli.App) *cobra.Command {
 	var f submitFlags
 	c := &cobra.Command{
-		Use:   "submit FILE... -p PRINTER",
-		Short: "Print documents",
+		Use:        "submit FILE... -p PRINTER",
+		Short:      "Print documents",
+		SuggestFor: []string{"print", "lp", "lpr", "send"},
 		Long: `Submit each FILE as a separate job, and list the new jobs. Use - to read from standard input.
 
 When the command succeeds, the jobs are stored durably. Add --wait to wait until they finish.
@@ -45,8 +46,7 @@ If printq cannot apply a print option, it refuses the job or writes a warning to
 Some problems are found only when the job starts. Use --wait to see those warnings, or printq render
 to see them before you print.
 
-Set print options with -O, as in -O media=Letter -O landscape:
-` + cli.OptionHelp(),
+Set print options with -O, as in -O media=Letter -O landscape. printq help options lists them.`,
 		Example: `  printq submit report.pdf -p office
   printq submit label1.zpl label2.zpl -p labels --copies 2 --priority 90
   make-invoice | printq submit - -p office --name invoice-17 --key invoice-17 --wait=5m`,

@@ -18,7 +18,7 @@ const maxWaiting = 20
 func newRemoveCmd(a *cli.App) *cobra.Command {
 	var cause api.Cause
 	c := &cobra.Command{
-		Use: "remove NAME", Aliases: []string{"rm"}, Short: "Remove a site, and disconnect its agent",
+		Use: "remove NAME", Short: "Remove a site, and disconnect its agent",
 		Long: `Remove a site. Its agent is disconnected immediately, and its join code stops working.
 
 Printers with a device at the site are kept, and the command lists them. Their jobs wait until you
