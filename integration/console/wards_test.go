@@ -273,12 +273,14 @@ func (w *wards) unfolding(context.Context) {
 	b.open("#/people")
 	b.press("New access token")
 	b.retype("[role=combobox]", "Ward 4")
-	b.lists("[role=option]:is(:nth-child(10), :nth-child(11)) b", "Wristbands, Ward 4", "Charts, Ward 3")
+	b.lists("[role=option]:is(:nth-child(11), :nth-child(12)) b", "Wristbands, Ward 4", "Charts, Ward 3")
 	b.usableAtAnyWidth("wards-roles")
 	b.run(chromedp.KeyEvent(kb.Escape))
 	b.sees("dialog[open] [role=combobox][aria-expanded=false]:placeholder-shown")
 	b.retype("[role=combobox]", "bands") // also a part of each ward's wristbands
 	b.lists("[role=option]:first-child[aria-selected=true] b", "bands")
+	b.retype("[role=combobox]", "ward4-*")
+	b.lists("[role=option]:first-child[aria-selected=true] b", "ward4-*, also later ones")
 	b.choose("Go back")
 }
 
