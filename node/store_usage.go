@@ -15,7 +15,10 @@ import (
 )
 
 // The summary is a compact copy of the lines of type usage. It is derived from the stored lines alone, and is no part of
-// the queue's state or its digest. See docs/internals/decisions/060-usage-summary.md.
+// the queue's state or its digest. See docs/internals/decisions.md#usage-is-a-copy-of-log-lines.
+//
+// The records of a group of lines are written and deleted in the same transaction as the group. So the summary travels with snapshots and
+// backups, and keeps no name longer than the log does. A member builds what is missing when it opens or receives a store.
 var (
 	// summaryBucket holds the buckets and the key below. Its sequence is the seq of the last line that it has seen.
 	summaryBucket = []byte("usage-1")

@@ -18,6 +18,10 @@ func (t *transition) noteNeighbors(d *device, stopping *job) {
 }
 
 // reportCleared records that labels have vanished from the printer, in case the driver fails before it can end their attempts.
+//
+// The next claim then drops any remaining labels, and ignores the count. The driver waits at most a second for this record, because the
+// labels after the gap may be printing. A leader that has lost its majority cannot write it. Its successor then reports the loss itself if
+// the log or the printer shows a stop. Otherwise the short count leads to ordinary doubts.
 func (t *transition) reportCleared(d *device) {
 	if d.hasUnitsInFlight() {
 		d.Cleared = true

@@ -1,6 +1,19 @@
 package queue
 
 // The editions of the rules for documents. A stored job can have any edition, including 0, and must keep its page numbers.
+//
+// Jobs of older editions also differ in these ways:
+//   - In edition 0, the declared type or the first KiB decides the format, and every ZPL block is a page. Text is UTF-8, UTF-16 or
+//     Windows-1252.
+//   - Up to edition 1, the language behind a driver's preamble is not found, and PCL XL has no page count. PostScript stays whole even if
+//     its beginning only mentions duplex.
+//   - Up to edition 3, an operator resolves a job in complete label formats or copies.
+//   - Up to edition 4, ZPL with ^MCN is one unit.
+//   - Up to edition 5, a document for a Star printer needs a command that only Star has, or must begin with ESC @. A lone drawer byte is
+//     text, and a Brother QL refuses the jobs of the QL-700's driver.
+//   - Up to edition 6, there is no option text-only.
+//   - Up to edition 7, a command anywhere in a text can decide its format, and each copy and reprint sends the document's own pulses.
+//     Shipping labels need crop=label, and UTF-8 in printer languages is not converted.
 const (
 	// TicketEdition added job options that are checked at the submit, and warnings on jobs.
 	TicketEdition = 1

@@ -15,6 +15,9 @@ import (
 // original, and a lost response causes at most one retry. So among identical jobs, the response to each job but the newest has one
 // waiter: the next job to get its document, or the job itself if its document arrived after that of a newer job. In the end, as many
 // jobs stay held as responses were lost.
+//
+// Jobs are identical if their printer, user, name, copies, options and document are. A response also stays unseen if its member dies before
+// it has recorded the delivery.
 type unseen struct {
 	record
 	queuepb.Unseen

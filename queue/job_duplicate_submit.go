@@ -10,6 +10,18 @@ import (
 // This file finds possible duplicates among jobs that are submitted together with their documents (IPP's Print-Job). Programs often
 // send many identical jobs at once, and those must not be held. So each Submit has a streak, a random number that the member replaces
 // whenever a response may have been lost. A job cannot be the retry of a job with the same streak.
+//
+// A retry at another member can be committed before its original. A Submit therefore creates no job if an identical job was committed while
+// the Submit was in transit. The member that received the original then checks the connection. It drops the job if the client has timed
+// out, and otherwise submits it again. If it is unclear why the client has left, the job is held when an identical job was committed since
+// 30 seconds before the request arrived.
+//
+// These limits remain:
+//   - A retry prints if it is committed before its original or at the same member, and the original's member has not noticed the loss. That
+//     looks like two senders of one label.
+//   - If several senders print the same job at different members at once, their responses may say that it is held, and a later job may
+//     overtake it. Most of these jobs need two commits, which TestPrintJobRate measures.
+//   - Over HTTP, a member cannot recall a Submit that it has forwarded. If that Submit is committed after its retry, both print.
 
 // awaitDelivery records that the response to a Submit or a Reprint is unseen, and marks the job as a possible duplicate if it may be a retry.
 func (t *transition) awaitDelivery(j *job, unseenFor int64, streak uint64) {

@@ -11,6 +11,9 @@ import (
 
 // findDocument reports whether m repeats a document that the created job j already has. It returns an error if m's document number
 // fits neither such a repeat nor the job's next document.
+//
+// An identical document on a new connection is a further document if it closes the job, or if the response to the first has reached the
+// client's host. Otherwise it is taken for a retry, because the two requests are the same.
 func (t *transition) findDocument(j *job, m *queuepb.AttachDocument) (repeated bool, err error) {
 	have := 1 + len(j.Parts)
 	switch {

@@ -17,6 +17,10 @@ import (
 )
 
 // A Person is a user from a directory service who has signed in.
+//
+// A session is sealed text with the person's id and the record's epoch. A block, a sign-out of the person or a disabled account changes the
+// epoch, which ends all sessions on all members. The record lists only the groups that have roles, so the first role of a group counts only
+// from the person's next check in the directory.
 type Person = queuepb.Person
 
 // Limits of people.

@@ -9,6 +9,9 @@ import (
 
 // A session is one run of a member's process. It keeps the answers to the member's requests until the member acknowledges them with
 // Command.floor. So a request that is sent again after a change of leader is carried out only once.
+//
+// Only the newest maxSessions of a member are kept. So each request also names the first entry that can hold it (Command.earliest). If an
+// evicted session was still in use at that entry or later, the request may have been applied already, and is refused.
 type session struct {
 	record
 	queuepb.Session // its answers are sorted by seq

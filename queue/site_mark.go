@@ -8,6 +8,8 @@ import (
 
 // This file implements rule R24. The disk of a site's agent may be rolled back to an older copy, which has the same epoch but an
 // earlier mark. That mark says nothing about the current attempt, whose pages may have printed before the rollback.
+//
+// A new epoch, a restore and the removal of the device make the log forget the last recorded unit.
 
 // noteReached records the progress of the current attempt at a site's fenced device, as a lower bound for the device's mark. Only
 // printed units count, because an attempt that has printed nothing may never have reached the device.

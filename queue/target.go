@@ -12,6 +12,10 @@ import (
 )
 
 // A Target is a webhook or a list of mail recipients. Its record also tracks which notifications have been delivered.
+//
+// Each event of a webhook, with its id, is a function of one audit log line. The id contains the line's hash, which differs after a
+// restore. The leader records its progress after sending, at most once a second. Pauses after a failure live only in the leader's memory,
+// so a failover ends them. A mail counts as told once one recipient has it.
 type Target = queuepb.Target
 
 // Limits of targets.

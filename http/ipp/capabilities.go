@@ -14,7 +14,8 @@ import (
 )
 
 // capabilities are the one description of a printer, from which its IPP attributes, its DNS-SD record and its PPD are made.
-// Each default in it is among the supported values. See docs/internals/decisions/023-offers.md.
+// Each default in it is among the supported values. See
+// docs/internals/decisions.md#the-device-or-the-administrator-says-what-a-printer-can-do.
 type capabilities struct {
 	// template has the Job Template attributes, and the members of media-col for which somebody has named values.
 	template []templateAttribute

@@ -41,7 +41,7 @@ type cupsCampaign struct {
 // TestCUPSCampaign has a hundred people print through several queues of a CUPS scheduler, each of which sends to
 // another member, while members die in turn. Every document must come out once. What CUPS sends twice is held as a
 // possible duplicate; a job whose document broke off stays empty, and CUPS sends another one
-// (docs/internals/decisions/025-broken-documents.md).
+// (docs/internals/decisions.md#cups-gets-a-special-response-when-a-document-did-not-arrive).
 //
 // PRINTQ_LONG=1 makes it 1,000 jobs.
 func TestCUPSCampaign(t *testing.T) {

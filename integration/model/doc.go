@@ -15,4 +15,11 @@
 // what happened and what clients asked for, not from what the queue decided.
 //
 // The searches are in searches_*_test.go. Those whose names begin with "larger" need -full, minutes and some GB.
+//
+// The search also shows what R10 cannot detect after a rollback of all disks: a job that goes to another device than the one that has
+// printed it, a device that has lost its mark as well, and all devices without fencing. If the rollback loses the plan of a job with
+// several copies, a mark at the first sheet of a copy other than the last is taken for that whole copy.
+//
+// Only the simulation checks R14, R22 and R39, and the misused codes, clones and alarms of sites. Neither checks a pool's refusals (R30) or
+// the warning pages-dropped (R27), which have tests in the packages queue and printer.
 package model

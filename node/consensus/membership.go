@@ -29,6 +29,9 @@ import (
 // A change of voters passes through a joint configuration, in which majorities of both the old and the new voters must agree. The
 // leader leaves the joint configuration explicitly. Raft could do so automatically, but would then also do it under a leader that is
 // about to lose its vote.
+//
+// A removal takes away only the vote that was named, even if that leaves an even number of voters. Taking a second vote away would leave
+// fewer disks with each job. A cluster can lose its majority if another member dies in the second in which the voters change.
 
 // keepUpTicks is how long a learner must keep up before it becomes a voter: ten seconds.
 const keepUpTicks = 10 * statusTicks

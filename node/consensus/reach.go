@@ -20,6 +20,9 @@ import (
 //
 // The leader hands over only to a member that reaches a strict superset of the devices that the leader reaches. Leadership therefore
 // cannot move in a circle.
+//
+// A leader may be cut off from a printer that serves one connection, and keep the dead connection. It then hands over if the printer still
+// completes handshakes. The printer waits until the next leader ends that connection from the shared address, or until its idle timeout.
 
 const (
 	// surveyPause is the least time after a survey that ended before its last step.
