@@ -90,7 +90,9 @@ func (j *judge) is(topic, result string) bool {
 	return slices.ContainsFunc(j.findings, func(f Finding) bool { return f.Topic == topic && f.Result == result })
 }
 
-// decide returns the strongest promise whose assumptions the findings support.
+// decide returns the strongest promise whose assumptions the findings support. A printer cannot confirm jobs if it reports a sheet
+// while it has no paper, more than earlyMs before the sheet comes out, or that did not come out. A counter that resets after a power
+// failure is acceptable, because the driver never relies on a counter across a restart.
 func (j *judge) decide() Verdict {
 	switch j.dialect {
 	case dialect.PJL:

@@ -8,6 +8,10 @@ import (
 
 // After ^MCN, a printer keeps the image of each label as the background of the next one, until ^MCY. Only variable fields (^FV)
 // are erased (ZPL II Programming Guide, ^MC and ^FV).
+//
+// A document prints only as a whole, and refuses page-ranges, if a label that serves as a background has serial numbers, clock fields,
+// RFID commands or a stored format. The same applies if the document stores or deletes an object, or changes a prefix, between a
+// background and a label that uses it.
 
 // layersEdition is the first edition since piecesEdition in which such labels are separate units.
 const layersEdition = 5

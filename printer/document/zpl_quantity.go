@@ -73,6 +73,12 @@ func (z *zplScanner) group() (labels int, at Section) {
 	return labels, Section{z.from + int64(len(z.command)-len(number)), int64(digits)}
 }
 
+// A format is sent twice to finish an interrupted group before the whole groups. It is sent only once, which may move its cuts, if it:
+//
+//   - deletes or cancels something, recalls a stored format, changes a prefix, or exceeds maxRepeated with its downloads;
+//   - first sets something such as ^LH, ^CF, ^CI or ^BY after a field that may depend on it; or
+//   - prints on an image that a format has left without printing (^IS).
+
 // maxRepeated is how much of a unit is kept in memory so that its format can be sent twice.
 const maxRepeated = 8 << 20
 

@@ -3,6 +3,11 @@
 // It works on pixels, so it makes no difference whether a document has its bars as paths, as an image or as a font. It decodes
 // nothing: a linear barcode is a row of equally long bars that, like their spaces, are whole modules wide, and a two-dimensional
 // code is a grid with a finder pattern.
+//
+// A linear barcode is found if it has 15 bars and a height of 28 dots. On a label, a module of less than two dots grows to two unless
+// it can be rounded within 20%. If there is no room for that, the code is redrawn within its old length: a code with two bar widths
+// gets one and three dots, and each character of a Code 128 gets 17 to 19 dots. The modules of a two-dimensional code get exactly
+// two dots if they have less than 2.3.
 package barcode
 
 import (

@@ -3,7 +3,23 @@
 // The picture is approximate and must never be sent to a printer. Bitmaps are exact and barcodes scan, but text is set in other
 // fonts than a printer's. Unknown commands are skipped. A field that cannot be drawn becomes a labeled placeholder.
 //
-// Commands and their defaults follow Zebra's ZPL II Programming Guide.
+// Commands and their defaults follow Zebra's ZPL II Programming Guide. These commands are drawn:
+//
+//	size, position   ^PW ^LL ^MU ^FO ^FT ^FW ^LH ^LS ^PM
+//	text             ^A ^CF ^CW ^FD ^FV ^FB ^TB ^FPV ^GS ^CI ^FH
+//	shapes           ^GB ^GC ^GD ^GE ^FR ^LR
+//	bitmaps          ^GF ^XG ^IM ~DG, and ~DY with GRF or PNG
+//	stored formats   ^DF ^XF ^FN ^IS ^IL ^ID ^MC
+//	serial numbers   ^SN ^SF ^PQ
+//	barcodes         ^BC ^B3 ^B2 ^BE ^B8 ^BU ^B9 ^BQ ^BX ^B7
+//
+// Justified blocks are aligned left, and the national characters of ^CI1 to ^CI12 are not replaced. A field that uses the printer's
+// clock (^FC) shows its pattern. These rules agree with zpl-renderer-js 3.4.0, but were not confirmed in Zebra's guide:
+//
+//   - ^FW overrides an earlier ^A of the same field.
+//   - The minus sign of a position is ignored.
+//   - A QR code begins below its ^FO by the bar height of ^BY, and ends seven modules above its ^FT.
+//   - Code 128 data with letters gets no UCC check digit.
 package zpldraw
 
 import (

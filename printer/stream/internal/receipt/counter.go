@@ -23,6 +23,15 @@ import (
 // The counter is read in the exchange before each job, and compared with what the last job should have left. The manuals are the only
 // source for these counters, so a counter is used only while those comparisons succeed (queue.ReceiptsAddUp).
 //
+// These units have no count:
+//
+//   - at an Epson, a unit with an unknown command, a macro, a test page, a setup command, a postponed cut or a cut without content;
+//   - at an Epson, a unit with more than blank feeds after its last cut, the job's later units, and the job after a torn receipt;
+//   - any unit at an Epson on a serial or parallel port;
+//   - at a Star, a document with ESC GS ETX 2 or 3, with more than three ESC GS ETX 1, or with both ESC GS ETX 1 and an unknown
+//     command, and the job after it;
+//   - a document of more than 1 MiB that is sent unchanged, and units that share a window.
+//
 // A counter that was once too high or late gets queue.CountDistrusted, and is not read again. Later comparisons would prove nothing:
 // another host prints only now and then, and in a busy queue a late counter is always behind by the same number.
 
