@@ -3,6 +3,7 @@ package printer
 import (
 	"context"
 	"fmt"
+	"math/bits"
 	"strings"
 	"testing"
 	"time"
@@ -256,7 +257,8 @@ func TestContractPlannedStopAtEmptyZebra(t *testing.T) {
 		for shape, submit := range shapes {
 			for variant := range 32 {
 				countsSpoiled, answers, open, twice, canceled := variant&1 != 0, variant&2 != 0, variant&4 != 0, variant&8 != 0, variant&16 != 0
-				if !testsize.Full() && variant != 1 && variant != 17 {
+				// The full run has the variants with an odd number of traits, among which any four traits meet in every way.
+				if !testsize.Long() && variant != 1 && variant != 17 && (!testsize.Full() || bits.OnesCount(uint(variant))%2 == 0) {
 					continue
 				}
 				model := func(o *emulator.Options) {
