@@ -182,7 +182,7 @@ func TestConsoleWarnsOfPagesInside(t *testing.T) {
 	b.usable("a question after a hold by force")
 }
 
-// Jobs that are redirected to a paused printer need a person. Those of the paused printer itself do not.
+// A printer whose jobs are redirected to a paused one says which printer it waits for.
 func TestConsoleBlockedJobs(t *testing.T) {
 	t.Parallel()
 	ctx, b, h := atConsole(t)
@@ -194,7 +194,7 @@ func TestConsoleBlockedJobs(t *testing.T) {
 	h.submitAs(ctx, "spare", "Menu", "Ana", letter(1))
 	h.submitAs(ctx, "laser", "Letter", "Ana", letter(1))
 	b.open("#/")
-	b.reads("One printer needs attention")
+	b.reads("Two printers need attention")
 	b.reads("Waiting for Spare")
 	b.usable("jobs at a paused target")
 

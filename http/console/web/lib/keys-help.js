@@ -25,9 +25,7 @@ const all = [
 
 export function Keys() {
   const dialog = useRef();
-  useEffect(() => {
-    if (shown.value) dialog.current.showModal();
-  }, [shown.value]);
+  useEffect(() => dialog.current?.showModal(), [shown.value]); // there is a dialog only while it is shown
   if (!shown.value) return null;
   const close = () => {
     shown.value = false;
