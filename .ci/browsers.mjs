@@ -1,4 +1,4 @@
-// ESLint's configuration for .ci/check-js. It rejects features that the browsers in docs/printing/console.md lack.
+// ESLint's configuration for .ci/check-js. It rejects features that the browsers in docs/reference/limits.md lack.
 // Those browsers have all of Baseline 2022. Each newer feature that is allowed here is listed with its reason.
 
 import css from "@eslint/css";

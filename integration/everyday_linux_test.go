@@ -12,7 +12,7 @@ import (
 	"printq/integration/internal/harness"
 )
 
-// TestEverydayTasks runs each command of "Everyday tasks" in docs/operating/troubleshooting-admin.md, in the page's order.
+// TestEverydayTasks runs each command of "Everyday tasks" in docs/operating/repairs.md, in the page's order.
 func TestEverydayTasks(t *testing.T) {
 	t.Parallel()
 	w := &ward{site: &site{}}
@@ -34,7 +34,7 @@ func TestEverydayTasks(t *testing.T) {
 		`ward3`, `1 of 1 job moved`, `0 of 0 jobs canceled`, `ward3`,
 		`(?s)ward3 .*ward4-office `, `ward4-office .*Technician`, `(?s)ward3 .*ward4-office `,
 	}
-	page, err := os.ReadFile("../docs/operating/troubleshooting-admin.md")
+	page, err := os.ReadFile("../docs/operating/repairs.md")
 	_, section, _ := strings.Cut(string(page), "\n## Everyday tasks\n")
 	commands := regexp.MustCompile(`(?m)^    (printq .*)$`).FindAllStringSubmatch(section, -1)
 	if err != nil || len(commands) != len(want) {

@@ -15,7 +15,7 @@ import (
 	"printq/integration/internal/harness"
 )
 
-// TestFirstSteps takes the steps of "Start without the packages" in docs/operating/planning.md, on five machines: three members, a printer, and the
+// TestFirstSteps takes the steps of "Start without the packages" in docs/operating/cluster.md, on five machines: three members, a printer, and the
 // computer of somebody who prints.
 func TestFirstSteps(t *testing.T) {
 	t.Parallel()
@@ -33,7 +33,7 @@ func TestFirstSteps(t *testing.T) {
 		t.Fatal(err)
 	}
 
-	for _, s := range stepsOf(t, "../docs/operating/planning.md", "## Start without the packages\n", 10) {
+	for _, s := range stepsOf(t, "../docs/operating/cluster.md", "## Start without the packages\n", 10) {
 		at := w.byAddr[s.on]
 		if s.on == "your computer" {
 			at = w.byAddr[computer]
@@ -79,7 +79,7 @@ func startByTheBook(ctx context.Context, t *testing.T, more ...string) (*walk, m
 	members := []string{"10.0.0.1", "10.0.0.2", "10.0.0.3"}
 	w := &walk{ctx: ctx, t: t, hosts: newHosts(t, slices.Concat(members, more, []string{computer})...), exports: map[*host]string{}}
 	processes := map[string]*harness.Process{}
-	for _, s := range stepsOf(t, "../docs/operating/planning.md", "## Start without the packages\n", 10) {
+	for _, s := range stepsOf(t, "../docs/operating/cluster.md", "## Start without the packages\n", 10) {
 		serve := regexp.MustCompile(`--http ([0-9.]+):`).FindStringSubmatch(s.command)
 		switch {
 		case serve != nil:

@@ -5,6 +5,7 @@ import (
 	"os"
 	"os/exec"
 	"regexp"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -36,12 +37,15 @@ func TestFirstToken(t *testing.T) {
 	values := strings.NewReplacer(" --follow", "", " --wait", "", "printq render ", "printq --timeout 10m render ", "HASH", strings.Repeat("0", 64),
 		"--pages 2-3", "--pages 1", // the test's document has one page
 		"edit labels --paper", "edit shelf --paper") // an IPP printer has no such setting
-	// The last command of members.md invalidates all tokens.
-	for _, page := range []string{
-		"access", "one-address", "printers", "change-printer", "in-doubt", "troubleshooting", "audit-log", "upgrade", "monitoring",
-		"troubleshooting-admin", "members",
-	} {
-		for _, command := range clientCommands(t, "../docs/operating/"+page+".md") {
+	for _, page := range []string{"access", "printers", "troubleshooting", "fleet", "audit-log", "upgrade", "monitoring", "repairs", "cluster"} {
+		commands := clientCommands(t, "../docs/operating/"+page+".md")
+		switch page {
+		case "fleet": // TestMoveFromCUPS runs the imports
+			commands = commands[slices.IndexFunc(commands, func(c string) bool { return strings.Contains(c, "--alias-of") }):]
+		case "cluster": // this command invalidates all tokens, and TestLostMember and TestFirstSteps run the rest
+			commands = commands[:slices.IndexFunc(commands, func(c string) bool { return strings.HasSuffix(c, "--stolen") })+1]
+		}
+		for _, command := range commands {
 			command = values.Replace(device.ReplaceAllString(command, "${1}ipp://10.0.0.9/ipp/print/$2"))
 			if strings.HasSuffix(command, "--stolen") {
 				members["10.0.0.2"].Kill()

@@ -95,13 +95,13 @@ func (w *ward) ends(state string, p *emulator.JetDirect, pages string) {
 	}
 }
 
-// TestGonePrinterRecipes takes the commands of change-printer.md and in-doubt.md as they are written.
+// TestGonePrinterRecipes takes the commands of printers.md and troubleshooting.md as they are written.
 func TestGonePrinterRecipes(t *testing.T) {
 	t.Parallel()
 	redirect := func(w *ward, words string) {
-		toAndBack := w.recipe("change-printer.md", "## Redirect a broken printer")
+		toAndBack := w.recipe("printers.md", "## Redirect a broken printer")
 		w.enter(toAndBack[0])
-		w.enter(w.recipe("change-printer.md", words)...)
+		w.enter(w.recipe("troubleshooting.md", words)...)
 	}
 	const replace = "To finish it on a replacement"
 	for _, c := range []struct {
@@ -113,7 +113,7 @@ func TestGonePrinterRecipes(t *testing.T) {
 		{"redirect a job that stays", 17, false, func(w *ward) {
 			redirect(w, "If the broken printer does not come back")
 			w.ends("completed", w.ward4, "A3 A4")
-			w.enter(w.recipe("change-printer.md", "## Redirect a broken printer")[1:]...)
+			w.enter(w.recipe("printers.md", "## Redirect a broken printer")[1:]...)
 		}},
 		{"redirect a job in doubt", 18, true, func(w *ward) {
 			redirect(w, "A job that is in doubt already")
@@ -124,17 +124,17 @@ func TestGonePrinterRecipes(t *testing.T) {
 			w.ends("completed", w.ward4, "A1 A2 A3 A4")
 		}},
 		{"get rid of the job", 17, false, func(w *ward) {
-			w.enter(w.recipe("in-doubt.md", "To get rid of the job")...)
-			w.enter(w.recipe("in-doubt.md", replace)[1])
+			w.enter(w.recipe("troubleshooting.md", "To get rid of the job")...)
+			w.enter(w.recipe("troubleshooting.md", replace)[1])
 			w.ends("canceled", w.replacement, "")
 		}},
 		{"replace", 17, false, func(w *ward) {
-			w.enter(w.recipe("in-doubt.md", replace)...)
+			w.enter(w.recipe("troubleshooting.md", replace)...)
 			w.ends("completed", w.replacement, "A3 A4")
 		}},
 		{"replace for a job in doubt", 17, true, func(w *ward) {
-			w.enter(w.recipe("in-doubt.md", "If the job is already in doubt")...)
-			w.enter(w.recipe("in-doubt.md", replace)[1:]...)
+			w.enter(w.recipe("troubleshooting.md", "If the job is already in doubt")...)
+			w.enter(w.recipe("troubleshooting.md", replace)[1:]...)
 			w.ends("completed", w.replacement, "A3 A4")
 		}},
 	} {

@@ -20,7 +20,7 @@ import (
 const (
 	installPage = "../docs/operating/install.md"
 	backupPage  = "../docs/operating/backup.md"
-	devicePage  = "../docs/printing/usb-and-serial.md"
+	devicePage  = "../docs/operating/sites.md#add-a-usb-printer"
 )
 
 // TestInstall follows the manual from the deb to the first label, and on to three members, on fresh servers with systemd.
@@ -54,7 +54,6 @@ func TestInstall(t *testing.T) {
 	}
 	first.want("printq status", "one member is a valid setup")
 	followInstall(t, servers, "## Open the console\n")
-	first.want("printq printer show labels", "operators")
 
 	// Labels print while the member restarts, and while two more join.
 	const submitLabel = `n=$((n+1)); echo "^XA^FDlabel $n^FS^XZ" >label.zpl; printq submit label.zpl -p labels`

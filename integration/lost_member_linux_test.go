@@ -9,7 +9,7 @@ import (
 	"printq/integration/internal/harness"
 )
 
-// TestLostMember loses a machine with its disk, and takes the steps of docs/operating/lost-member.md, as somebody
+// TestLostMember loses a machine with its disk, and takes the steps of docs/operating/cluster.md#replace-a-lost-member, as somebody
 // does who knows nothing else. The new machine gets nothing but the line that the command prints.
 func TestLostMember(t *testing.T) {
 	t.Parallel()
@@ -19,7 +19,7 @@ func TestLostMember(t *testing.T) {
 	processes[lost].Kill()
 	w.take(w.byAddr[lost], "rm -r /var/lib/printq")
 
-	steps := stepsOf(t, "../docs/operating/lost-member.md", "## Replace it\n", 2)
+	steps := stepsOf(t, "../docs/operating/cluster.md#replace-a-lost-member", "## Replace a lost member\n", 2)
 	harness.Until(ctx, t, "the status names the remedy", func() bool { return strings.Contains(w.ask(steps[0].command), steps[1].command) })
 	w.serve(w.byAddr[fresh], strings.TrimSpace(w.take(w.byAddr[computer], steps[1].command)))
 	var said string

@@ -83,7 +83,7 @@ spec:
             - name: PRINTQ_HOST # the names that clients use
               value: printq printq.$(NAMESPACE) printq.$(NAMESPACE).svc printq.$(NAMESPACE).svc.cluster.local
           resources: # with a memory limit, Kubernetes 1.28 and later kill the whole member if a renderer exceeds it
-            requests: {memory: 1Gi} # with one renderer at work: see docs/operating/planning.md
+            requests: {memory: 1Gi} # with one renderer at work: see docs/operating/install.md
           securityContext:
             readOnlyRootFilesystem: true
             allowPrivilegeEscalation: false
@@ -112,7 +112,7 @@ spec:
       spec:
         accessModes: [ReadWriteOnce]
         resources:
-          requests: {storage: 20Gi} # see docs/operating/planning.md; an existing StatefulSet cannot change this
+          requests: {storage: 20Gi} # see docs/operating/install.md; an existing StatefulSet cannot change this
 ---
 # A node drain stops a member only while the others are ready.
 apiVersion: policy/v1

@@ -132,20 +132,42 @@ func TestBrokenLinksAreFound(t *testing.T) {
 }
 
 func TestIndexListsEveryPage(t *testing.T) {
-	const index = "docs/README.md"
 	tree := os.DirFS(root)
-	text, err := fs.ReadFile(tree, index)
-	if err != nil {
-		t.Fatal(err)
-	}
-	listed := append(targets(index, text), index)
-	for _, pattern := range []string{"docs/*.md", "docs/*/*.md"} {
-		pages, _ := fs.Glob(tree, pattern)
-		for _, page := range pages {
-			if !slices.Contains(listed, page) && !slices.Contains(listed, path.Dir(page)) {
-				t.Errorf("%s does not link to %s", index, page)
-			}
+	for _, page := range pages(tree) {
+		index := "docs/README.md"
+		if isInternal(page) {
+			index = "docs/internals/README.md"
 		}
+		text, err := fs.ReadFile(tree, index)
+		if err != nil {
+			t.Fatal(err)
+		}
+		if page != index && !slices.Contains(targets(index, text), page) {
+			t.Errorf("%s does not link to %s", index, page)
+		}
+	}
+}
+
+func pages(tree fs.FS) []string {
+	top, _ := fs.Glob(tree, "docs/*.md") // the patterns are valid
+	below, _ := fs.Glob(tree, "docs/*/*.md")
+	return append(top, below...)
+}
+
+func isInternal(page string) bool { return strings.HasPrefix(page, "docs/internals/") }
+
+// The manual stays short. To make room, remove a passage that no longer changes what a user does.
+func TestManualIsShort(t *testing.T) {
+	tree, words := os.DirFS(root), map[bool]int{}
+	for _, page := range pages(tree) {
+		text, err := fs.ReadFile(tree, page)
+		if err != nil {
+			t.Fatal(err)
+		}
+		words[isInternal(page)] += len(strings.Fields(string(text)))
+	}
+	if words[false] > 66_000 || words[true] > 37_000 {
+		t.Errorf("the users' manual has %d words, and the internals have %d: want at most 66,000 and 37,000", words[false], words[true])
 	}
 }
 

@@ -146,7 +146,7 @@ func openShop(ctx context.Context, c *harness.Cluster, source, language string, 
 	return s
 }
 
-// All languages submit under the same key. The member that they talk to dies before it answers, and then each printer fails.
+// Each language submits under its key. The member that it talks to dies before it answers, and then each printer fails.
 func TestGuide(t *testing.T) {
 	t.Parallel()
 	need(t, "curl", "jq", "python3", "node")

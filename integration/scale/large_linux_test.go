@@ -15,7 +15,7 @@ import (
 	"printq/integration/testsize"
 )
 
-// most is the memory that a member, or a head, may need for a document of any size, as docs/operating/planning.md says. It is about
+// most is the memory that a member, or a head, may need for a document of any size, as docs/operating/install.md says. It is about
 // 100 MiB, and more if the machine is busy.
 const most = 300 << 20
 

@@ -24,7 +24,7 @@ for (const body of [new Blob([bytes]), bytes, bytes.buffer]) {
 const form = await printq.POST(route, { params: { path }, body: { name: "form", file: "text" } });
 expect("a form", form.error?.status === 400, form);
 
-const found = await printq.GET("/v1/jobs", { params: { query: { key: "order-1042" } } });
+const found = await printq.GET("/v1/jobs", { params: { query: { key: "order-2004" } } });
 expect("by key", found.data?.jobs[0]?.id === job.id, found);
 const again = await printq.GET("/v1/jobs/{id}", { params: { path: { id: job.id }, query: { wait: "5m", until: "settled" } } });
 expect("wait", again.data?.state === "completed", again);
