@@ -22,6 +22,9 @@ func setHelp(root *cobra.Command) {
 	root.SetHelpFunc(func(c *cobra.Command, args []string) {
 		switch c {
 		case root:
+			if words := c.Flags().Args(); len(words) > 0 { // as in printq cancel --help
+				fmt.Fprintf(c.ErrOrStderr(), "%v\n\n", unknownCommand(c, words[0]))
+			}
 			fmt.Fprint(c.OutOrStdout(), shortHelp(root, all, options))
 		case all:
 			fmt.Fprintf(c.OutOrStdout(), "%s\n\n%s\n%s\n", introduction, root.UsageString(), exitCodes)
@@ -29,6 +32,14 @@ func setHelp(root *cobra.Command) {
 			usual(c, args)
 		}
 	})
+	root.InitDefaultHelpCmd()
+	help, _, _ := root.Find([]string{"help"})
+	help.Args = func(_ *cobra.Command, words []string) error {
+		if c, rest, _ := root.Find(words); len(rest) > 0 && c.HasSubCommands() {
+			return unknownCommand(c, rest[0])
+		}
+		return nil
+	}
 }
 
 func shortHelp(root *cobra.Command, topics ...*cobra.Command) string {
@@ -76,4 +87,20 @@ func unknownCommand(c *cobra.Command, typed string) error {
 		advice = "use " + strings.Join(meant, " or ") + ", or " + advice
 	}
 	return cli.Usage("%s has no command %q: %s", c.CommandPath(), typed, advice)
+}
+
+// catchPlurals makes printq jobs cancel and printq printers add name the command that is meant.
+func catchPlurals(root *cobra.Command) {
+	for _, name := range []string{"job", "printer"} {
+		list, _, _ := root.Find([]string{name + "s"})
+		check := list.Args
+		list.Args = func(c *cobra.Command, args []string) error {
+			if meant, _, _ := root.Find(slices.Concat([]string{name}, args)); meant.Parent() != root {
+				return cli.Usage("%s has no command %q: use %s", c.CommandPath(), args[0], meant.CommandPath())
+			} else if check == nil {
+				return nil
+			}
+			return check(c, args)
+		}
+	}
 }

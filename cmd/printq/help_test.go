@@ -47,13 +47,19 @@ func TestHelpFitsOneScreen(t *testing.T) {
 
 func TestMistypedCommandGetsTheRightOne(t *testing.T) {
 	for typed, want := range map[string]string{
-		"cancel 1":                "use printq job cancel,",
-		"print menu.pdf":          "use printq submit,",
-		"print menu.pdf -p front": "use printq submit,",
-		"pause office":            "use printq printer pause,",
-		"show 1":                  "use printq job show or printq printer show,",
-		"statsu":                  "use printq status,",
-		"member delete 2":         "use printq member remove,",
+		"cancel 1":                      "use printq job cancel,",
+		"print menu.pdf":                "use printq submit,",
+		"print menu.pdf -p front":       "use printq submit,",
+		"pause office":                  "use printq printer pause,",
+		"show 1":                        "use printq job show or printq printer show,",
+		"statsu":                        "use printq status,",
+		"ls":                            "use printq jobs,",
+		"help cancel":                   "use printq job cancel,",
+		"jobs cancel 1":                 "use printq job cancel",
+		"printers add x 127.0.0.1":      "use printq printer add",
+		"submit - -p front --wait 5m":   "write --wait=5m",
+		"submit - -p front -o media=A4": "write -O media=A4",
+		"member delete 2":               "use printq member remove,",
 	} {
 		if said, code := runWith(t, nil, typed); code != 2 || !strings.Contains(said, want) {
 			t.Errorf("printq %s exits with %d, and says %q; want %q", typed, code, said, want)

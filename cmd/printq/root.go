@@ -74,6 +74,7 @@ func newRootCmd(a *cli.App) *cobra.Command {
 	a.Flags.AddStaleFlag(root)
 	checkUsage(root)
 	cli.AcceptDays(root)
+	catchPlurals(root)
 	setHelp(root)
 	trimUsage(root, setup, configuration, serve, secret, head, demo, siteRun)
 	return root

@@ -1,6 +1,7 @@
 package call
 
 import (
+	"context"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -207,7 +208,7 @@ func ProblemOf(err error, changes bool) api.Problem {
 func (w *Response) fail(r *nethttp.Request, err error) {
 	log := w.member.Logger.With("method", r.Method, "path", r.URL.Path, "error", err)
 	if w.status != 0 {
-		if !errors.Is(err, ErrClientGone) {
+		if !errors.Is(err, ErrClientGone) && !errors.Is(err, context.Canceled) {
 			log.Warn("response aborted")
 		}
 		panic(nethttp.ErrAbortHandler)

@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"io"
 	"net/http"
+	"strings"
 
 	"github.com/spf13/cobra"
 
@@ -47,6 +48,9 @@ func (a *App) ClientFor(servers string) (*client.Client, error) {
 	switch a.Flags.Output {
 	case "table", "json", "ndjson":
 	default:
+		if strings.Contains(a.Flags.Output, "=") { // as for lp
+			return nil, Usage("-o sets the output format: for a print option, write -O %s", a.Flags.Output)
+		}
 		return nil, Usage("--output must be table, json or ndjson, got %q", a.Flags.Output)
 	}
 	if a.Flags.Timeout <= 0 {

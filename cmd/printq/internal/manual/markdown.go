@@ -18,7 +18,7 @@ func Commands(root *cobra.Command) string {
 		fmt.Fprintf(&out, "## %s\n\n| command | what it does |\n|---|---|\n", strings.TrimSuffix(group.Title, ":"))
 		for _, top := range subcommands(root) {
 			for _, c := range commands(top) {
-				if isParent := c.HasAvailableSubCommands() && c.Use == c.Name(); top.GroupID == group.ID && !isParent {
+				if top.GroupID == group.ID {
 					fmt.Fprintf(&out, "| %s | %s |\n", code(c.CommandPath()), cell(c.Short))
 				}
 			}

@@ -1,6 +1,7 @@
 package cluster
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 
@@ -49,7 +50,9 @@ func (s *status) workAlarms() (list []string) {
 			cli.Counted(g.jobs, "job"), printers.NeedWords(cause), g.names(), first[cause]))
 	}
 	if paused.jobs > 0 {
-		list = append(list, fmt.Sprintf("%s cannot print while paused, at %s: printq printer resume continues", cli.Counted(paused.jobs, "job"), paused.names()))
+		first := paused.printers[0]
+		list = append(list, fmt.Sprintf("%s cannot print while paused, at %s: printq printer resume %s",
+			cli.Counted(paused.jobs, "job"), paused.names(), cmp.Or(first.PausedBy, first.Name)))
 	}
 	return list
 }

@@ -3,7 +3,6 @@ package cluster
 import (
 	"log/slog"
 	"net/http/httptest"
-	"strings"
 	"testing"
 	"time"
 
@@ -46,7 +45,7 @@ func TestStoppedAsInMetrics(t *testing.T) {
 			}
 			alarms := s.workAlarms()
 			if c.paused && c.toAdopt == 0 { // the job waits for a person, but nothing is wrong with the printer
-				if len(alarms) != 1 || !strings.HasPrefix(alarms[0], "1 job cannot print while paused, at pool") || counts.StoppedWithJobs != 0 {
+				if len(alarms) != 1 || alarms[0] != "1 job cannot print while paused, at pool: printq printer resume pool" || counts.StoppedWithJobs != 0 {
 					t.Errorf("alarms: %q; the metrics count %d", alarms, counts.StoppedWithJobs)
 				}
 			} else if len(alarms) != counts.StoppedWithJobs {

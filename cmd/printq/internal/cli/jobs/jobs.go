@@ -159,7 +159,7 @@ type jobsFlags struct {
 func JobsCmd(a *cli.App) *cobra.Command {
 	var f jobsFlags
 	c := &cobra.Command{
-		Use: "jobs [ID...]", Short: "List jobs, newest first, and why they are waiting",
+		Use: "jobs [ID...]", Short: "List jobs, newest first, and why they are waiting", SuggestFor: []string{"ls", "lpq", "lpstat", "queue"},
 		Long: `List jobs, newest first. Use -o csv for a spreadsheet. Dates and times are in local time.
 
 Finished jobs are listed for their printer's retention period, which is 24 hours by default. To find

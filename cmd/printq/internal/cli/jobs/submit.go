@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"os"
 	"path/filepath"
 	"time"
 
@@ -13,6 +14,7 @@ import (
 	"printq/cmd/printq/internal/cli"
 	"printq/http/api"
 	"printq/http/client"
+	"printq/internal/texts"
 	"printq/printer/ticket"
 )
 
@@ -60,7 +62,7 @@ Set print options with -O, as in -O media=Letter -O landscape. printq help optio
 	p.StringArrayVarP(&f.typed, "option", "O", nil, "set a print option: `NAME=VALUE`; repeatable")
 	p.BoolVar(&f.hold, "hold", false, "hold the job until you run printq job release")
 	p.DurationVar(&f.ttl, "ttl", 0, "abort the job if it has not started after `TIME`, such as 2h (default the printer's setting)")
-	p.Var(&f.wait, "wait", "wait for the job to finish, for at most `TIME` (such as 5m), and report if it needs attention")
+	p.Var(&f.wait, "wait", "wait for the job to finish, for at most `TIME` (as in --wait=5m), and report if it needs attention")
 	p.Lookup("wait").NoOptDefVal = forever
 	p.StringVar(&f.until, "until", "ended", "end --wait at `EVENT`: ended, or attention to also stop waiting when the job is held or needs a person")
 	p.StringVar(&f.durability, "durability", "", "wait for `MEMBERS` to store the job: majority, zones or all; after 5 seconds, a majority is enough (default the printer's setting)")
@@ -77,6 +79,9 @@ func (f *submitFlags) check(files []string) error {
 	for _, file := range files {
 		if file == "-" {
 			stdin++
+		}
+		if _, notTime := texts.Duration(file); notTime == nil && f.wait != 0 && !exists(file) {
+			return cli.Usage("there is no file %s: to limit the wait, write --wait=%[1]s", file)
 		}
 	}
 	switch {
@@ -106,6 +111,11 @@ func (f *submitFlags) check(files []string) error {
 		return cli.Usage("--account: %v", err)
 	}
 	return nil
+}
+
+func exists(file string) bool {
+	_, err := os.Stat(file)
+	return err == nil
 }
 
 // ticket returns what the flags ask for a file. A default is left out, so that the printer's own applies.

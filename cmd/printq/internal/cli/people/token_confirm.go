@@ -71,7 +71,7 @@ func printAccess(ctx context.Context, a *cli.App, c *client.Client) ([]api.Acces
 // revokeOrConfirm asks about the list, and revokes the token that the answer names.
 func revokeOrConfirm(ctx context.Context, a *cli.App, c *client.Client, tokens []api.AccessToken, cause api.Cause) (confirmed bool, err error) {
 	err = a.Ask(ctx, "Enter a token's ID to revoke it, or yes to confirm the list: ", "nothing was confirmed", func(answer string) error {
-		if confirmed = answer == "yes"; confirmed {
+		if confirmed = answer == "yes" || answer == "y"; confirmed {
 			return nil
 		}
 		for _, t := range tokens {
