@@ -20,7 +20,7 @@ import (
 const (
 	installPage = "../docs/operating/install.md"
 	backupPage  = "../docs/operating/backup.md"
-	devicePage  = "../docs/operating/sites.md#add-a-usb-printer"
+	devicePage  = "../docs/operating/sites.md"
 )
 
 // TestInstall follows the manual from the deb to the first label, and on to three members, on fresh servers with systemd.

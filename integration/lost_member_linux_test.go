@@ -19,7 +19,7 @@ func TestLostMember(t *testing.T) {
 	processes[lost].Kill()
 	w.take(w.byAddr[lost], "rm -r /var/lib/printq")
 
-	steps := stepsOf(t, "../docs/operating/cluster.md#replace-a-lost-member", "## Replace a lost member\n", 2)
+	steps := stepsOf(t, "../docs/operating/cluster.md", "## Replace a lost member\n", 2)
 	harness.Until(ctx, t, "the status names the remedy", func() bool { return strings.Contains(w.ask(steps[0].command), steps[1].command) })
 	w.serve(w.byAddr[fresh], strings.TrimSpace(w.take(w.byAddr[computer], steps[1].command)))
 	var said string

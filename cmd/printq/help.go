@@ -27,6 +27,7 @@ func setHelp(root *cobra.Command) {
 			}
 			fmt.Fprint(c.OutOrStdout(), shortHelp(root, all, options))
 		case all:
+			root.InitDefaultHelpFlag()
 			fmt.Fprintf(c.OutOrStdout(), "%s\n\n%s\n%s\n", introduction, root.UsageString(), exitCodes)
 		default:
 			usual(c, args)

@@ -11,7 +11,7 @@ func TestHelpBeginsWithDailyCommands(t *testing.T) {
 	for command, order := range map[string]string{
 		"--help":             `Every day:\n  status .*printq help all`,
 		"help options":       `\n  media +the paper size`,
-		"help all":           `Every day:\n  job .*\n  status .*\n  backup .*Exit codes:`,
+		"help all":           `Every day:\n  job .*\n  status .*\n  backup .*-h, --help .*Exit codes:`,
 		"job --help":         `Every day:\n  cancel .*\n  resolve .*Less often:.*\n  step-aside `,
 		"printer --help":     `Every day:\n  add .*\n  edit .*Less often:.*superseded[^\n]*\n  describe [^\n]*\n  set `,
 		"job resolve --help": `Flags:\n +--came-out .*--missing .*--printed N +superseded.*--reprint-from N +superseded.*--done +superseded`,
