@@ -27,9 +27,9 @@ type wall struct {
 var walls = []wall{
 	{of: "printq/internal", never: []string{"printq"}, allowed: []string{"printq/internal"}},
 	{of: "printq/http", never: []string{"printq/cmd"}},
-	{of: "printq/queue", never: []string{"printq"}, allowed: []string{"printq/queue", "printq/queue/evidence", "printq/internal/decision", "printq/internal/winpath"}},
+	{of: "printq/queue", never: []string{"printq"}, allowed: []string{"printq/queue", "printq/queue/doubt/evidence", "printq/internal/decision", "printq/internal/winpath"}},
 	// Without the package time, a decision table cannot read a clock.
-	{of: "printq/queue/evidence", never: []string{"printq", "time"}, allowed: []string{"printq/internal/decision"}},
+	{of: "printq/queue/doubt/evidence", never: []string{"printq", "time"}, allowed: []string{"printq/internal/decision"}},
 	{of: "printq/printer/internal/risk", never: []string{"printq", "time"}, allowed: []string{"printq/internal/decision"}},
 	{of: "printq/log", never: []string{"printq"}, allowed: []string{"printq/log", "printq/internal"}},
 	{of: "printq/printer", never: []string{"printq/node", "printq/http"}},

@@ -3,7 +3,7 @@ package queue
 import (
 	"slices"
 
-	"printq/queue/evidence"
+	"printq/queue/doubt/evidence"
 	"printq/queue/queuepb"
 )
 

@@ -3,7 +3,7 @@ package queue
 import (
 	"math"
 
-	"printq/queue/evidence"
+	"printq/queue/doubt/evidence"
 	"printq/queue/queuepb"
 )
 

@@ -4,7 +4,7 @@ import (
 	"cmp"
 	"math"
 
-	"printq/queue/evidence"
+	"printq/queue/doubt/evidence"
 	"printq/queue/queuepb"
 )
 

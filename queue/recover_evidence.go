@@ -4,7 +4,7 @@ import (
 	"strings"
 	"time"
 
-	"printq/queue/evidence"
+	"printq/queue/doubt/evidence"
 	"printq/queue/queuepb"
 )
 

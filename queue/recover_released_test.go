@@ -8,7 +8,7 @@ import (
 
 	"printq/integration/testsize"
 	"printq/internal/decision/decisiontest"
-	"printq/queue/evidence"
+	"printq/queue/doubt/evidence"
 	"printq/queue/queuepb"
 )
 

@@ -65,7 +65,7 @@ func TestRewordedSentences(t *testing.T) {
 // Every code that the package uses has a sentence, with a verb for each value, and every sentence is used.
 func TestSentences(t *testing.T) {
 	unused := maps.Clone(sentences)
-	for _, f := range append(sources(t, "."), sources(t, "../queue/evidence")...) {
+	for _, f := range append(sources(t, "."), sources(t, "../queue/doubt/evidence")...) {
 		ast.Inspect(f, func(n ast.Node) bool {
 			switch n := n.(type) {
 			case *ast.BasicLit:

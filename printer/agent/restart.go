@@ -10,7 +10,7 @@ import (
 	"printq/printer/document"
 	"printq/printer/internal/risk"
 	"printq/queue"
-	"printq/queue/evidence"
+	"printq/queue/doubt/evidence"
 )
 
 // awaitPages waits until a laser without a counter has put out what it has of an unfinished job.

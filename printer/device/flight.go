@@ -5,7 +5,7 @@ import (
 
 	"printq/printer/internal/risk"
 	"printq/queue"
-	"printq/queue/evidence"
+	"printq/queue/doubt/evidence"
 )
 
 // ErrLate is returned by Window.Next if the next unit has not arrived. The window ends before that unit, and the next window may reuse

@@ -110,7 +110,7 @@ func TestPage(t *testing.T) {
 		lastAndRest: "the last counted unit and the rest are in doubt",
 		all:         "all in doubt",
 	}
-	decisiontest.Page(t, "../../docs/internals/what-came-out.md", "evidence", *write, table, func(o outcome) string {
+	decisiontest.Page(t, "../../../docs/internals/what-came-out.md", "evidence", *write, table, func(o outcome) string {
 		if o.why == "" {
 			return words[o.extent]
 		}
