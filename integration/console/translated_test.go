@@ -323,7 +323,7 @@ func (b *browser) managesJobsInGerman(ctx context.Context, h *hospital) {
 	b.readsGerman("Sehen Sie am Drucker nach und antworten Sie")
 	b.run(chromedp.EmulateViewport(1280, 844), chromedp.Click(chromedp.CSS("th.pick input")))
 	b.readsGerman("ausgewählt")
-	b.run(chromedp.Click(chromedp.CSS(".bulk .btn:nth-last-child(2)")), chromedp.EmulateViewport(360, 640))
+	b.run(chromedp.Click(`//*[@class="bulk"]/button[kbd="c"]`), chromedp.EmulateViewport(360, 640))
 	b.readsGerman("Was noch nicht gedruckt ist")
 	if label := evaluate[string](b, `document.querySelector("dialog .ink").textContent`); label != pseudo("3 Aufträge abbrechen") {
 		b.t.Errorf("the button that cancels three jobs says %q", label)
