@@ -102,6 +102,7 @@ func TestScreenshots(t *testing.T) {
 		shoot(page[0], page[1], 1280, "dark")
 		shoot(page[0], page[1], 390, "light")
 	}
+	h.Post(ctx, "/v1/printers/kitchen/resume") // the headline would count a printer that this picture cuts off
 	shoot("board-top", "#/", 1280, "light")
 	b.clean("all pages")
 }
