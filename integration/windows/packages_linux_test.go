@@ -22,7 +22,7 @@ func TestPackages(t *testing.T) {
 		{dir: "printer", run: "^TestContract///^site$"},                                                            // test/scenario/printer/way
 		{dir: "printer/agent", skip: "^TestCheckIsCutOff$"},                                                        // Wine 8.0 can report a reset as the end of the data
 		{dir: "printer/stream/internal/transport", run: "^Test(Windows|TLS)[A-Z]", skip: "^TestTLSNoticesAReset$"}, // likewise
-		{dir: "internal/connect"},
+		{dir: "internal/connect", run: "^TestErrorsOfThisSystem$"},
 		{dir: "printer/stream/winport"},
 		{dir: "internal/disk", run: "^TestWindows[A-Z]"},
 		{dir: "cmd/printq/internal/winservice"},

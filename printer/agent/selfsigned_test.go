@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"os"
 	"path/filepath"
+	"runtime"
 	"testing"
 )
 
@@ -18,7 +19,7 @@ func TestLoad(t *testing.T) {
 			t.Error(err)
 		}
 	}
-	if info, err := os.Stat(path); err != nil || info.Mode().Perm() != 0o600 {
+	if info, err := os.Stat(path); err != nil || runtime.GOOS != "windows" && info.Mode().Perm() != 0o600 { // Windows has no modes
 		t.Errorf("%v, %v: the key must be readable by its owner only", info, err)
 	}
 	again, err := LoadCertificate(path, "another", "elsewhere")
