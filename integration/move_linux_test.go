@@ -164,7 +164,11 @@ var asWritten = strings.NewReplacer("print.example", oneAddress, "10.1.0.0/16", 
 // importPrinters starts HAProxy, and takes the steps of "Move in from CUPS".
 func (m *move) importPrinters() {
 	m.server = oneAddress
-	m.daemon(m.byAddr[oneAddress], "haproxy -db -f "+example(m.t, "haproxy.cfg"))
+	// All these hosts share the test's processors. Beside other tests, a handshake can take longer than the example allows, and
+	// HAProxy would take every member for dead. The tests of the load balancer use the example's own timeouts.
+	const patient = `s/inter 1s/inter 10s fastinter 1s downinter 1s/; s/\(timeout connect\|timeout check\) [12]s/\1 10s/`
+	m.take(m.byAddr[oneAddress], "sed '"+patient+"' "+example(m.t, "haproxy.cfg")+" >haproxy.cfg")
+	m.daemon(m.byAddr[oneAddress], "haproxy -db -f haproxy.cfg")
 	for i := range m.members {
 		m.awaitReady(i)
 	}
