@@ -24,7 +24,7 @@ import (
 
 // TestOutdated runs the newest release that cannot work beside the current program. Its data must still open.
 func TestOutdated(t *testing.T) {
-	testsize.NeedFull(t, "it builds a release")
+	testsize.NeedLong(t, "it builds an old release")
 	t.Parallel()
 	old := releaseOf(queue.OldestVersion - 1).build(t)
 	t.Run("lost member", func(t *testing.T) { testLostMember(t, old) })

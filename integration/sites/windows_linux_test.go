@@ -19,6 +19,7 @@ func onWindows(t *testing.T) bool { return strings.HasPrefix(t.Name(), "TestWind
 
 // TestWindowsAgent repeats tests of this package with the Windows agent.
 func TestWindowsAgent(t *testing.T) {
+	testsize.NeedLong(t, "it repeats most of this package under Wine")
 	t.Parallel()
 	wine.Need(t)
 	for name, test := range map[string]func(*testing.T){

@@ -36,7 +36,7 @@ func Within(t *testing.T, d time.Duration) context.Context {
 // processor time from the processes that it waits for.
 func Until(ctx context.Context, t *testing.T, what string, is func() bool) {
 	t.Helper()
-	const shortest, longest = 5 * time.Millisecond, 25 * time.Millisecond
+	const shortest, longest = 5 * time.Millisecond, 100 * time.Millisecond
 	for began := time.Now(); !is(); {
 		select {
 		case <-time.After(min(max(time.Since(began)/8, shortest), longest)):
