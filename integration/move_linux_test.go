@@ -168,7 +168,7 @@ func (m *move) importPrinters() {
 	// HAProxy would take every member for dead. The tests of the load balancer use the example's own timeouts.
 	const patient = `s/inter 1s/inter 10s fastinter 1s downinter 1s/; s/\(timeout connect\|timeout check\) [12]s/\1 10s/`
 	m.take(m.byAddr[oneAddress], "sed '"+patient+"' "+example(m.t, "haproxy.cfg")+" >haproxy.cfg")
-	m.daemon(m.byAddr[oneAddress], "haproxy -db -f haproxy.cfg")
+	m.daemon(m.byAddr[oneAddress], urgent+"haproxy -db -f haproxy.cfg")
 	for i := range m.members {
 		m.awaitReady(i)
 	}

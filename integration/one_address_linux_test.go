@@ -47,7 +47,7 @@ func TestLoadBalancer(t *testing.T) {
 	t.Parallel()
 	s := newRack(harness.Within(t, 90*time.Second), t, "--host "+oneAddress+" --proxy "+oneAddress, []string{"haproxy", "cupsd", "rlpr"}, oneAddress)
 	balancer := s.byAddr[oneAddress]
-	s.daemon(balancer, "haproxy -db -f "+example(t, "haproxy.cfg"))
+	s.daemon(balancer, urgent+"haproxy -db -f "+example(t, "haproxy.cfg"))
 	s.printThroughFaults()
 
 	// Only the computer may print. That holds for other hosts, and for the balancer's own.
@@ -72,7 +72,7 @@ func TestProxyOnMembersHost(t *testing.T) {
 		`'listen right' 'bind :443' 'server member 127.0.0.1:8631 source 127.0.0.2 send-proxy' `+
 		`'listen wrong' 'bind :444' 'server member 127.0.0.1:8631 source 127.0.0.2' `+
 		`'listen unlisted' 'bind :445' 'server member 127.0.0.1:8631' >haproxy.cfg`)
-	s.daemon(s.member(0), "haproxy -db -f haproxy.cfg")
+	s.daemon(s.member(0), urgent+"haproxy -db -f haproxy.cfg")
 	submit := func(from *host, at string) string {
 		out, _ := s.command(s.ctx, from, "curl -sk -o /dev/null -w '%{http_code}' -d text "+at+"/v1/printers/office/jobs").Output()
 		return string(out)

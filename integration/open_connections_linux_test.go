@@ -97,7 +97,7 @@ func newBalancedRack(t *testing.T) *rack {
 	s := newRack(harness.Within(t, 90*time.Second), t, flags, []string{"haproxy"}, oneAddress)
 	balancer := s.byAddr[oneAddress]
 	s.take(balancer, `printf '%s\n' 'frontend stats' 'mode http' 'bind 127.0.0.1:8404' 'stats uri /' >stats.cfg`)
-	s.daemon(balancer, "haproxy -db -f "+example(t, "haproxy.cfg")+" -f stats.cfg")
+	s.daemon(balancer, urgent+"haproxy -db -f "+example(t, "haproxy.cfg")+" -f stats.cfg")
 	for i := range s.members {
 		s.awaitBalancerStatus(i, "UP") // until its first check has passed, a single failure would mark a member as down
 	}

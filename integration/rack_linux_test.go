@@ -46,13 +46,17 @@ func newRack(ctx context.Context, t *testing.T, flags string, programs []string,
 
 func (s *rack) member(i int) *host { return s.byAddr[memberAddr(i)] }
 
+// urgent starts a member or a load balancer, which would have a machine to itself. Beside other tests, it would otherwise miss
+// health checks of one second, and HAProxy would cut its clients off.
+const urgent = "nice -n -8 "
+
 func (s *rack) start(i int) {
 	s.t.Helper()
 	flags := s.flags
 	if !strings.Contains(flags, "--raw ") {
 		flags += " --raw :9100=office"
 	}
-	s.members[i] = s.serve(s.member(i), fmt.Sprintf("env PRINTQ_SECRET=%s printq serve --id %d --data /var/lib/printq --device-path %s "+
+	s.members[i] = s.serve(s.member(i), urgent+fmt.Sprintf("env PRINTQ_SECRET=%s printq serve --id %d --data /var/lib/printq --device-path %s "+
 		"--http :8631 --advertise-http %s:8631 --peer %[4]s:8632 --cluster 1=10.0.0.1:8632,2=10.0.0.2:8632,3=10.0.0.3:8632 "+
 		"--ipp :631 --lpd :515 %s", os.Getenv("PRINTQ_SECRET"), i+1, s.dir, memberAddr(i), flags))
 }

@@ -30,7 +30,7 @@ func TestReprintsThroughLoadBalancer(t *testing.T) {
 	flags := "--max-document 4096 --host " + oneAddress + " --proxy " + oneAddress
 	wrong := strings.Repeat("x", 8192)
 	s := newRack(harness.Within(t, limit), t, flags, []string{"haproxy", "cupsd", "rlpr"}, oneAddress)
-	s.daemon(s.byAddr[oneAddress], "haproxy -db -f "+example(t, "haproxy.cfg"))
+	s.daemon(s.byAddr[oneAddress], urgent+"haproxy -db -f "+example(t, "haproxy.cfg"))
 	s.serving()
 	senders := map[string]func(text string) bool{
 		"CUPS queue":       s.cupsQueue("ipps://" + oneAddress + ":631/ipp/print/office"),
