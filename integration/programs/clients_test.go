@@ -129,13 +129,14 @@ func deleteFirstLines(ctx context.Context, c *harness.Cluster, m *harness.Member
 		})
 		must(c.T, err)
 	}
-	export := func(query url.Values) string {
-		_, lines, err := m.Do(ctx, &harness.Request{Method: http.MethodGet, Path: "/v1/log", Query: query, Timeout: 30 * time.Second})
-		must(c.T, err)
-		return string(lines)
+	var lines []byte
+	export := func(query url.Values) bool { // a deletion may overtake it
+		var err error
+		_, lines, err = m.Do(ctx, &harness.Request{Method: http.MethodGet, Path: "/v1/log", Query: query, Timeout: 30 * time.Second})
+		return err == nil && !strings.HasPrefix(string(lines), `{"seq":1,`)
 	}
-	harness.Until(ctx, c.T, "line 1 is deleted", func() bool { return !strings.HasPrefix(export(url.Values{"limit": {"1"}}), `{"seq":1,`) })
-	return export(nil)
+	harness.Until(ctx, c.T, "line 1 is deleted", func() bool { return export(url.Values{"limit": {"1"}}) && export(nil) })
+	return string(lines)
 }
 
 // wantGap resumes after a line with a hash that it never had.

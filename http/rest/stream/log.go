@@ -63,8 +63,12 @@ func (h *Handler) log(w *call.Response, r *nethttp.Request) error {
 	if !given && t.follow && t.period.IsZero() {
 		t.next = end
 	}
-	if err := t.checkStart(!t.stale); err != nil {
-		return err
+	for err := t.checkStart(!t.stale); err != nil; err = t.checkStart(!t.stale) {
+		trimmed, ok := errors.AsType[*call.TrimmedError](err)
+		if !ok || from != 0 || trimmed.Oldest <= t.next {
+			return err
+		}
+		t.next = trimmed.Oldest // the oldest lines have just been deleted
 	}
 	if t.searches && t.next < first && t.claimed == "" {
 		t.next, t.previous = first, queue.Line{}
