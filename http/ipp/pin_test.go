@@ -10,7 +10,8 @@ import (
 	"printq/queue"
 )
 
-const pin = "97531"
+// pin is so long that no time in a job contains it by chance.
+const pin = "975310246813"
 
 // wantNoPrint checks the response to a request with a PIN.
 func wantNoPrint(t *testing.T, a *goipp.Message, all []*queue.Job) {
