@@ -33,7 +33,11 @@ func inMemory(t *testing.T, servers string, timeout time.Duration, h http.Handle
 		accepted <- far
 		return near, nil
 	}}
-	t.Cleanup(func() { close(accepted); c.CloseIdle() })
+	t.Cleanup(func() {
+		time.Sleep(time.Second) // net/http goes on reading a body for a moment after it is closed
+		close(accepted)
+		c.CloseIdle()
+	})
 	return c
 }
 
