@@ -30,6 +30,7 @@ import (
 type floodedCluster struct {
 	*harness.Cluster
 	ports map[*harness.Member][]string // raw for bands, raw for reports, LPD
+	limit int                          // --low-disk
 }
 
 const (
@@ -40,7 +41,11 @@ const (
 
 // startFlooded starts a cluster whose first member leads, and has a disk of the given size.
 func startFlooded(ctx context.Context, t *testing.T, leaderDisk int) floodedCluster {
-	c := floodedCluster{harness.NewCluster(t, "--low-disk", fmt.Sprint(floodLimit)), map[*harness.Member][]string{}}
+	return startFloodedWithLimit(ctx, t, leaderDisk, floodLimit)
+}
+
+func startFloodedWithLimit(ctx context.Context, t *testing.T, leaderDisk, limit int) floodedCluster {
+	c := floodedCluster{harness.NewCluster(t, "--low-disk", fmt.Sprint(limit)), map[*harness.Member][]string{}, limit}
 	for i, m := range c.Members {
 		mountSmallDisk(t, c.Launcher, m.Dir, []int{leaderDisk, floodDisk, floodDisk}[i])
 		m.Dir = filepath.Join(m.Dir, "data")
@@ -99,8 +104,8 @@ func (c floodedCluster) flood(ctx context.Context, size int, via []*harness.Memb
 	if err := senders.Wait(); err != nil {
 		c.T.Fatal(err)
 	}
-	if free := c.free(c.Members[1]); free < floodLimit/2 || free > floodLimit*5/4 {
-		c.T.Fatalf("the flood was stopped with %d bytes free, and the limit is %d", free, floodLimit)
+	if free := c.free(c.Members[1]); free < c.limit/2 || free > c.limit*5/4 {
+		c.T.Fatalf("the flood was stopped with %d bytes free, and the limit is %d", free, c.limit)
 	}
 }
 
@@ -175,10 +180,11 @@ func batchOf(printer, label string, n int) *harness.Request {
 func TestFloodHurtsOnlyItsPrinter(t *testing.T) {
 	t.Parallel()
 	ctx := harness.Within(t, 90*time.Second)
-	c := startFlooded(ctx, t, floodDisk)
+	// A share holds the last document if 5.5 MiB of the reserve are left, and up to 3 of its 12 MiB are gone by then.
+	c := startFloodedWithLimit(ctx, t, floodDisk, 36<<20)
 	c.flood(ctx, 1<<20, c.Members, "reports", "reports", "reports")
 	for _, m := range c.Members { // well below the limit, whatever the estimates were
-		c.disk(m).fill(uint64(min(c.free(m)-1<<20, floodLimit-1<<20)))
+		c.disk(m).fill(uint64(min(c.free(m), c.limit) - 1<<20))
 	}
 	awaitStatus(ctx, t, c.Members, "members 1, 2 and 3: disk space is low: this member accepts only small jobs")
 	for _, m := range c.Members {

@@ -186,7 +186,7 @@ func fillMemory(ctx context.Context, t *testing.T, mebibytes int, options url.Va
 	if harness.WithRace() {
 		t.Skip("the race detector multiplies the use of memory")
 	}
-	c := floodedCluster{harness.NewCluster(t, "--log-retain", "10"), map[*harness.Member][]string{}}
+	c := floodedCluster{harness.NewCluster(t, "--log-retain", "10"), map[*harness.Member][]string{}, floodLimit}
 	capped := cappedProgram(t, mebibytes)
 	for _, m := range c.Members {
 		m.Program = capped
