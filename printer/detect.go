@@ -3,6 +3,7 @@ package printer
 import (
 	"errors"
 	"slices"
+	"strings"
 	"time"
 
 	"google.golang.org/protobuf/proto"
@@ -230,7 +231,12 @@ func (c *Core) noteDetection(op *Operation, r Result) bool {
 	case op.Kind == CountPages:
 		return false
 	case op.Kind != DetectPrinter:
-		state.noteContact(r.Err != nil && reasonOf(r.Err) == reasonConnecting && !errors.Is(r.Err, errSameDevice))
+		off := r.Err != nil && reasonOf(r.Err) == reasonConnecting && !errors.Is(r.Err, errSameDevice)
+		// A printer that was switched on just after the inquiry has had its one query. A site passes on only the text of ErrUsed.
+		if off && state.unanswered && state.naming == named && strings.Contains(r.Err.Error(), device.ErrUsed.Error()) {
+			state.naming = nameLost
+		}
+		state.noteContact(off)
 		state.unanswered = false
 		return false
 	case r.Err != nil:
