@@ -16,7 +16,7 @@ func (n trimmingNode) Lines(from uint64, limit int) ([]queue.Line, error) {
 	return n.Node.Lines(from, limit)
 }
 
-// A client that names no line gets the oldest one, also if that changes during its request.
+// A request without a line number starts at the oldest line, even if lines are deleted while it is being served.
 func TestLogIsTrimmedDuringRequest(t *testing.T) {
 	for query, want := range map[string]int{"": 200, "?from=beginning": 200, "?from=1": 410} {
 		w := ask(newServer(t, trimmingNode{nodetest.New("a", "b", "c", "d")}), "GET", "/v1/log"+query, "")

@@ -46,8 +46,8 @@ func newRack(ctx context.Context, t *testing.T, flags string, programs []string,
 
 func (s *rack) member(i int) *host { return s.byAddr[memberAddr(i)] }
 
-// urgent starts a member or a load balancer, which would have a machine to itself. Beside other tests, it would otherwise miss
-// health checks of one second, and HAProxy would cut its clients off.
+// urgent is a command prefix that raises the CPU priority of a member or a load balancer. Without it, other tests can delay a
+// health check by more than its timeout of one second, and HAProxy then disconnects the member's clients.
 const urgent = "nice -n -8 "
 
 func (s *rack) start(i int) {

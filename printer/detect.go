@@ -232,7 +232,8 @@ func (c *Core) noteDetection(op *Operation, r Result) bool {
 		return false
 	case op.Kind != DetectPrinter:
 		off := r.Err != nil && reasonOf(r.Err) == reasonConnecting && !errors.Is(r.Err, errSameDevice)
-		// A printer that was switched on just after the inquiry has had its one query. A site passes on only the text of ErrUsed.
+		// If the printer was switched on just after the inquiry, this operation has already sent it a status query, and no second
+		// one may follow. The error is matched by its text, because errors from a site do not wrap ErrUsed.
 		if off && state.unanswered && state.naming == named && strings.Contains(r.Err.Error(), device.ErrUsed.Error()) {
 			state.naming = nameLost
 		}

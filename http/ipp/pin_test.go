@@ -10,7 +10,7 @@ import (
 	"printq/queue"
 )
 
-// pin is so long that no time in a job contains it by chance.
+// pin is long so that its digits cannot appear in a timestamp by chance.
 const pin = "975310246813"
 
 // wantNoPrint checks the response to a request with a PIN.

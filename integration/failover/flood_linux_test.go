@@ -180,7 +180,8 @@ func batchOf(printer, label string, n int) *harness.Request {
 func TestFloodHurtsOnlyItsPrinter(t *testing.T) {
 	t.Parallel()
 	ctx := harness.Within(t, 90*time.Second)
-	// A share holds the last document if 5.5 MiB of the reserve are left, and up to 3 of its 12 MiB are gone by then.
+	// The 257 KiB document below is accepted only while 5.5 MiB of the reserve are left. This limit makes the reserve 12 MiB,
+	// of which the test uses about 3 MiB before then.
 	c := startFloodedWithLimit(ctx, t, floodDisk, 36<<20)
 	c.flood(ctx, 1<<20, c.Members, "reports", "reports", "reports")
 	for _, m := range c.Members { // well below the limit, whatever the estimates were

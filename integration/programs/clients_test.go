@@ -130,7 +130,7 @@ func deleteFirstLines(ctx context.Context, c *harness.Cluster, m *harness.Member
 		must(c.T, err)
 	}
 	var lines []byte
-	export := func(query url.Values) bool { // a deletion may overtake it
+	export := func(query url.Values) bool { // fails if lines are deleted during the export
 		var err error
 		_, lines, err = m.Do(ctx, &harness.Request{Method: http.MethodGet, Path: "/v1/log", Query: query, Timeout: 30 * time.Second})
 		return err == nil && !strings.HasPrefix(string(lines), `{"seq":1,`)
