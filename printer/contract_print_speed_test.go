@@ -2,6 +2,7 @@ package printer
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 	"sync/atomic"
 	"testing"
@@ -95,6 +96,11 @@ func TestContractSpeedWithoutVariables(t *testing.T) {
 	}, old)
 }
 
+func withoutAnswers(o emulator.Options) emulator.Options {
+	o.NoStatus = true
+	return o
+}
+
 // The emulated TSC's own settings are SPEED 2.5 and DENSITY 12.
 func TestContractOwnSettingsReturn(t *testing.T) {
 	t.Parallel()
@@ -102,7 +108,6 @@ func TestContractOwnSettingsReturn(t *testing.T) {
 		tspl, zpl   = "CLS\r\nTEXT 9,9,\"3\",0,1,1,\"a\"\r\nPRINT 1\r\n", "^XA^FDa^FS^XZ"
 		speed, dark = "print-speed=7620", "print-darkness=-50"
 	)
-	silent := func(o emulator.Options) emulator.Options { o.NoStatus = true; return o }
 	old := emulator.ZebraZT410
 	old.Thermal.Old = true
 	for name, c := range map[string]struct {
@@ -112,9 +117,9 @@ func TestContractOwnSettingsReturn(t *testing.T) {
 	}{
 		"TSC":            {emulator.TSCTE210, "speaks=tspl&status=tspl", document.TSPL, tspl, "2.5 3 3 2.5 2.5 3 2.5 5 5", "12 12 12 4 12 12 12 12 12"},
 		"TSPL":           {emulator.TSCTE210, "speaks=tspl", document.TSPL, tspl, "2.5 3 3 2.5 2.5 3 2.5 5 5", "12 12 12 4 12 12 12 12 12"},
-		"silent TSPL":    {silent(emulator.TSCTE210), "speaks=tspl", document.TSPL, tspl, "2.5 3 3 4 4 3 4 5 5", "12 12 12 4 8 8 8 8 8"},
+		"silent TSPL":    {withoutAnswers(emulator.TSCTE210), "speaks=tspl", document.TSPL, tspl, "2.5 3 3 4 4 3 4 5 5", "12 12 12 4 8 8 8 8 8"},
 		"ZPL":            {emulator.ZebraZT410, "speaks=zpl", document.ZPL, zpl, "6 3 3 6 6 3 6 5 5", ""},
-		"silent ZPL":     {silent(emulator.ZebraZT410), "speaks=zpl", document.ZPL, zpl, "6 3 3 6 6 3 6 5 5", ""},
+		"silent ZPL":     {withoutAnswers(emulator.ZebraZT410), "speaks=zpl", document.ZPL, zpl, "6 3 3 4 4 3 4 5 5", ""},
 		"without getvar": {old, "speaks=zpl&status=zpl", document.ZPL, zpl, "6 3 3 6 6 3 6 5 5", ""},
 	} {
 		for _, way := range []string{direct, behindHead, atShop} {
@@ -142,6 +147,88 @@ func TestContractOwnSettingsReturn(t *testing.T) {
 					if got := strings.TrimSpace(strings.Join(densities, " ")); got != c.wantDensity {
 						t.Errorf("densities %s, want %s", got, c.wantDensity)
 					}
+				})
+			})
+		}
+	}
+}
+
+// A printer answers a query for its settings only when the earlier labels are out. Without status, their job is already complete.
+func TestContractOwnSettingsOfABusyPrinter(t *testing.T) {
+	t.Parallel()
+	const speed = "print-speed=7620"
+	submit := func(x *route, labels int, options string) {
+		doc := fmt.Sprintf("CLS\r\nTEXT 9,9,\"3\",0,1,1,\"a\"\r\nPRINT %d\r\n", labels)
+		x.submitNew(queue.Edition(queue.Version), document.TSPL, []byte(doc), 1, 1, options)
+	}
+	for name, c := range map[string]struct {
+		silent bool
+		play   func(*route)
+		want   string // the speeds of the labels, without repetitions
+	}{
+		"long batch": {want: "2.5 3 2.5", play: func(x *route) {
+			submit(x, 200, "")
+			time.Sleep(5 * time.Second)
+			submit(x, 1, speed)
+			time.Sleep(10 * time.Second)
+			dials := x.dials.Load()
+			for range 30 {
+				time.Sleep(time.Second)
+				expect(x.t, x.drive().Reason, queue.Delivering)
+			}
+			if n := x.dials.Load() - dials; n > 0 {
+				x.t.Errorf("%d further connections while the job waits", n)
+			}
+		}},
+		"new leader": {want: "3 2.5 3 2.5", play: func(x *route) {
+			submit(x, 1, speed)
+			submit(x, 200, "")
+			submit(x, 1, speed)
+			time.Sleep(20 * time.Second)
+			x.changeLeader()
+		}},
+		"cancel": {want: "2.5", play: func(x *route) {
+			submit(x, 200, "")
+			submit(x, 1, speed)
+			time.Sleep(10 * time.Second)
+			x.callOff(2, false)
+			submit(x, 1, "")
+			time.Sleep(10 * time.Second)
+			if got := x.resultOf(2) + ", " + x.resultOf(3); got != "canceled at 0, sent" || x.zebra.Idle() {
+				x.t.Errorf("the jobs are %s, and %d labels are out", got, len(x.zebra.Pages()))
+			}
+		}},
+		"empty after an earlier answer": {want: "3 2.5 3 2.5", play: func(x *route) {
+			submit(x, 1, speed)
+			time.Sleep(time.Minute)
+			x.zebra.PaperOut()
+			submit(x, 1, "")
+			submit(x, 1, speed)
+			time.AfterFunc(time.Minute, x.zebra.PaperIn)
+		}},
+		"a silent printer is awaited once": {silent: true, want: "3 4 3 4", play: func(x *route) {
+			submit(x, 1, speed)
+			submit(x, 200, "")
+			submit(x, 1, speed)
+			if time.Sleep(20 * time.Second); x.resultOf(3) != "sent" {
+				x.t.Errorf("the job is %s", x.resultOf(3))
+			}
+		}},
+	} {
+		for _, way := range []string{direct, behindHead, atShop} {
+			t.Run(name+"/"+way, func(t *testing.T) {
+				model := emulator.TSCTE210
+				model.NoStatus = c.silent
+				(&route{way: way, uri: routeURI, query: "speaks=tspl", dir: t.TempDir()}).connectTo(t, model, func(x *route) {
+					c.play(x)
+					submit(x, 1, "")
+					time.Sleep(10 * time.Minute)
+					var speeds []string
+					for _, label := range x.zebra.Pages() {
+						speeds = append(speeds, label.Speed)
+					}
+					expect(x.t, strings.Join(slices.Compact(speeds), " "), c.want)
+					x.wantNeverStopped()
 				})
 			})
 		}

@@ -54,14 +54,16 @@ const (
 	CountsSpoiled
 	// ReportsSpeed means that a Zebra has reported its print speed, so it may hold a copy of a speed that is still to be restored.
 	ReportsSpeed
+	// SpeedChanged and DarknessChanged mean that a label printer may have a job's setting instead of its own.
+	SpeedChanged
+	DarknessChanged
 )
 
-// These traits are fields that hold a number. They record a label printer's own settings while those of a job are in effect. Only
-// drivers interpret the numbers.
+// These traits are fields that hold a number. They record a label printer's own settings. Only drivers interpret the numbers.
 const (
-	SavedLanguage Traits = 0b11 << 20
-	SavedSpeed    Traits = 0b11111 << 22
-	SavedDarkness Traits = 0b11111 << 27
+	SavedLanguage Traits = 0b11 << 21
+	SavedSpeed    Traits = 0b11111 << 23
+	SavedDarkness Traits = 0b1111 << 28
 )
 
 // Get returns the number in a field.

@@ -216,6 +216,13 @@ func (t *thermal) say(to *session, text string) {
 	}
 }
 
+// sayInTurn is like say, but waits until the earlier labels are out.
+func (t *thermal) sayInTurn(to *session, text string) {
+	if !t.p.options.NoStatus {
+		t.add(&task{command: func() { t.say(to, text) }})
+	}
+}
+
 // answer is like say, for the answers that LoseAnswer drops.
 func (t *thermal) answer(to *session, text string) {
 	if !t.p.losesAnswer {

@@ -82,9 +82,8 @@ func (t *tsplReader) out(from *session) {
 	for _, m := range tsplExpression.FindAllSubmatch(t.line, -1) {
 		answer += t.settings[string(m[1])] + string(m[2])
 	}
-	if t.line = nil; !t.p.options.NoStatus {
-		from.sayLocked(answer + "\r\n")
-	}
+	t.line = nil
+	t.sayInTurn(from, answer+"\r\n")
 }
 
 // query answers ESC ! and a letter.

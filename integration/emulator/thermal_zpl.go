@@ -78,8 +78,8 @@ func (z *zplReader) command(from *session, b byte) {
 		z.text, z.inFormat = nil, false
 		z.cancelAll()
 	case z.inFormat:
-		if z.cut("^HH") && !o.NoStatus {
-			from.sayLocked("\x02  10.0                DARKNESS\r\n  " + z.variable("media.speed") + " IPS             PRINT SPEED\r\n\x03")
+		if z.cut("^HH") {
+			z.sayInTurn(from, "\x02  10.0                DARKNESS\r\n  "+z.variable("media.speed")+" IPS             PRINT SPEED\r\n\x03")
 		}
 		if z.ends("^XZ") {
 			z.endFormat()
@@ -114,9 +114,6 @@ func (z *zplReader) endFormat() {
 	z.noRepeat = (z.noRepeat || bytes.Contains(format.label, []byte("^JZN"))) && !bytes.Contains(format.label, []byte("^JZY"))
 	for _, m := range zplSpeed.FindAllSubmatch(format.label, -1) {
 		z.speed = string(m[1]) + ".0"
-	}
-	if bytes.Contains(format.label, []byte("^JUR")) {
-		z.speed = ""
 	}
 	late := z.p.options.Thermal.DrawsLate
 	lost := z.p.options.Thermal.LostFormats && bytes.Contains(format.label, []byte("^XF"))

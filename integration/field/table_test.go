@@ -38,7 +38,7 @@ var samples = map[string]string{
 }
 
 // restores has the commands that a ZPL printer gets before the job that follows one with the option.
-var restores = map[string]string{ticket.Darkness: "^XA^MD0^XZ", ticket.Speed: "^XA^JUR^XZ"}
+var restores = map[string]string{ticket.Darkness: "^XA^MD0^XZ", ticket.Speed: "^XA^PR4^XZ"}
 
 // alreadySo matches the cells, as device/format/option, that ask for what comes out anyway.
 var alreadySo = regexp.MustCompile(`^(` + strings.Join([]string{

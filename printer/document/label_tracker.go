@@ -36,6 +36,7 @@ type LabelTracker struct {
 
 	format    string
 	zpl       *labelScanner
+	zplLabels int64
 	lines     *lineCounter
 	suspended *zplSyntax // the document's, while the printer has the default
 }
@@ -45,6 +46,7 @@ func NewLabelTracker(format string) *LabelTracker {
 	t := &LabelTracker{format: Canonical(format), lines: newLineCounter(Canonical(format))}
 	t.zpl = NewQuantityScanner(func(q Quantity) {
 		q.NoReprint = t.NoReprint
+		t.zplLabels += int64(q.Labels)
 		t.Batches = append(t.Batches[:min(len(t.Batches), MaxUnits)], q)
 	}).scan
 	observe := t.zpl.observe
@@ -102,6 +104,14 @@ func (t *LabelTracker) Write(p []byte) (int, error) {
 
 // HasLabel reports whether a complete label has been written.
 func (t *LabelTracker) HasLabel() bool { return t.zpl.count > 0 || t.lines.anyPrint }
+
+// Count returns how many labels have been written, including copies. It returns 0 if t is nil.
+func (t *LabelTracker) Count() int64 {
+	if t == nil {
+		return 0
+	}
+	return t.zplLabels + t.lines.labels
+}
 
 // Prints returns how many print commands of EPL or TSPL have been written.
 // certain is false if the count may be wrong, for example because the document stores a program or form.

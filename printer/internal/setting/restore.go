@@ -20,75 +20,112 @@ import (
 
 // A labelSetting describes the speed or the darkness: its job option, and where the printer's own value is saved.
 type labelSetting struct {
-	option string
-	steps  float64 // values that can be saved per unit; TSPL has speeds such as 1.5
-	field  queue.Traits
+	option         string
+	steps          float64 // values that can be saved per unit; TSPL has speeds such as 1.5
+	saved, changed queue.Traits
 }
 
-var labelSettings = [...]labelSetting{{ticket.Speed, 2, queue.SavedSpeed}, {ticket.Darkness, 1, queue.SavedDarkness}}
+var labelSettings = [...]labelSetting{
+	{ticket.Speed, 2, queue.SavedSpeed, queue.SpeedChanged},
+	{ticket.Darkness, 1, queue.SavedDarkness, queue.DarknessChanged},
+}
 
-// The codes in the field of a labelSetting.
-const (
-	unchanged  = iota
-	unreported // the printer has not told its own value
-	zero       // each further code is one step more
-)
+// save stores a value in the traits, if it fits.
+func (s labelSetting) save(t queue.Traits, value float64) queue.Traits {
+	if largest := s.saved.Get(s.saved); value*s.steps > float64(largest) {
+		return t
+	}
+	return t.With(s.saved, int(value*s.steps))
+}
+
+// A Query asks a label printer for its own settings.
+type Query struct {
+	Text   string
+	Answer texts.Regexp // matches a complete answer; its groups are the values of labelSettings, in order
+}
 
 // A labelLanguage says how to read and restore each of labelSettings.
 type labelLanguage struct {
-	format, query string
-	settings      [len(labelSettings)]restorer
+	format   string
+	query    Query
+	commands [len(labelSettings)]string
+	standard [len(labelSettings)]float64 // used until the printer reports its own value
 }
 
-type restorer struct {
-	answer   texts.Regexp // finds the value in the complete answer to the query; nil if the value is not needed
-	command  string       // sets that value
-	fallback string       // replaces command if there is no value
+// labelLanguages must keep their order, because queue.SavedLanguage stores an index. The answers to ^HH and UQ follow published
+// recordings, such as those of Cellivar/WebZLP. The keys of GETSETTING$ are those that public programs for TSC printers use.
+var labelLanguages = [...]labelLanguage{
+	{}, // nothing is saved yet
+	{
+		format:   document.ZPL,
+		query:    Query{"^XA^HH^XZ", texts.LazyRegexp(`(?s)([\d.]+) IPS +PRINT SPEED.*\x03`)},
+		commands: [...]string{"^XA^PR%v^XZ", "^XA^MD%v^XZ"},
+		standard: [...]float64{4, 0}, // ^MD is relative to the printer's own darkness, which therefore needs no query
+	},
+	{
+		format:   document.EPL,
+		query:    Query{"\nUQ\n", texts.LazyRegexp(`(?m)^S(\d) D(\d+) `)},
+		commands: [...]string{"\nS%v\n", "\nD%v\n"},
+		standard: [...]float64{2, 10},
+	},
+	{
+		format: document.TSPL,
+		query: Query{
+			"\r\n" + `OUT "SPEED=";GETSETTING$("CONFIG","TSPL","SPEED");",DENSITY=";GETSETTING$("CONFIG","TSPL","DENSITY")` + "\r\n",
+			texts.LazyRegexp(`SPEED= *([\d.]*),DENSITY= *(\d*) *[\r\n]`),
+		},
+		commands: [...]string{"\r\nSPEED %v\r\n", "\r\nDENSITY %v\r\n"},
+		standard: [...]float64{4, 8},
+	},
 }
 
-// labelLanguages must keep their order, because queue.SavedLanguage stores an index. Zebra's KR403 Software Integrator Guide describes
-// ^JUR. The answers to ^HH and UQ follow published recordings, such as those of Cellivar/WebZLP. The keys of GETSETTING$ are those that
-// public programs for TSC printers use.
-var labelLanguages = []labelLanguage{
-	{document.ZPL, "^XA^HH^XZ", [...]restorer{
-		{texts.LazyRegexp(`(?s)([\d.]+) IPS +PRINT SPEED.*\x03`), "^XA^PR%v^XZ", "^XA^JUR^XZ"},
-		{nil, "", "^XA^MD0^XZ"}, // ^MD is relative to the printer's own setting
-	}},
-	{document.EPL, "\nUQ\n", [...]restorer{
-		{texts.LazyRegexp(`(?m)^S(\d) D\d+ `), "\nS%v\n", "\nS2\n"},
-		{texts.LazyRegexp(`(?m)^S\d D(\d+) `), "\nD%v\n", "\nD10\n"},
-	}},
-	{document.TSPL, "\r\n" + `OUT "SPEED=";GETSETTING$("CONFIG","TSPL","SPEED");",DENSITY=";GETSETTING$("CONFIG","TSPL","DENSITY")` + "\r\n", [...]restorer{
-		{texts.LazyRegexp(`SPEED= *([\d.]+),DENSITY=.*[\r\n]`), "\r\nSPEED %v\r\n", "\r\nSPEED 4\r\n"},
-		{texts.LazyRegexp(`,DENSITY= *(\d+)\s`), "\r\nDENSITY %v\r\n", "\r\nDENSITY 8\r\n"},
-	}},
-}
-
-// An Ask sends a query to the printer, and returns the text that the first group of answer matches. It returns "" if there is no such answer.
-type Ask func(query string, answer texts.Regexp) string
-
-// Save returns the printer's traits with its own value of each setting that the job is the first to change.
-func Save(t queue.Traits, j device.Job, ask Ask) queue.Traits {
-	index := slices.IndexFunc(labelLanguages, func(l labelLanguage) bool { return l.format == document.Canonical(j.Format) })
-	for i, s := range labelSettings {
+// firstChanges returns the traits for the settings that the job is the first to change, and the index of the language in which the
+// printer's own values are saved.
+func firstChanges(t queue.Traits, j device.Job) (changed queue.Traits, language int) {
+	language = slices.IndexFunc(labelLanguages[:], func(l labelLanguage) bool { return l.format == document.Canonical(j.Format) })
+	for _, s := range labelSettings {
 		savedByDriver := s.option == ticket.Speed && t&queue.ReportsSpeed != 0
-		saved := savedByDriver || t.Get(s.field) != unchanged
-		if index < 0 || saved || !changes(j.Options, s.option) {
-			continue
+		if language > 0 && !savedByDriver && changes(j.Options, s.option) {
+			changed |= s.changed &^ t
 		}
-		if t&(queue.SavedSpeed|queue.SavedDarkness) == 0 {
-			t = t.With(queue.SavedLanguage, index)
+	}
+	if t&(queue.SpeedChanged|queue.DarknessChanged) != 0 {
+		language = t.Get(queue.SavedLanguage)
+	}
+	return changed, language
+}
+
+// QueryBefore returns the query whose answer Save needs before the job, or nil if it needs none.
+func QueryBefore(t queue.Traits, j device.Job) *Query {
+	changed, language := firstChanges(t, j)
+	for i, s := range labelSettings {
+		if changed&s.changed != 0 && i < labelLanguages[language].query.Answer().NumSubexp() {
+			return &labelLanguages[language].query
 		}
-		language, code := labelLanguages[t.Get(queue.SavedLanguage)], unreported
-		if answer := language.settings[i].answer; answer != nil {
-			value, err := strconv.ParseFloat(ask(language.query, answer), 64)
-			if largest := float64(s.field.Get(s.field)-zero) / s.steps; err == nil && value <= largest {
-				code = zero + int(value*s.steps)
+	}
+	return nil
+}
+
+// Save returns the traits with the settings that the job changes, and with the printer's own values from its answer to QueryBefore.
+// If the answer lacks a value, the one that the printer reported last stays.
+func Save(t queue.Traits, j device.Job, answer []byte) queue.Traits {
+	changed, index := firstChanges(t, j)
+	if changed == 0 {
+		return t
+	}
+	language := labelLanguages[index]
+	reported := language.query.Answer().FindSubmatch(answer)
+	for i, s := range labelSettings {
+		if index != t.Get(queue.SavedLanguage) {
+			t = s.save(t, language.standard[i])
+		}
+		if t&s.changed == 0 && i+1 < len(reported) {
+			if value, err := strconv.ParseFloat(string(reported[i+1]), 64); err == nil {
+				t = s.save(t, value)
 			}
 		}
-		t = t.With(s.field, code)
 	}
-	return t
+	return t.With(queue.SavedLanguage, index) | changed
 }
 
 // Restore returns the commands that a job needs in order to print with the printer's own settings, and the traits that become
@@ -99,15 +136,10 @@ func (p Printer) Restore(t queue.Traits, j device.Job) (commands string, obsolet
 		return "", 0
 	}
 	for i, s := range labelSettings {
-		switch code := t.Get(s.field); {
-		case code == unchanged, changes(j.Options, s.option):
-			continue
-		case code == unreported:
-			commands += language.settings[i].fallback
-		default:
-			commands += fmt.Sprintf(language.settings[i].command, float64(code-zero)/s.steps)
+		if t&s.changed != 0 && !changes(j.Options, s.option) {
+			commands += fmt.Sprintf(language.commands[i], float64(t.Get(s.saved))/s.steps)
+			obsolete |= s.changed
 		}
-		obsolete |= s.field
 	}
 	return commands, obsolete
 }

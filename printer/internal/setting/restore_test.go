@@ -3,7 +3,6 @@ package setting
 import (
 	"testing"
 
-	"printq/internal/texts"
 	"printq/printer/device"
 	"printq/printer/document"
 	"printq/printer/ticket"
@@ -19,18 +18,13 @@ func TestOwnSettingsAreRestored(t *testing.T) {
 		{document.TSPL, "SPEED=18,DENSITY=99\r\n", "\r\nSPEED 4\r\n\r\nDENSITY 8\r\n"},
 		{document.TSPL, "SPEED=,DENSITY=\r\n", "\r\nSPEED 4\r\n\r\nDENSITY 8\r\n"},
 		{document.ZPL, "\x02  +15   DARKNESS\r\n  12 IPS   PRINT SPEED  \r\n  +000   TEAR OFF\r\n\x03", "^XA^PR12^XZ^XA^MD0^XZ"},
-		{document.ZPL, "\x02  +15   DARKNESS\r\n\x03", "^XA^JUR^XZ^XA^MD0^XZ"},
+		{document.ZPL, "\x02  +15   DARKNESS\r\n\x03", "^XA^PR4^XZ^XA^MD0^XZ"},
 		{document.PCL, "", ""},
 	} {
 		const others = queue.LabelsAddUp | queue.CountsSpoiled
 		job := device.Job{Format: c.format, Options: map[string]string{ticket.Speed: "7620", ticket.Darkness: "40"}}
-		saved := Save(others, job, func(_ string, answer texts.Regexp) string {
-			if m := answer().FindStringSubmatch(c.said); m != nil {
-				return m[1]
-			}
-			return ""
-		})
-		if again := Save(saved, job, nil); again != saved || saved&others != others {
+		saved := Save(others, job, []byte(c.said))
+		if again := Save(saved, job, nil); again != saved || QueryBefore(saved, job) != nil || saved&others != others {
 			t.Errorf("%q: the traits are %x, and %x after a second job", c.said, saved, again)
 		}
 		for _, j := range []device.Job{job, {Format: document.PostScript}} {
@@ -43,5 +37,18 @@ func TestOwnSettingsAreRestored(t *testing.T) {
 		if next, _ := (Printer{}).Restore(saved&^obsolete, plain); got != c.want || next != "" {
 			t.Errorf("%q: the next jobs get %q and %q, want %q and nothing", c.said, got, next, c.want)
 		}
+		if got, _ := (Printer{}).Restore(Save(saved&^obsolete, job, nil), plain); got != c.want {
+			t.Errorf("%q: after a query without an answer, the next job gets %q, want %q", c.said, got, c.want)
+		}
+	}
+}
+
+func TestJobsSpeedIsNotSaved(t *testing.T) {
+	job := device.Job{Format: document.EPL, Options: map[string]string{ticket.Speed: "2540"}}
+	saved := Save(0, job, []byte("S4 D12 R0,0\r\n"))
+	job.Options[ticket.Darkness] = "40"
+	saved = Save(saved, job, []byte("S1 D13 R0,0\r\n"))
+	if got, _ := (Printer{}).Restore(saved, device.Job{Format: document.EPL}); got != "\nS4\n\nD13\n" {
+		t.Errorf("the next job gets %q", got)
 	}
 }
