@@ -295,7 +295,11 @@ func (added addition) write(w io.Writer) {
 	if d.Media == "" {
 		cli.Fact(w, "paper", added.unknownPaper())
 	}
-	if d.Device == "" {
+	switch {
+	case d.Device == "" && uri.Has(added.Devices[0], "status"):
+		cli.Fact(w, "promise", "Not known yet. printq finds out by itself, and shows the result in printq printer show "+added.Name+".")
+		return
+	case d.Device == "":
 		cli.Fact(w, "promise", "Not known yet. printq printer check "+added.Name+" finds out whether this printer can confirm what it prints.")
 		return
 	}
