@@ -48,7 +48,7 @@ func TestConsoleAddsEuropeanPrinters(t *testing.T) {
 	}
 	for name, address := range addresses {
 		lookFor(name, address)
-		b.reads("The URI pins the key")
+		b.reads("printq remembers the key")
 		b.choose("Add")
 		b.reads("Connect a computer")
 		var p api.Printer

@@ -47,7 +47,7 @@ func ippCandidate(f ipp.Found) candidate {
 		c.languages = append(c.languages, name)
 	}
 	if f.Pinned {
-		c.note("No known authority vouches for the printer's certificate, so the URI pins the key that it presented just now.")
+		c.note("No known authority vouches for the printer's certificate, so printq remembers the key that it presented just now.")
 	}
 	return c
 }

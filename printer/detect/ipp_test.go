@@ -124,7 +124,7 @@ func TestTLS(t *testing.T) {
 	r.Ports.IPP = r.port(s.Listener.Addr().String(), nil)
 	d := r.detect("127.0.0.1")
 	want(t, "proposal", d.Device, fmt.Sprintf("ipps://IPP/ipp/print?pin=%x", sha256.Sum256(s.Certificate().RawSubjectPublicKeyInfo)))
-	wantIn(t, d.Candidates[0].Note, "pins the key")
+	wantIn(t, d.Candidates[0].Note, "remembers the key")
 }
 
 // The promise of IPP is stronger, but every PDF would be held there.

@@ -167,7 +167,7 @@ func (s *survey) askByTLS(ctx context.Context) {
 // tlsCandidate is the best way to use a raw port, on the TLS port.
 func (s *survey) tlsCandidate() candidate {
 	c := s.rawCandidates(uri.WithAll(s.uri("socket", s.ports.TLS), "tls=on", "pin="+s.key.String()))[0]
-	c.note("The URI pins the key that the printer presented just now.")
+	c.note("printq remembers the key that the printer presented just now.")
 	return c
 }
 

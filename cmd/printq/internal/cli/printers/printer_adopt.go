@@ -89,7 +89,7 @@ func awaitsAdoption(p *api.Printer) bool {
 	return p.ToAdopt == p.Name || slices.ContainsFunc(p.Status, func(d api.Device) bool { return d.Stopped })
 }
 
-// explainAdoption says what the table does not show: what became of distrusted counters, and whether there was nothing to do.
+// explainAdoption says what the table does not show: what became of distrusted counters and changed keys, and whether there was nothing to do.
 func explainAdoption(a *cli.App, before, adopted []api.Printer, all bool) {
 	for _, p := range before {
 		isAdopted := slices.ContainsFunc(adopted, func(q api.Printer) bool { return q.Name == p.Name })
@@ -98,6 +98,8 @@ func explainAdoption(a *cli.App, before, adopted []api.Printer, all bool) {
 		switch {
 		case isAdopted && distrusted:
 			note = "its counter was distrusted, and will be tested again"
+		case isAdopted && slices.ContainsFunc(p.Status, func(d api.Device) bool { return d.Reason == queue.KeyChanged }):
+			note = "its new key will be accepted"
 		case awaitsAdoption(&p):
 			continue
 		case isAdopted:
