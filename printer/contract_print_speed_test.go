@@ -96,11 +96,6 @@ func TestContractSpeedWithoutVariables(t *testing.T) {
 	}, old)
 }
 
-func withoutAnswers(o emulator.Options) emulator.Options {
-	o.NoStatus = true
-	return o
-}
-
 // The emulated TSC's own settings are SPEED 2.5 and DENSITY 12.
 func TestContractOwnSettingsReturn(t *testing.T) {
 	t.Parallel()
@@ -108,6 +103,7 @@ func TestContractOwnSettingsReturn(t *testing.T) {
 		tspl, zpl   = "CLS\r\nTEXT 9,9,\"3\",0,1,1,\"a\"\r\nPRINT 1\r\n", "^XA^FDa^FS^XZ"
 		speed, dark = "print-speed=7620", "print-darkness=-50"
 	)
+	silent := func(o emulator.Options) emulator.Options { o.NoStatus = true; return o }
 	old := emulator.ZebraZT410
 	old.Thermal.Old = true
 	for name, c := range map[string]struct {
@@ -117,9 +113,9 @@ func TestContractOwnSettingsReturn(t *testing.T) {
 	}{
 		"TSC":            {emulator.TSCTE210, "speaks=tspl&status=tspl", document.TSPL, tspl, "2.5 3 3 2.5 2.5 3 2.5 5 5", "12 12 12 4 12 12 12 12 12"},
 		"TSPL":           {emulator.TSCTE210, "speaks=tspl", document.TSPL, tspl, "2.5 3 3 2.5 2.5 3 2.5 5 5", "12 12 12 4 12 12 12 12 12"},
-		"silent TSPL":    {withoutAnswers(emulator.TSCTE210), "speaks=tspl", document.TSPL, tspl, "2.5 3 3 4 4 3 4 5 5", "12 12 12 4 8 8 8 8 8"},
+		"silent TSPL":    {silent(emulator.TSCTE210), "speaks=tspl", document.TSPL, tspl, "2.5 3 3 4 4 3 4 5 5", "12 12 12 4 8 8 8 8 8"},
 		"ZPL":            {emulator.ZebraZT410, "speaks=zpl", document.ZPL, zpl, "6 3 3 6 6 3 6 5 5", ""},
-		"silent ZPL":     {withoutAnswers(emulator.ZebraZT410), "speaks=zpl", document.ZPL, zpl, "6 3 3 4 4 3 4 5 5", ""},
+		"silent ZPL":     {silent(emulator.ZebraZT410), "speaks=zpl", document.ZPL, zpl, "6 3 3 4 4 3 4 5 5", ""},
 		"without getvar": {old, "speaks=zpl&status=zpl", document.ZPL, zpl, "6 3 3 6 6 3 6 5 5", ""},
 	} {
 		for _, way := range []string{direct, behindHead, atShop} {
@@ -153,7 +149,7 @@ func TestContractOwnSettingsReturn(t *testing.T) {
 	}
 }
 
-// A printer answers a query for its settings only when the earlier labels are out. Without status, their job is already complete.
+// A printer without status can still be printing a completed job. It answers a query for its settings only after those labels.
 func TestContractOwnSettingsOfABusyPrinter(t *testing.T) {
 	t.Parallel()
 	const speed = "print-speed=7620"

@@ -16,7 +16,7 @@ import (
 // PageTime is how long a printer that says that it prints, but counts nothing, is believed for each page.
 const PageTime = 15 * time.Second
 
-// Underway wraps the error of a print agent whose unit is not out yet, but moves, or of a printer that is working on earlier jobs.
+// Underway wraps an error that only means that the printer is still working. The caller tries again, and raises no alarm.
 type Underway struct{ Err error }
 
 func (u Underway) Error() string { return u.Err.Error() }

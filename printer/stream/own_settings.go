@@ -3,7 +3,6 @@ package stream
 import (
 	"context"
 	"io"
-	"slices"
 	"time"
 
 	"printq/internal/wait"
@@ -11,21 +10,15 @@ import (
 	"printq/printer/document"
 	"printq/printer/internal/setting"
 	"printq/printer/stream/internal/labels"
+	"printq/printer/stream/internal/transport"
 	"printq/queue"
 )
 
-// Before a job changes a label printer's speed or darkness, the printer is asked for its own values (see setting.Save). It answers only
-// after it has printed the earlier labels. If it reports no status, their jobs are already complete, so the answer can take minutes.
+// This file reads a label printer's own speed and darkness before a job changes them (see setting.Save). The printer answers only after
+// it has printed all earlier labels. At a printer without status, a job completes before its labels print, so the answer can take minutes.
 
-const (
-	// maxSettingsAnswer limits how many bytes are read in response to a query. A label printer's whole configuration fits.
-	maxSettingsAnswer = 16 << 10
-	// maxBacklog limits the time that a printer gets for its earlier labels.
-	maxBacklog = 15 * time.Minute
-	// answerPatience is how long one call of Ready waits for the answer. It is shorter than agent.Patience, so that a print agent passes
-	// on the reason for the wait.
-	answerPatience = 4 * time.Second
-)
+// maxSettingsAnswer limits how many bytes are read in response to a query. A label printer's whole configuration fits.
+const maxSettingsAnswer = 16 << 10
 
 // ownSettings is the state of reading and restoring a label printer's own settings.
 type ownSettings struct {
@@ -45,10 +38,19 @@ type settingsQuery struct {
 // errPrinting makes the caller show a notice, and call Ready again.
 var errPrinting = device.Underway{Err: &device.Trouble{Reason: queue.Delivering, Detail: "the printer is printing earlier labels"}}
 
-// expectLabels records that a printer without status was sent labels.
+// expectLabels adds the printing time of n labels to busyUntil. The total is limited to transport.LingerLimit.
 func (o *ownSettings) expectLabels(n int64) {
-	backlog := max(time.Until(o.busyUntil), 0) + time.Duration(min(n, int64(maxBacklog/labels.LabelTime)))*labels.LabelTime
-	o.busyUntil = time.Now().Add(min(backlog, maxBacklog))
+	n = min(n, int64(transport.LingerLimit/labels.LabelTime)) // a huge quantity would overflow the duration
+	left := max(time.Until(o.busyUntil), 0) + time.Duration(n)*labels.LabelTime
+	o.busyUntil = time.Now().Add(min(left, transport.LingerLimit))
+}
+
+// extraTime returns how much longer a query waits because the printer may be printing earlier labels.
+func (o *ownSettings) extraTime() time.Duration {
+	if o.unanswered {
+		return 0
+	}
+	return max(time.Until(o.busyUntil), 0)
 }
 
 // stopQuery ends the running query, if there is one, and waits until its connection is closed.
@@ -68,13 +70,9 @@ func (d *Device) startQuery(ctx context.Context, j device.Job) bool {
 	if q == nil || c == nil || !d.p.Socket && !c.AtPort || c.HidesRestarts() && document.Canonical(j.Format) == document.EPL {
 		return false
 	}
-	text := slices.Concat(d.p.EndTorn(j), []byte(q.Text))
+	text := append(d.p.EndTorn(j), q.Text...)
 	d.p.Disconnect()
-	timeout := d.p.Probe
-	if !d.own.unanswered {
-		timeout += max(time.Until(d.own.busyUntil), 0)
-	}
-	ctx, stop := context.WithTimeout(context.WithoutCancel(ctx), timeout)
+	ctx, stop := context.WithTimeout(context.WithoutCancel(ctx), d.p.Probe+d.own.extraTime())
 	query := &settingsQuery{attempt: j.Attempt, stop: stop, answer: make(chan []byte, 1)}
 	d.own.query = query
 	go func() {
@@ -88,11 +86,15 @@ func (d *Device) startQuery(ctx context.Context, j device.Job) bool {
 	return true
 }
 
-// awaitQuery saves the answer to the query that was started for the job, if there is one.
+// awaitQuery waits for the job's query, if there is one, and saves the answer. It returns errPrinting if earlier labels delay the answer.
 func (d *Device) awaitQuery(ctx context.Context, j device.Job) error {
 	query := d.own.query
 	if query == nil || query.attempt != j.Attempt {
 		return nil
+	}
+	var delayed <-chan time.Time
+	if d.own.extraTime() > 0 {
+		delayed = time.After(d.p.Probe)
 	}
 	device.NotePreparation(ctx)
 	select {
@@ -100,7 +102,7 @@ func (d *Device) awaitQuery(ctx context.Context, j device.Job) error {
 		d.own.query, d.own.unanswered = nil, answer == nil
 		d.p.Traits = setting.Save(d.p.Traits, j, answer)
 		return nil
-	case <-time.After(answerPatience):
+	case <-delayed:
 		return errPrinting
 	case <-ctx.Done():
 		d.own.stopQuery()
@@ -109,7 +111,7 @@ func (d *Device) awaitQuery(ctx context.Context, j device.Job) error {
 }
 
 // ask sends text on a new connection, and returns the printer's answer to q. It returns nil if the context or the connection ends first.
-// The cause does not matter, because the job can print without an answer.
+// It returns no error, because the job can print without an answer.
 func (d *Device) ask(ctx context.Context, text []byte, q *setting.Query) (said []byte) {
 	conn, err := d.p.Direct(ctx)
 	if err != nil {

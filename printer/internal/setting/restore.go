@@ -79,8 +79,8 @@ var labelLanguages = [...]labelLanguage{
 	},
 }
 
-// firstChanges returns the traits for the settings that the job is the first to change, and the index of the language in which the
-// printer's own values are saved.
+// firstChanges finds the settings that the job changes and that still have the printer's own value. It returns their flags, such as
+// queue.SpeedChanged, and the index in labelLanguages under which to save the values.
 func firstChanges(t queue.Traits, j device.Job) (changed queue.Traits, language int) {
 	language = slices.IndexFunc(labelLanguages[:], func(l labelLanguage) bool { return l.format == document.Canonical(j.Format) })
 	for _, s := range labelSettings {
@@ -106,8 +106,8 @@ func QueryBefore(t queue.Traits, j device.Job) *Query {
 	return nil
 }
 
-// Save returns the traits with the settings that the job changes, and with the printer's own values from its answer to QueryBefore.
-// If the answer lacks a value, the one that the printer reported last stays.
+// Save returns a copy of t that records which settings the job changes. It also stores the printer's own values, which it takes from the
+// answer to QueryBefore. If the answer lacks a value, Save keeps the one that was stored before.
 func Save(t queue.Traits, j device.Job, answer []byte) queue.Traits {
 	changed, index := firstChanges(t, j)
 	if changed == 0 {
