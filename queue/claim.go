@@ -210,7 +210,8 @@ func (t *transition) checkAnswer(m *queuepb.Resume) error {
 
 // recordAnswer stores the identity and capabilities from a device's answer, and marks the claim as resumed.
 func (t *transition) recordAnswer(d *device, m *queuepb.Resume) {
-	if t.version < defaultsVersion || !t.unsent(d) { // a job that has sent nothing is judged by what the device turns out to be
+	unbegun := t.unsent(d) || d.class() == Fenced && m.Epoch == d.Epoch && m.Mark.GetAttempt() < d.Attempt
+	if t.version < defaultsVersion || !unbegun { // a job that has sent nothing is judged by what the device turns out to be
 		t.noteBlind(d)
 	}
 	last := t.lastAttempt(d, m.Identity)
