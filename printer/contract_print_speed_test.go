@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"printq/integration/emulator"
+	"printq/printer/device"
 	"printq/printer/document"
 	"printq/printer/stream"
 	"printq/queue"
@@ -92,6 +93,11 @@ func TestContractSpeedWithoutVariables(t *testing.T) {
 				x.t.Errorf("job %d: %d labels and %d queries, want %d queries", i+1, len(x.zebra.Pages()), got, want)
 			}
 			x.replaceSender()
+		}
+		x.submitAtSpeed(1, "")
+		x.wantResult(4, "sent")
+		if about := x.drive().About; strings.Contains(about, device.NeverAnswered) {
+			x.t.Errorf("the Zebra is described like a Star: %s", about)
 		}
 	}, old)
 }
@@ -202,8 +208,23 @@ func TestContractOwnSettingsOfABusyPrinter(t *testing.T) {
 			submit(x, 1, speed)
 			time.AfterFunc(time.Minute, x.zebra.PaperIn)
 		}},
+		"empty for hours at the first query": {want: "2.5 3 2.5", play: func(x *route) {
+			x.zebra.PaperOut()
+			submit(x, 20, "")
+			submit(x, 1, speed)
+			time.Sleep(2 * time.Hour)
+			x.zebra.PaperIn()
+		}},
+		"an earlier leader's batch at the first query": {want: "2.5 3 2.5", play: func(x *route) {
+			submit(x, 200, "")
+			time.Sleep(5 * time.Second)
+			x.replaceSender()
+			submit(x, 1, speed)
+		}},
 		"a silent printer is awaited once": {silent: true, want: "3 4 3 4", play: func(x *route) {
 			submit(x, 1, speed)
+			time.Sleep(time.Minute)
+			x.replaceSender()
 			submit(x, 200, "")
 			submit(x, 1, speed)
 			if time.Sleep(20 * time.Second); x.resultOf(3) != "sent" {
@@ -229,4 +250,25 @@ func TestContractOwnSettingsOfABusyPrinter(t *testing.T) {
 			})
 		}
 	}
+}
+
+// An empty Zebra ignores ~HS, but answers ~HQES.
+func TestContractOwnSpeedOfAnEmptyZebra(t *testing.T) {
+	t.Parallel()
+	model := emulator.ZebraZT410
+	model.SilentWhenStopped = true
+	(&route{way: direct, uri: routeURI, query: "speaks=zpl", dir: t.TempDir()}).connectTo(t, model, func(x *route) {
+		x.zebra.PaperOut()
+		for _, options := range []string{"", "print-speed=7620", ""} {
+			x.submitAtSpeed(1, options)
+		}
+		time.Sleep(time.Hour)
+		x.zebra.PaperIn()
+		time.Sleep(time.Minute)
+		var speeds []string
+		for _, label := range x.zebra.Pages() {
+			speeds = append(speeds, label.Speed)
+		}
+		expect(x.t, strings.Join(speeds, " "), "6.0 3.0 6.0")
+	})
 }

@@ -41,7 +41,7 @@ const (
 	// delay.
 	PagesAddUp
 	// AnswersInOrder means that a Star printer has answered the query ESC GS ETX. NeverAnswered means that it has not, so the driver
-	// does not rely on that query until the printer answers it. At a Zebra, NeverAnswered refers to the query for its speed.
+	// does not rely on that query until the printer answers it. At a label printer, NeverAnswered refers to the query for its speed.
 	AnswersInOrder
 	NeverAnswered
 	// ReceiptsLastAddedUp is what release 0.16 sets instead of ReceiptsAddUp. That release forgets a wrong reading at the next right

@@ -16,41 +16,37 @@ import (
 
 // This file reads a label printer's own speed and darkness before a job changes them (see setting.Save). The printer answers only after
 // it has printed all earlier labels. At a printer without status, a job completes before its labels print, so the answer can take minutes.
+// If the answer is late, the printer is asked for its state. printq waits for as long as the printer is printing or has stopped. If the
+// printer does not tell, printq waits for as long as the earlier labels can take.
 
-// maxSettingsAnswer limits how many bytes are read in response to a query. A label printer's whole configuration fits.
+// maxSettingsAnswer limits how many bytes are kept of the response to a query. A label printer's whole configuration fits.
 const maxSettingsAnswer = 16 << 10
 
 // ownSettings is the state of reading and restoring a label printer's own settings.
 type ownSettings struct {
-	query      *settingsQuery // nil unless a job is waiting for the answer
-	unanswered bool           // the last query got no answer, so the next one does not wait for earlier labels
-	busyUntil  time.Time      // when the printer will have printed all labels that it was sent
-	restored   queue.Traits   // the settings that the current job's first unit restores
+	query     *settingsQuery // nil unless a job is waiting for the answer
+	busyUntil time.Time      // when the printer will have printed all labels that it was sent
+	restored  queue.Traits   // the settings that the current job's first unit restores
 }
 
 // A settingsQuery runs in the background. It outlasts a call of Ready, because the caller cannot cancel a job during that call.
 type settingsQuery struct {
+	*setting.Query
 	attempt uint64
+	patient bool        // it waits for earlier labels: the printer has no status, and has not ignored the previous query
+	limit   *time.Timer // calls stop
 	stop    context.CancelFunc
 	answer  chan []byte // gets one value; nil means that the printer has not answered
 }
 
 // errPrinting makes the caller show a notice, and call Ready again.
-var errPrinting = device.Underway{Err: &device.Trouble{Reason: queue.Delivering, Detail: "the printer is printing earlier labels"}}
+var errPrinting = device.Underway{Err: &device.Trouble{Reason: queue.Delivering, Detail: "the printer has not finished earlier labels"}}
 
 // expectLabels adds the printing time of n labels to busyUntil. The total is limited to transport.LingerLimit.
 func (o *ownSettings) expectLabels(n int64) {
 	n = min(n, int64(transport.LingerLimit/labels.LabelTime)) // a huge quantity would overflow the duration
 	left := max(time.Until(o.busyUntil), 0) + time.Duration(n)*labels.LabelTime
 	o.busyUntil = time.Now().Add(min(left, transport.LingerLimit))
-}
-
-// extraTime returns how much longer a query waits because the printer may be printing earlier labels.
-func (o *ownSettings) extraTime() time.Duration {
-	if o.unanswered {
-		return 0
-	}
-	return max(time.Until(o.busyUntil), 0)
 }
 
 // stopQuery ends the running query, if there is one, and waits until its connection is closed.
@@ -72,14 +68,19 @@ func (d *Device) startQuery(ctx context.Context, j device.Job) bool {
 	}
 	text := append(d.p.EndTorn(j), q.Text...)
 	d.p.Disconnect()
-	ctx, stop := context.WithTimeout(context.WithoutCancel(ctx), d.p.Probe+d.own.extraTime())
-	query := &settingsQuery{attempt: j.Attempt, stop: stop, answer: make(chan []byte, 1)}
-	d.own.query = query
+	ctx, stop := context.WithCancel(context.WithoutCancel(ctx))
+	query := &settingsQuery{Query: q, attempt: j.Attempt, stop: stop, answer: make(chan []byte, 1)}
+	limit := d.p.Probe
+	if query.patient = d.p.Dialect == nil && !d.p.Has(queue.NeverAnswered); query.patient {
+		limit += max(time.Until(d.own.busyUntil), d.p.Probe)
+	}
+	query.limit, d.own.query = time.AfterFunc(limit, stop), query
 	go func() {
 		defer stop()
-		answer := d.ask(ctx, text, q)
+		defer query.limit.Stop()
+		answer := d.ask(ctx, text, query)
 		for answer == nil && d.p.Socket && wait.Sleep(ctx, d.p.Probe) == nil { // a busy printer may refuse or close the connection
-			answer = d.ask(ctx, text, q)
+			answer = d.ask(ctx, text, query)
 		}
 		query.answer <- answer
 	}()
@@ -93,14 +94,18 @@ func (d *Device) awaitQuery(ctx context.Context, j device.Job) error {
 		return nil
 	}
 	var delayed <-chan time.Time
-	if d.own.extraTime() > 0 {
+	if query.patient {
 		delayed = time.After(d.p.Probe)
 	}
 	device.NotePreparation(ctx)
 	select {
 	case answer := <-query.answer:
-		d.own.query, d.own.unanswered = nil, answer == nil
-		d.p.Traits = setting.Save(d.p.Traits, j, answer)
+		d.own.query, d.p.Traits = nil, setting.Save(d.p.Traits, j, answer)
+		if d.p.Dialect == nil && answer == nil {
+			d.p.Traits |= queue.NeverAnswered
+		} else if d.p.Dialect == nil {
+			d.p.Traits &^= queue.NeverAnswered
+		}
 		return nil
 	case <-delayed:
 		return errPrinting
@@ -112,7 +117,7 @@ func (d *Device) awaitQuery(ctx context.Context, j device.Job) error {
 
 // ask sends text on a new connection, and returns the printer's answer to q. It returns nil if the context or the connection ends first.
 // It returns no error, because the job can print without an answer.
-func (d *Device) ask(ctx context.Context, text []byte, q *setting.Query) (said []byte) {
+func (d *Device) ask(ctx context.Context, text []byte, q *settingsQuery) (said []byte) {
 	conn, err := d.p.Direct(ctx)
 	if err != nil {
 		return nil
@@ -120,12 +125,34 @@ func (d *Device) ask(ctx context.Context, text []byte, q *setting.Query) (said [
 	defer conn.Close()
 	defer context.AfterFunc(ctx, func() { conn.Close() })()
 	_, err = conn.Write(text)
-	for r, chunk := io.LimitReader(conn, maxSettingsAnswer), make([]byte, 1024); err == nil; {
+
+	asking, stopAsking := context.WithCancel(ctx)
+	defer stopAsking()
+	if q.patient {
+		go wait.Every(asking, d.p.Probe, func() { _, _ = io.WriteString(conn, q.AskState) }) // Read reports a broken connection
+	}
+	var state []byte // what has arrived since the last answer to AskState
+	for chunk := make([]byte, 1024); err == nil; {
 		var n int
-		n, err = r.Read(chunk)
-		if said = append(said, chunk[:n]...); q.Answer().Match(said) {
+		n, err = conn.Read(chunk)
+		said, state = appendRecent(said, chunk[:n]), appendRecent(state, chunk[:n])
+		if q.Answer().Match(said) {
 			return said
+		}
+		if busy, known := q.State(state); known && q.patient && asking.Err() == nil {
+			if state = nil; busy {
+				q.limit.Reset(transport.LingerLimit)
+			} else {
+				q.limit.Reset(d.p.Probe)
+				stopAsking()
+			}
 		}
 	}
 	return nil
+}
+
+// appendRecent is like append, but drops all except the last maxSettingsAnswer bytes.
+func appendRecent(data, more []byte) []byte {
+	data = append(data, more...)
+	return data[max(0, len(data)-maxSettingsAnswer):]
 }

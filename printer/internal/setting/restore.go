@@ -1,11 +1,13 @@
 package setting
 
 import (
+	"bytes"
 	"fmt"
 	"slices"
 	"strconv"
 
 	"printq/internal/texts"
+	"printq/printer/codec/zpl"
 	"printq/printer/device"
 	"printq/printer/document"
 	"printq/printer/ticket"
@@ -42,6 +44,33 @@ func (s labelSetting) save(t queue.Traits, value float64) queue.Traits {
 type Query struct {
 	Text   string
 	Answer texts.Regexp // matches a complete answer; its groups are the values of labelSettings, in order
+	// AskState is a query that the printer answers on arrival, even while earlier labels delay the answer to Text.
+	AskState string
+	// State interprets the answer to AskState. It reports whether the answer shows the printer's state, and if so, whether the printer
+	// is printing or has stopped.
+	State func(said []byte) (busy, known bool)
+}
+
+func zplState(said []byte) (busy, known bool) {
+	for answers := zpl.NewReader(bytes.NewReader(said)); ; {
+		if s, err := answers.Next(); err != nil || !s.ErrorsOnly || s.Stopped() {
+			return !s.Idle(), err == nil
+		}
+	}
+}
+
+// eplStop matches the codes of ^ee for no paper or ribbon, an open print head, and a pause. The code for no error may also mean that the
+// printer is printing.
+var eplStop = texts.LazyRegexp(`(?m)^(?:\d\d,)*(?:07|11|12)[,\r\n]`)
+
+func eplState(said []byte) (busy, known bool) { return true, eplStop().Match(said) }
+
+// tsplState reads the byte that answers <ESC>!?. Its six low bits mean that the printer has stopped or is printing.
+func tsplState(said []byte) (busy, known bool) {
+	if len(said) != 1 {
+		return false, false
+	}
+	return said[0]&0x3f != 0, true
 }
 
 // A labelLanguage says how to read and restore each of labelSettings.
@@ -53,18 +82,19 @@ type labelLanguage struct {
 }
 
 // labelLanguages must keep their order, because queue.SavedLanguage stores an index. The answers to ^HH and UQ follow published
-// recordings, such as those of Cellivar/WebZLP. The keys of GETSETTING$ are those that public programs for TSC printers use.
+// recordings, such as those of Cellivar/WebZLP. The keys of GETSETTING$ are those that public programs for TSC printers use. The queries for
+// the state are in the programming manuals of the three languages.
 var labelLanguages = [...]labelLanguage{
 	{}, // nothing is saved yet
 	{
 		format:   document.ZPL,
-		query:    Query{"^XA^HH^XZ", texts.LazyRegexp(`(?s)([\d.]+) IPS +PRINT SPEED.*\x03`)},
+		query:    Query{"^XA^HH^XZ", texts.LazyRegexp(`(?s)([\d.]+) IPS +PRINT SPEED.*\x03`), zpl.HostStatus + zpl.ErrorStatus, zplState},
 		commands: [...]string{"^XA^PR%v^XZ", "^XA^MD%v^XZ"},
 		standard: [...]float64{4, 0}, // ^MD is relative to the printer's own darkness, which therefore needs no query
 	},
 	{
 		format:   document.EPL,
-		query:    Query{"\nUQ\n", texts.LazyRegexp(`(?m)^S(\d) D(\d+) `)},
+		query:    Query{"\nUQ\n", texts.LazyRegexp(`(?m)^S(\d) D(\d+) `), "^ee\n", eplState},
 		commands: [...]string{"\nS%v\n", "\nD%v\n"},
 		standard: [...]float64{2, 10},
 	},
@@ -73,6 +103,7 @@ var labelLanguages = [...]labelLanguage{
 		query: Query{
 			"\r\n" + `OUT "SPEED=";GETSETTING$("CONFIG","TSPL","SPEED");",DENSITY=";GETSETTING$("CONFIG","TSPL","DENSITY")` + "\r\n",
 			texts.LazyRegexp(`SPEED= *([\d.]*),DENSITY= *(\d*) *[\r\n]`),
+			"\x1b!?", tsplState,
 		},
 		commands: [...]string{"\r\nSPEED %v\r\n", "\r\nDENSITY %v\r\n"},
 		standard: [...]float64{4, 8},

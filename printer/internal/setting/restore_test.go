@@ -1,6 +1,7 @@
 package setting
 
 import (
+	"cmp"
 	"testing"
 
 	"printq/printer/device"
@@ -50,5 +51,32 @@ func TestJobsSpeedIsNotSaved(t *testing.T) {
 	saved = Save(saved, job, []byte("S1 D13 R0,0\r\n"))
 	if got, _ := (Printer{}).Restore(saved, device.Job{Format: document.EPL}); got != "\nS4\n\nD13\n" {
 		t.Errorf("the next job gets %q", got)
+	}
+}
+
+func TestStateOfAPrinterThatAnswersLate(t *testing.T) {
+	const (
+		noError, noLabels = "\x02 PRINTER STATUS\r\n ERRORS: 0 00000000 00000000\r\n\x03", "\x02 PRINTER STATUS\r\n ERRORS: 1 00000000 00000001\r\n\x03"
+		first             = "\x02030,0,0,1245,000,0,0,0,000,0,0,0\x03\r\n"
+	)
+	for _, c := range []struct{ format, said, want string }{
+		{document.ZPL, noError, "unknown"},
+		{document.ZPL, noLabels, "busy"},
+		{document.ZPL, first, "unknown"},
+		{document.ZPL, noError + first + "\x02000,0,0,0,1,2,4,0,00000007,1,000\x03", "busy"},
+		{document.ZPL, first + "\x02000,0,0,0,1,2,4,0,00000000,1,000\x03", "idle"},
+		{document.EPL, "00\r\n", "unknown"},
+		{document.EPL, "00\r\n07\r\n", "busy"},
+		{document.EPL, "01,11\r\n", "busy"},
+		{document.EPL, "I8,0,001 rN JF WN\r\nq812 Q1218,12\r\n", "unknown"},
+		{document.TSPL, "\x00", "idle"},
+		{document.TSPL, "\x04", "busy"},
+		{document.TSPL, "\x20", "busy"},
+		{document.TSPL, "SPEED=\r\n", "unknown"},
+	} {
+		busy, known := QueryBefore(0, device.Job{Format: c.format, Options: map[string]string{ticket.Speed: "7620"}}).State([]byte(c.said))
+		if got := map[[2]bool]string{{true, true}: "busy", {false, true}: "idle"}[[2]bool{busy, known}]; cmp.Or(got, "unknown") != c.want {
+			t.Errorf("%q: busy is %t and known is %t, want %s", c.said, busy, known, c.want)
+		}
 	}
 }
