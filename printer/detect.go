@@ -38,6 +38,7 @@ type detection struct {
 	askedZPL     bool             // an inquiry has had GetsZPL since the printer was last off
 	attempt      uint64           // the last attempt before which the printer was asked
 	naming       naming
+	ignored      ignoredQueries
 }
 
 // A naming says whether a printer still gives the name that the log has.
@@ -75,7 +76,10 @@ func (state *detection) noteEarlyQuery() {
 // pollsQuery reports whether a poll may send data to the printer. Office printers are polled by SNMP.
 func (c *Core) pollsQuery() bool { return field.Language(c.drive.URI).Roll() }
 
-func (c *Core) notePoll(found *queue.Condition) {
+func (c *Core) notePoll(now time.Time, found *queue.Condition) {
+	if isOff(found) || c.pollsQuery() {
+		c.detection.ignored.notePoll(now, found)
+	}
 	if c.detection.pollsUnasked && c.pollsQuery() && slices.Contains(found.Reasons, reasonTimedOut) {
 		c.detection.noteEarlyQuery()
 	}
@@ -100,6 +104,10 @@ func (c *Core) noteChange(next queue.Drive) {
 	if next.Adopt && !before.Adopt || before.Given != "" && slices.ContainsFunc([]string{"speaks", "status", "pjl", "snmp", "tls", "ca"}, differs) {
 		state.doubted, state.unanswered = true, false
 	}
+	hasJob := func(d *queue.Drive) bool { return d.Work != nil || d.Wanted }
+	if next.URI != before.URI || next.Adopt && !before.Adopt || hasJob(&next) && !hasJob(before) {
+		state.ignored.allowOne()
+	}
 }
 
 // inquiryBefore returns the operation that has to find out about the printer before op may start, or nil.
@@ -110,9 +118,12 @@ func (c *Core) inquiryBefore(now time.Time, op *Operation) *Operation {
 	}
 	var inquiry profile.Inquiry
 	between, learned, known := c.betweenJobs(op), c.telling(), queue.IsDetected(d.Given, d.Detection)
-	keepsFailing := max(c.retry.count, c.reclaim.count) > 1 && (op.Kind == OpenDevice || op.Kind == ReadyDevice || op.Kind == PrintUnit)
+	keepsFailing := max(c.retry.count, c.reclaim.count) > 1 && queriesPrinter(op)
+	paused := queriesPrinter(op) && c.pausesQueries(now)
 	switch scheme := uri.Scheme(d.Given); {
 	case d.Adopt && state.doubted && c.isStuck() && (scheme == "socket" || uri.IsIPP(scheme)): // it cannot even settle an interrupted job
+	case paused:
+		inquiry.OnlyName = true
 	case between && c.knowsBetter(learned):
 		inquiry.Learned = learned
 	case scheme != "socket" && scheme != "lpd" && !uri.IsIPP(scheme):
@@ -126,7 +137,13 @@ func (c *Core) inquiryBefore(now time.Time, op *Operation) *Operation {
 		return nil
 	}
 	inquiry.URI, inquiry.Trusts = d.Given, d.Adopt || d.About == ""
-	return &Operation{Kind: DetectPrinter, Work: op.Work, inquiry: inquiry, drivenAs: d.URI, needsName: state.naming == nameReplaced}
+	detect := &Operation{Kind: DetectPrinter, Work: op.Work, inquiry: inquiry, drivenAs: d.URI}
+	if paused && inquiry.OnlyName {
+		detect.ifNameless = errIgnores
+	} else if state.naming == nameReplaced && inquiry.Name != "" {
+		detect.ifNameless = errReplaced
+	}
+	return detect
 }
 
 // isStuck reports whether the printer cannot be reached, does not answer, or has another key.
@@ -143,7 +160,7 @@ func isSilent(c *queue.Condition) bool {
 // Step asks for its name.
 func (c *Core) asksBeforePoll(now time.Time) bool {
 	state := &c.detection
-	state.beforePoll = c.detects && !state.unanswered && (c.pollsQuery() || state.wasOff) && c.mayBeReplaced(now)
+	state.beforePoll = c.detects && !state.unanswered && ((c.pollsQuery() || state.wasOff) && c.mayBeReplaced(now) || c.pausesQueries(now))
 	state.pollsUnasked = state.unanswered
 	state.unanswered = false // the poll tries the printer, as any operation does
 	return state.beforePoll
@@ -237,7 +254,7 @@ func (p *planner) identified(w *queue.Work) bool {
 }
 
 // noteDetection takes note of the result of any operation, and reports whether that has dealt with the result.
-func (c *Core) noteDetection(op *Operation, r Result) bool {
+func (c *Core) noteDetection(now time.Time, op *Operation, r Result) bool {
 	d, state := &c.drive, &c.detection
 	switch {
 	case op.Kind == CountPages:
@@ -246,6 +263,9 @@ func (c *Core) noteDetection(op *Operation, r Result) bool {
 		off := r.Err != nil && reasonOf(r.Err) == reasonConnecting && !errors.Is(r.Err, errSameDevice)
 		if state.unanswered && errors.Is(r.Err, device.ErrSilent) {
 			state.noteEarlyQuery()
+		}
+		if queriesPrinter(op) {
+			state.ignored.noteResult(now, r.Err)
 		}
 		state.noteContact(off)
 		state.unanswered = false
@@ -257,6 +277,9 @@ func (c *Core) noteDetection(op *Operation, r Result) bool {
 		state.attempt = op.Work.Attempt
 	}
 	state.askedZPL = state.askedZPL || op.inquiry.GetsZPL
+	if r.found == nil {
+		state.ignored = ignoredQueries{wasOff: true}
+	}
 	if r.found == nil && state.naming == nameReplaced { // it is off now, and may have been off for that query, too
 		state.naming = named
 	}

@@ -26,8 +26,8 @@ func TestQueryAfterUnansweredInquiryCounts(t *testing.T) {
 		{"answers", nil, named},
 	} {
 		var core Core
-		core.noteDetection(&Operation{Kind: DetectPrinter}, Result{})
-		core.noteDetection(&Operation{Kind: OpenDevice}, Result{Err: c.err})
+		core.noteDetection(time.Now(), &Operation{Kind: DetectPrinter}, Result{})
+		core.noteDetection(time.Now(), &Operation{Kind: OpenDevice}, Result{Err: c.err})
 		if got := core.detection.naming; got != c.want {
 			t.Errorf("%s: the naming is %d, want %d", c.name, got, c.want)
 		}
@@ -49,13 +49,13 @@ func TestPollAfterUnansweredInquiryCounts(t *testing.T) {
 	} {
 		var core Core
 		core.drive.URI = c.uri
-		core.noteDetection(&Operation{Kind: DetectPrinter}, Result{})
+		core.noteDetection(time.Now(), &Operation{Kind: DetectPrinter}, Result{})
 		for range c.polls - 1 {
 			core.asksBeforePoll(time.Now())
-			core.notePoll(new(queue.Condition))
+			core.notePoll(time.Now(), new(queue.Condition))
 		}
 		core.asksBeforePoll(time.Now())
-		core.notePoll(&queue.Condition{Reasons: []string{c.reason}})
+		core.notePoll(time.Now(), &queue.Condition{Reasons: []string{c.reason}})
 		if got := core.detection.naming; got != c.want {
 			t.Errorf("%+v: the naming is %d", c, got)
 		}

@@ -152,7 +152,7 @@ func (l *loop) polled(w *worker, found *queue.Condition, err error) {
 	default:
 		found = tidy(found)
 	}
-	w.core.notePoll(found)
+	w.core.notePoll(now, found)
 	if p.news.isNews(now, interval, logged, found) {
 		l.observe(w, found)
 	} else if p.news.suspected != nil {

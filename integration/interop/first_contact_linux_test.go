@@ -360,6 +360,59 @@ func TestPrinterLosesItsName(t *testing.T) {
 	}
 }
 
+// Only a query tells a Zebra without SNMP from a replacement without SNMP.
+func TestNamelessPrinterComesBack(t *testing.T) {
+	o := newOffice(t)
+	o.openShop(t)
+	zebra := emulator.ZebraZT410
+	zebra.DeviceID, zebra.SilentWhenStopped, zebra.NoErrorStatus = "", true, true
+	const label = "^XA^FDAnn^FS^XZ"
+	for i, c := range []struct {
+		name, options string
+		replaced      bool
+	}{{"empty", "", false}, {"empty-at-site", "?site=shop", false}, {"replaced", "", true}, {"replaced-at-site", "?site=shop", true}} {
+		t.Run(c.name, func(t *testing.T) {
+			t.Parallel()
+			ip := fmt.Sprint("127.99.2.", 1+i)
+			old := plugIn(t, ip, zebra)
+			o.printq(t, "printer", "set", c.name, "--device", "socket://"+ip+c.options)
+			o.wantOutput(t, o.submit(t, c.name, label), "confirmed")
+			old.Close()
+			id := o.submit(t, c.name, label)
+			o.awaitReason(t, c.name, "connecting-to-device")
+			detailHas := func(text string) func() bool {
+				return func() bool { return strings.Contains(o.device(t, c.name).Detail, text) }
+			}
+			if c.replaced {
+				till := plugIn(t, ip, emulator.EpsonTMT20)
+				harness.Until(o.ctx, t, "the queries pause", detailHas("printer adopt"))
+				if n := len(till.Pages()); n > 1 {
+					t.Errorf("%d queries have printed", n)
+				}
+				till.Close()
+				harness.Until(o.ctx, t, "the printer is off", detailHas("refused"))
+			}
+			next := emulator.NewJetDirect(zebra)
+			t.Cleanup(func() { next.Close() })
+			if !c.replaced {
+				next.PaperOut()
+			}
+			if err := next.StartAt(ip + ":9100"); err != nil {
+				t.Fatal(err)
+			}
+			if !c.replaced {
+				for until := time.Now().Add(3 * swapTime); time.Now().Before(until); time.Sleep(time.Second) { // time for several queries
+					if detailHas("printer adopt")() {
+						t.Fatal("the empty Zebra is taken for a replacement")
+					}
+				}
+				next.PaperIn()
+			}
+			o.wantOutput(t, id, "confirmed")
+		})
+	}
+}
+
 func TestZebraWithoutSNMPIsFoundByItsFirstLabel(t *testing.T) {
 	o := newOffice(t)
 	model := emulator.ZebraZT410

@@ -41,7 +41,7 @@ type Inquiry struct {
 }
 
 // LostName reports whether a printer that had a name no longer says anything about itself.
-func (q Inquiry) LostName(f Finding) bool { return q.Name != "" && f.Name == "" && f.URI == "" }
+func (q Inquiry) LostName(f Finding) bool { return q.Name != "" && f.Nameless() }
 
 // A Finding is what one contact with a printer has shown.
 type Finding struct {
@@ -58,6 +58,9 @@ type Finding struct {
 	// Inherited says that the device's URI is from a release that wrote the detected resolution into it.
 	Inherited bool
 }
+
+// Nameless reports whether the printer has said nothing about itself.
+func (f Finding) Nameless() bool { return f.Name == "" && f.URI == "" }
 
 // Settle returns the detection of a device that follows from a finding. earlier may be nil, or be that of another address.
 func Settle(given string, earlier *queue.Detection, f Finding) *queue.Detection {

@@ -14,6 +14,7 @@ import (
 	"regexp"
 	"strconv"
 	"strings"
+	"sync/atomic"
 )
 
 // HostStatus is the command that asks for a Status. It must not be sent inside a label format.
@@ -123,7 +124,11 @@ func (s Status) String() string {
 }
 
 // A Reader reads answers to ~HS and ~HQES.
-type Reader struct{ from *bufio.Reader }
+type Reader struct {
+	from *bufio.Reader
+	// Answered is set once an answer to Identify or ErrorStatus has been read. It tells a stopped ZPL printer from another printer.
+	Answered atomic.Bool
+}
 
 // NewReader returns a Reader of what a printer sends.
 func NewReader(from io.Reader) *Reader { return &Reader{from: bufio.NewReaderSize(from, maxLine)} }
@@ -147,6 +152,7 @@ func (r *Reader) Next() (Status, error) {
 			return Status{}, err
 		}
 		if s, ok := errorStatus(text); ok {
+			r.Answered.Store(true)
 			return s, nil
 		}
 		line := numbers(text)
@@ -155,8 +161,9 @@ func (r *Reader) Next() (Status, error) {
 			s.DPI = dpi
 			return s, nil
 		}
-		if line == nil {
+		if line == nil && identity.MatchString(text) {
 			dpi = cmp.Or(Resolution(text), dpi)
+			r.Answered.Store(true)
 		}
 		previous = line
 	}

@@ -29,6 +29,7 @@ type labelPrinter struct {
 	dropped send.Dropped // of the window s
 	port    *labels.PortWatch
 
+	reader          *zpl.Reader
 	answers         chan zpl.Status
 	identified      bool // ~HI was sent
 	asked, answered int
@@ -55,17 +56,18 @@ type labelPrinter struct {
 }
 
 func newLabelPrinter(d *Driver, c *transport.Conn) *labelPrinter {
-	return &labelPrinter{d: d, c: c, answers: make(chan zpl.Status, 16), values: make(chan string, 1)}
-}
-
-func (l *labelPrinter) read() error {
-	from := io.TeeReader(l.c, &zpl.ValueScanner{Found: func(value string) {
+	l := &labelPrinter{d: d, c: c, answers: make(chan zpl.Status, 16), values: make(chan string, 1)}
+	l.reader = zpl.NewReader(io.TeeReader(c, &zpl.ValueScanner{Found: func(value string) {
 		select {
 		case l.values <- value:
 		default: // nobody is waiting for a value
 		}
-	}})
-	return dialect.Each(zpl.NewReader(from).Next, func(s zpl.Status) bool { return transport.Deliver(l.c, l.answers, s) })
+	}}))
+	return l
+}
+
+func (l *labelPrinter) read() error {
+	return dialect.Each(l.reader.Next, func(s zpl.Status) bool { return transport.Deliver(l.c, l.answers, s) })
 }
 
 func (l *labelPrinter) Open(ctx context.Context, o device.Opening, state *device.State) error {

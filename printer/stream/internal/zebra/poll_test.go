@@ -24,7 +24,7 @@ func TestPollOfSilentLabelPrinter(t *testing.T) {
 		{false, cutter, "zpl other"},
 		{true, none, "zpl timed-out"},
 		{false, none, "connect"},
-		{true, "", "zpl timed-out"},
+		{true, "", "connect timed-out"},
 		{false, "", "connect"},
 	} {
 		synctest.Test(t, func(t *testing.T) {

@@ -43,7 +43,7 @@ const silenceCauses = "it may be out of labels or ribbon, or its print head may 
 
 // probe makes sure that the printer answers ~HS, and returns its answer.
 func (l *labelPrinter) probe(ctx context.Context) (zpl.Status, error) {
-	d := l.d
+	d, identifies := l.d, !l.identified
 	ask := func(question string, limit time.Duration) (zpl.Status, error) {
 		if d.drain.batch != nil && question == zpl.HostStatus {
 			return l.queryInherited(ctx, limit)
@@ -61,8 +61,12 @@ func (l *labelPrinter) probe(ctx context.Context) (zpl.Status, error) {
 	case status.ErrorsOnly && status.Stopped():
 		return status, send.Trouble(d.Name, status)
 	case status.ErrorsOnly, errors.Is(err, transport.ErrNoAnswer):
+		silent := device.ErrSilent
+		if identifies && l.reader.Answered.Load() { // the printer ignores only ~HS
+			silent = errors.New(silent.Error())
+		}
 		return status, fmt.Errorf("%s %w ~HS within %v: %s; otherwise %w by another host, or does not know ~HS (%s)",
-			d.Name, device.ErrSilent, d.Probe, silenceCauses, device.ErrUsed, d.WithoutQueries())
+			d.Name, silent, d.Probe, silenceCauses, device.ErrUsed, d.WithoutQueries())
 	}
 	return status, d.Broken(err)
 }
@@ -125,6 +129,9 @@ func (l *labelPrinter) askErrors(s *send.Window) error {
 func Poll(d *send.Printer, conn net.Conn, c *queue.Condition) error {
 	answers := zpl.NewReader(conn)
 	ask := func(question string, limit time.Duration) (zpl.Status, error) {
+		if question == zpl.ErrorStatus && d.Dialect != nil {
+			question = zpl.Identify + question
+		}
 		_ = conn.SetDeadline(time.Now().Add(limit)) // if conn is closed, the write fails too
 		if _, err := io.WriteString(conn, question); err != nil {
 			return zpl.Status{}, err
@@ -142,7 +149,9 @@ func Poll(d *send.Printer, conn net.Conn, c *queue.Condition) error {
 		c.Source = device.ByZPL
 	case d.Dialect == nil: // not every printer that reads ZPL answers
 	case err == nil, errors.Is(err, os.ErrDeadlineExceeded):
-		c.Source = device.ByZPL
+		if answers.Answered.Load() {
+			c.Source = device.ByZPL
+		}
 		c.Reasons = []string{send.TimedOut}
 		c.Detail = "the printer does not answer ~HS: " + silenceCauses
 	default:
