@@ -122,8 +122,8 @@ func (c *Core) inquiryBefore(now time.Time, op *Operation) *Operation {
 	paused := queriesPrinter(op) && c.pausesQueries(now)
 	switch scheme := uri.Scheme(d.Given); {
 	case d.Adopt && state.doubted && c.isStuck() && (scheme == "socket" || uri.IsIPP(scheme)): // it cannot even settle an interrupted job
-	case paused:
-		inquiry.OnlyName = true
+	case paused, queriesPrinter(op) && c.mayBeReceiptPrinter():
+		inquiry.OnlyName, inquiry.IgnoresZPL = true, c.mayBeReceiptPrinter()
 	case between && c.knowsBetter(learned):
 		inquiry.Learned = learned
 	case scheme != "socket" && scheme != "lpd" && !uri.IsIPP(scheme):
@@ -160,7 +160,8 @@ func isSilent(c *queue.Condition) bool {
 // Step asks for its name.
 func (c *Core) asksBeforePoll(now time.Time) bool {
 	state := &c.detection
-	state.beforePoll = c.detects && !state.unanswered && ((c.pollsQuery() || state.wasOff) && c.mayBeReplaced(now) || c.pausesQueries(now))
+	doubtful := (c.pollsQuery() || state.wasOff) && c.mayBeReplaced(now) || c.pausesQueries(now) || c.mayBeReceiptPrinter()
+	state.beforePoll = c.detects && !state.unanswered && doubtful
 	state.pollsUnasked = state.unanswered
 	state.unanswered = false // the poll tries the printer, as any operation does
 	return state.beforePoll
@@ -256,6 +257,7 @@ func (p *planner) identified(w *queue.Work) bool {
 // noteDetection takes note of the result of any operation, and reports whether that has dealt with the result.
 func (c *Core) noteDetection(now time.Time, op *Operation, r Result) bool {
 	d, state := &c.drive, &c.detection
+	state.ignored.askedESCPOS = state.ignored.askedESCPOS || op.inquiry.IgnoresZPL
 	switch {
 	case op.Kind == CountPages:
 		return false

@@ -11,21 +11,23 @@ import (
 )
 
 // If a printer has no name, only a status query can tell it from a replacement. A replacement of another kind prints a query in ZPL or
-// PJL. So a printer that has been off, and has answered nothing since, gets only a few queries.
+// PJL. So a Zebra that ignores a query is asked whether it is a receipt printer. And a printer that has been off, and has answered
+// nothing since, gets only a few queries. There is no limit for a printer that has not been off, because it may be serving another host.
 
 // queryPauses are the waits between those queries. The first two give the printer time to start. The last one outlasts the five
 // minutes for which a Zebra keeps a broken connection by default (internal_wired.ip.timeout.value).
 var queryPauses = [...]time.Duration{swapTime, time.Minute, 5 * time.Minute}
 
-// errIgnores stands in for an operation that would send a query too early.
+// errIgnores is what the printer shows while its queries are paused.
 var errIgnores = &device.Trouble{Reason: reasonTimedOut, Detail: "the printer has been off, and now ignores status queries: " +
 	"switch it off and on; if it has been replaced, run printq printer adopt"}
 
-// ignoredQueries counts the queries that a printer has ignored since it was off.
+// ignoredQueries counts the queries that a printer has ignored since it last answered or was off.
 type ignoredQueries struct {
-	wasOff bool // the printer has not answered since it was unreachable
-	count  int
-	last   time.Time
+	wasOff      bool // the printer has not answered since it was unreachable
+	count       int
+	last        time.Time
+	askedESCPOS bool // an inquiry has asked whether it is a receipt printer
 }
 
 // inheritedQueries returns the state with which a new leader starts. If the previous leader had paused the queries, one more is allowed.
@@ -36,11 +38,7 @@ func inheritedQueries(d queue.Drive) ignoredQueries {
 	return ignoredQueries{wasOff: isOff(d.Condition)}
 }
 
-func (q *ignoredQueries) noteSilence(now time.Time) {
-	if q.wasOff {
-		q.count, q.last = q.count+1, now
-	}
-}
+func (q *ignoredQueries) noteSilence(now time.Time) { q.count, q.last = q.count+1, now }
 
 // noteResult takes note of the result of an operation that queries the printer.
 func (q *ignoredQueries) noteResult(now time.Time, err error) {
@@ -69,14 +67,26 @@ func (q *ignoredQueries) notePoll(now time.Time, found *queue.Condition) {
 // allowOne allows the next query at once. After that query, the limit applies again.
 func (q *ignoredQueries) allowOne() { q.count, q.last = min(q.count, len(queryPauses)), time.Time{} }
 
+// ignoresQueries reports whether a printer without a name has ignored its last query.
+func (c *Core) ignoresQueries() bool {
+	return c.detection.ignored.count > 0 && c.drive.Detection.GetName() == "" && uri.Scheme(c.drive.Given) == "socket"
+}
+
+func (c *Core) queriesInZPL() bool { return uri.Get(c.drive.URI, "status") == "zpl" }
+
+// mayBeReceiptPrinter reports whether the next inquiry has to ask in ESC/POS. A printer that falls silent in the middle of a job is not
+// asked unless it has been off, because the inquiry would delay the job's recovery.
+func (c *Core) mayBeReceiptPrinter() bool {
+	q, w := &c.detection.ignored, c.drive.Oldest()
+	printing := w != nil && w.Intended > w.Printed
+	return c.ignoresQueries() && c.queriesInZPL() && !q.askedESCPOS && (q.wasOff || !printing)
+}
+
 // pausesQueries reports whether the printer must not get a status query now.
 func (c *Core) pausesQueries(now time.Time) bool {
 	q := &c.detection.ignored
-	if q.count == 0 || c.drive.Detection.GetName() != "" || uri.Scheme(c.drive.Given) != "socket" {
-		return false
-	}
-	printable := !c.pollsQuery() || uri.Get(c.drive.URI, "status") == "zpl"
-	return printable && (q.count > len(queryPauses) || now.Sub(q.last) < queryPauses[q.count-1])
+	printable := !c.pollsQuery() || c.queriesInZPL()
+	return q.wasOff && c.ignoresQueries() && printable && (q.count > len(queryPauses) || now.Sub(q.last) < queryPauses[q.count-1])
 }
 
 // queriesPrinter reports whether an operation begins with a status query.

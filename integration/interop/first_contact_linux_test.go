@@ -413,6 +413,33 @@ func TestNamelessPrinterComesBack(t *testing.T) {
 	}
 }
 
+// The Zebra is replaced so quickly that printq never finds it off.
+func TestReceiptPrinterReplacesNamelessZebra(t *testing.T) {
+	o := newOffice(t)
+	o.openShop(t)
+	zebra, epson := emulator.ZebraZT410, emulator.EpsonTMT88V
+	zebra.DeviceID, epson.DeviceID = "", ""
+	for i, options := range []string{"", "?site=shop"} {
+		name, ip := fmt.Sprint("swapped", i), fmt.Sprint("127.99.3.", 1+i)
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			old := plugIn(t, ip, zebra)
+			o.printq(t, "printer", "set", name, "--device", "socket://"+ip+options)
+			o.wantOutput(t, o.submit(t, name, "^XA^FDAnn^FS^XZ"), "confirmed")
+			old.Close()
+			till := plugIn(t, ip, epson)
+			o.wantOutput(t, o.submit(t, name, "Tea\n"), "sent")
+			pages, err := till.Wait(o.ctx, func(pages []emulator.Page) bool {
+				return len(pages) > 0 && bytes.HasPrefix(pages[len(pages)-1].Data, []byte("\x1b@"))
+			})
+			const most = 3 // a poll that the job has interrupted, the job's query, and the receipt
+			if device := o.device(t, name).EffectiveURI; err != nil || len(pages) > most || !strings.Contains(device, "speaks=escpos") {
+				t.Errorf("%d pages have printed at %s: %v", len(pages), device, err)
+			}
+		})
+	}
+}
+
 func TestZebraWithoutSNMPIsFoundByItsFirstLabel(t *testing.T) {
 	o := newOffice(t)
 	model := emulator.ZebraZT410

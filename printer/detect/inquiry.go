@@ -139,6 +139,8 @@ func (s *survey) answer(ctx context.Context, q profile.Inquiry) (_ Result, uncha
 	switch name := strings.TrimSpace(s.name); {
 	case name == "" && q.OnlyName && closed:
 		return off(), false
+	case name == "" && q.IgnoresZPL && s.opened != nil && answersESCPOS(s.opened):
+		s.id = deviceID{commands: []string{"ESCPOS"}}
 	case name == "" && q.OnlyName, name != "" && name == q.Name:
 		return s.result(false, ""), true
 	}

@@ -8,6 +8,7 @@ import (
 	"math"
 	"net"
 	"strings"
+	"time"
 
 	"printq/printer/codec/dialect"
 	"printq/printer/quirk"
@@ -32,6 +33,18 @@ func (s *survey) query(ctx context.Context, conn net.Conn) {
 			s.id = someZebra
 		}
 	}
+}
+
+// answersESCPOS sends DLE EOT, which has no printable character. A Zebra ignores it, like all data outside a format.
+func answersESCPOS(conn net.Conn) (answers bool) {
+	_ = conn.SetDeadline(time.Now().Add(queryTimeout)) // if conn is closed, the write fails too
+	if _, err := io.WriteString(conn, dialect.ESCPOS.AskState); err == nil {
+		_ = dialect.ESCPOS.Read(io.LimitReader(conn, maxAnswers), func(r dialect.Report) bool { // an error means that there is no answer
+			answers = r.State != nil
+			return !answers
+		})
+	}
+	return answers
 }
 
 func (s *survey) ask(d *dialect.Dialect, conn net.Conn) {

@@ -36,6 +36,8 @@ type Inquiry struct {
 	OnlyName bool `json:"only_name,omitempty"`
 	// GetsZPL says that a ZPL document is waiting. A printer that does not say what it is may then be asked in ZPL.
 	GetsZPL bool `json:"gets_zpl,omitempty"`
+	// IgnoresZPL says that a Zebra has stopped answering in ZPL. If it gives no name, it is asked whether it is a receipt printer now.
+	IgnoresZPL bool `json:"ignores_zpl,omitempty"`
 	// Trusts allows to remember the key of an ipps: printer that no authority vouches for.
 	Trusts bool `json:"-"`
 }
