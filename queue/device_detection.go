@@ -31,6 +31,10 @@ func (d *device) drivenURI() string {
 // option returns an option of the URI by which the device is driven, or "".
 func (d *device) option(name string) string { return lastOption(queryOf(d.drivenURI()), name) }
 
+func (d *device) languageOptions() [2]string {
+	return [...]string{d.option("speaks"), d.option("status")}
+}
+
 func queryOf(uri string) string {
 	_, query, _ := strings.Cut(uri, "?")
 	return query
@@ -47,8 +51,11 @@ func (t *transition) recordDetection(d *device, m *queuepb.Observe) error {
 	case max(len(next.Model), len(next.Learned), len(next.Name)) > MaxText || max(len(next.Found), len(next.Effective)) > 2*MaxText:
 		return refuse("report-too-long")
 	}
-	before := d.drivenURI()
+	before, language := d.drivenURI(), d.languageOptions()
 	d.Detection = proto.CloneOf(next)
+	if d.languageOptions() != language && (d.job == nil || t.unsent(d)) { // the device lists its new formats when it next answers
+		d.Formats = nil
+	}
 	if m.Forget {
 		d.forgetPrinter()
 	}

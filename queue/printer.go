@@ -355,7 +355,7 @@ func (s *State) Printers() []*Printer {
 
 // Takes reports whether a printer may accept a format. ok is false only if every device has listed its formats, and none has listed
 // this one. In that case, formats has all formats that the devices have listed. Unknown printers, and devices that have not answered
-// yet, are assumed to accept any format.
+// since they were added or changed, are assumed to accept any format.
 func (s *State) Takes(name, format string) (formats []string, ok bool) {
 	return s.takes(name, format, true)
 }
@@ -367,7 +367,7 @@ func (s *State) takes(name, format string, anyCase bool) (formats []string, ok b
 	}
 	p = p.host()
 	for _, d := range p.devices {
-		if len(d.Formats) == 0 || slices.Contains(d.Formats, format) || anyCase && d.lists(format) {
+		if len(d.Formats) == 0 || d.awaitsDetection() || slices.Contains(d.Formats, format) || anyCase && d.lists(format) {
 			return nil, true
 		}
 	}

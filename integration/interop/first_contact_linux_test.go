@@ -458,6 +458,19 @@ func TestZebraWithoutSNMPIsFoundByItsFirstLabel(t *testing.T) {
 	}
 }
 
+func TestKindChangesWhileThePrinterIsOff(t *testing.T) {
+	o := newOffice(t)
+	till := plugIn(t, "127.99.4.1", emulator.EpsonTMT88V)
+	o.printq(t, "printer", "add", "desk", "127.99.4.1")
+	o.wantOutput(t, o.submit(t, "desk", "Tea\n"), "confirmed")
+	till.Close()
+	o.printq(t, "printer", "edit", "desk", "--kind", "zebra")
+	o.awaitReason(t, "desk", "connecting-to-device")
+	id := o.submit(t, "desk", "^XA^FDAnn^FS^XZ")
+	plugIn(t, "127.99.4.1", emulator.ZebraZT410)
+	o.wantOutput(t, id, "confirmed")
+}
+
 func TestOptionsOverrideDetection(t *testing.T) {
 	o := newOffice(t)
 	for i, c := range []struct{ options, output string }{{"count=off", "sent"}, {"speaks=zpl&poll=off", "sent"}, {"dpi=300&rewrite=off", "confirmed"}} {
