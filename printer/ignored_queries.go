@@ -14,9 +14,9 @@ import (
 // PJL. So a Zebra that ignores a query is asked whether it is a receipt printer. And a printer that has been off, and has answered
 // nothing since, gets only a few queries. There is no limit for a printer that has not been off, because it may be serving another host.
 
-// queryPauses are the waits between those queries. The first two give the printer time to start. The last one outlasts the five
-// minutes for which a Zebra keeps a broken connection by default (internal_wired.ip.timeout.value).
-var queryPauses = [...]time.Duration{swapTime, time.Minute, 5 * time.Minute}
+// queryPauses are the waits between those queries. The first gives the printer time to start. The second is how long a Zebra keeps a
+// broken connection open by default (internal_wired.ip.timeout.value). It answers no other connection during that time.
+var queryPauses = [...]time.Duration{swapTime, 5 * time.Minute}
 
 // errIgnores is what the printer shows while its queries are paused.
 var errIgnores = &device.Trouble{Reason: reasonTimedOut, Detail: "the printer has been off, and now ignores status queries: " +

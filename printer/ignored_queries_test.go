@@ -12,7 +12,7 @@ import (
 func TestQueriesOfANamelessPrinterAreLimited(t *testing.T) {
 	const zebra, laser, till = "socket://p.example?status=zpl", "socket://p.example?pjl=on", "socket://p.example?status=escpos"
 	silent, off := fmt.Errorf("it %w: %w", device.ErrSilent, device.ErrUsed), device.ErrUnreachable
-	const limited, always = "[0s 10s 1m10s 6m10s]", "every second"
+	const limited, always = "[0s 10s 5m10s]", "every second"
 
 	// queries tries an operation once a second for an hour, and returns when it was allowed.
 	now := time.Now()
