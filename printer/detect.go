@@ -101,11 +101,12 @@ func (c *Core) mayBeReplaced(now time.Time) bool {
 func (c *Core) noteChange(next queue.Drive) {
 	before, state := &c.drive, &c.detection
 	differs := func(name string) bool { return uri.Get(before.Given, name) != uri.Get(next.Given, name) }
-	if next.Adopt && !before.Adopt || before.Given != "" && slices.ContainsFunc([]string{"speaks", "status", "pjl", "snmp", "tls", "ca"}, differs) {
+	adopted := next.Adopt && !before.Adopt
+	if adopted || before.Given != "" && slices.ContainsFunc([]string{"speaks", "status", "pjl", "snmp", "tls", "ca"}, differs) {
 		state.doubted, state.unanswered = true, false
 	}
 	hasJob := func(d *queue.Drive) bool { return d.Work != nil || d.Wanted }
-	if next.URI != before.URI || next.Adopt && !before.Adopt || hasJob(&next) && !hasJob(before) {
+	if next.URI != before.URI || adopted || hasJob(&next) && !hasJob(before) {
 		state.ignored.allowOne()
 	}
 }
@@ -120,10 +121,11 @@ func (c *Core) inquiryBefore(now time.Time, op *Operation) *Operation {
 	between, learned, known := c.betweenJobs(op), c.telling(), queue.IsDetected(d.Given, d.Detection)
 	keepsFailing := max(c.retry.count, c.reclaim.count) > 1 && queriesPrinter(op)
 	paused := queriesPrinter(op) && c.pausesQueries(now)
+	asksESCPOS := queriesPrinter(op) && c.mayBeReceiptPrinter()
 	switch scheme := uri.Scheme(d.Given); {
 	case d.Adopt && state.doubted && c.isStuck() && (scheme == "socket" || uri.IsIPP(scheme)): // it cannot even settle an interrupted job
-	case paused, queriesPrinter(op) && c.mayBeReceiptPrinter():
-		inquiry.OnlyName, inquiry.IgnoresZPL = true, c.mayBeReceiptPrinter()
+	case paused, asksESCPOS:
+		inquiry.OnlyName, inquiry.IgnoresZPL = true, asksESCPOS
 	case between && c.knowsBetter(learned):
 		inquiry.Learned = learned
 	case scheme != "socket" && scheme != "lpd" && !uri.IsIPP(scheme):
@@ -281,9 +283,9 @@ func (c *Core) noteDetection(now time.Time, op *Operation, r Result) bool {
 	state.askedZPL = state.askedZPL || op.inquiry.GetsZPL
 	if r.found == nil {
 		state.ignored = ignoredQueries{wasOff: true}
-	}
-	if r.found == nil && state.naming == nameReplaced { // it is off now, and may have been off for that query, too
-		state.naming = named
+		if state.naming == nameReplaced { // it is off now, and may have been off for that query, too
+			state.naming = named
+		}
 	}
 	if state.unanswered = r.found == nil; state.unanswered || op.inquiry.URI != d.Given {
 		return true

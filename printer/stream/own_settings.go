@@ -101,17 +101,24 @@ func (d *Device) awaitQuery(ctx context.Context, j device.Job) error {
 	select {
 	case answer := <-query.answer:
 		d.own.query, d.p.Traits = nil, setting.Save(d.p.Traits, j, answer)
-		if d.p.Dialect == nil && answer == nil {
-			d.p.Traits |= queue.NeverAnswered
-		} else if d.p.Dialect == nil {
-			d.p.Traits &^= queue.NeverAnswered
-		}
+		d.noteAnswered(answer != nil)
 		return nil
 	case <-delayed:
 		return errPrinting
 	case <-ctx.Done():
 		d.own.stopQuery()
 		return d.p.Unreachable(ctx.Err())
+	}
+}
+
+// noteAnswered records whether the printer has answered the query. With the option status, the trait belongs to the protocol's driver.
+func (d *Device) noteAnswered(answered bool) {
+	switch {
+	case d.p.Dialect != nil:
+	case answered:
+		d.p.Traits &^= queue.NeverAnswered
+	default:
+		d.p.Traits |= queue.NeverAnswered
 	}
 }
 
@@ -139,13 +146,16 @@ func (d *Device) ask(ctx context.Context, text []byte, q *settingsQuery) (said [
 		if q.Answer().Match(said) {
 			return said
 		}
-		if busy, known := q.State(state); known && q.patient && asking.Err() == nil {
-			if state = nil; busy {
-				q.limit.Reset(transport.LingerLimit)
-			} else {
-				q.limit.Reset(d.p.Probe)
-				stopAsking()
-			}
+		if !q.patient || asking.Err() != nil {
+			continue
+		}
+		switch busy, known := q.State(state); {
+		case known && busy:
+			state = nil
+			q.limit.Reset(transport.LingerLimit)
+		case known: // the printer is idle, so it answers now or never
+			q.limit.Reset(d.p.Probe)
+			stopAsking()
 		}
 	}
 	return nil
