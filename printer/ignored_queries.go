@@ -10,9 +10,13 @@ import (
 	"printq/queue"
 )
 
-// If a printer has no name, only a status query can tell it from a replacement. A replacement of another kind prints a query in ZPL or
-// PJL. So a Zebra that ignores a query is asked whether it is a receipt printer. And a printer that has been off, and has answered
-// nothing since, gets only a few queries. There is no limit for a printer that has not been off, because it may be serving another host.
+// A printer without IPP or SNMP has no name, so only a status query can show that it has been replaced. But a replacement of another kind
+// may print that query as text. Two rules limit the wasted paper:
+//
+//   - If a Zebra ignores a query, the leader checks whether it has become a receipt printer.
+//   - If a printer has been off and stays silent, it gets only a few queries.
+//
+// There is no limit for a silent printer that has not been off, because it may be serving another host.
 
 // queryPauses are the waits between those queries. The first gives the printer time to start. The second is how long a Zebra keeps a
 // broken connection open by default (internal_wired.ip.timeout.value). It answers no other connection during that time.

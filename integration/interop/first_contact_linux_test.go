@@ -360,7 +360,7 @@ func TestPrinterLosesItsName(t *testing.T) {
 	}
 }
 
-// Only a query tells a Zebra without SNMP from a replacement without SNMP.
+// Without SNMP, printq must send a status query to find out whether the Zebra is back or has been replaced.
 func TestNamelessPrinterComesBack(t *testing.T) {
 	o := newOffice(t)
 	o.openShop(t)

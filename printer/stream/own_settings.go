@@ -14,10 +14,11 @@ import (
 	"printq/queue"
 )
 
-// This file reads a label printer's own speed and darkness before a job changes them (see setting.Save). The printer answers only after
-// it has printed all earlier labels. At a printer without status, a job completes before its labels print, so the answer can take minutes.
-// If the answer is late, the printer is asked for its state. printq waits for as long as the printer is printing or has stopped. If the
-// printer does not tell, printq waits for as long as the earlier labels can take.
+// This file reads a label printer's own speed and darkness before a job changes them (see setting.Save).
+//
+// The printer answers only after it has printed all earlier labels. Without the option status, a job completes as soon as it is sent,
+// so the printer may still hold minutes of work. If the answer is late, the driver asks the printer for its state, and keeps waiting
+// while the printer is printing or stopped. If the printer reports no state, the driver estimates how long the earlier labels take.
 
 // maxSettingsAnswer limits how many bytes are kept of the response to a query. A label printer's whole configuration fits.
 const maxSettingsAnswer = 16 << 10
@@ -33,7 +34,7 @@ type ownSettings struct {
 type settingsQuery struct {
 	*setting.Query
 	attempt uint64
-	patient bool        // it waits for earlier labels: the printer has no status, and has not ignored the previous query
+	patient bool        // the query also waits for earlier labels to print
 	limit   *time.Timer // calls stop
 	stop    context.CancelFunc
 	answer  chan []byte // gets one value; nil means that the printer has not answered

@@ -126,7 +126,7 @@ func (s Status) String() string {
 // A Reader reads answers to ~HS and ~HQES.
 type Reader struct {
 	from *bufio.Reader
-	// Answered is set once an answer to Identify or ErrorStatus has been read. It tells a stopped ZPL printer from another printer.
+	// Answered is set once an answer to Identify or ErrorStatus has been read. Only a ZPL printer sends these answers.
 	Answered atomic.Bool
 }
 

@@ -46,8 +46,7 @@ type Query struct {
 	Answer texts.Regexp // matches a complete answer; its groups are the values of labelSettings, in order
 	// AskState is a query that the printer answers on arrival, even while earlier labels delay the answer to Text.
 	AskState string
-	// State interprets the answer to AskState. It reports whether the answer shows the printer's state, and if so, whether the printer
-	// is printing or has stopped.
+	// State parses the answer to AskState. busy means that the printer is printing or stopped. It is valid only if known is true.
 	State func(said []byte) (busy, known bool)
 }
 

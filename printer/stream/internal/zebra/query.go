@@ -62,7 +62,7 @@ func (l *labelPrinter) probe(ctx context.Context) (zpl.Status, error) {
 		return status, send.Trouble(d.Name, status)
 	case status.ErrorsOnly, errors.Is(err, transport.ErrNoAnswer):
 		silent := device.ErrSilent
-		if identifies && l.reader.Answered.Load() { // the printer ignores only ~HS
+		if identifies && l.reader.Answered.Load() { // the printer ignores only ~HS, so keep the text but do not match ErrSilent
 			silent = errors.New(silent.Error())
 		}
 		return status, fmt.Errorf("%s %w ~HS within %v: %s; otherwise %w by another host, or does not know ~HS (%s)",
