@@ -5,16 +5,22 @@ import (
 	"errors"
 	"flag"
 	"fmt"
+	"hash/crc32"
 	"io/fs"
 	"math/rand/v2"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 	"time"
 
+	"google.golang.org/protobuf/proto"
+
+	"printq/http/api"
 	"printq/integration/internal/harness"
 	"printq/integration/testsize"
+	"printq/node/nodepb"
 )
 
 var rollbackSeed = flag.Uint64("rollback-seed", 0, "the seed of TestRolledBackMember; 0: a random one")
@@ -42,7 +48,7 @@ func TestRolledBackMember(t *testing.T) {
 		load.Acked(ctx, 1+random.IntN(20))
 		old := copyDisk(t, m)
 		load.Acked(ctx, 1+random.IntN(20))
-		witness(ctx, c, m)
+		witnessed := witness(ctx, c, m)
 		t.Logf("round %d: member %d is rolled back, and %d leads", round, m.ID, c.Leader(ctx).ID)
 		c.Kill(m)
 		real := swapDisk(t, m, old)
@@ -50,6 +56,7 @@ func TestRolledBackMember(t *testing.T) {
 		switch round % 4 {
 		case 1: // another term
 			leader := c.LeaderAmong(ctx, others...)
+			harness.Until(ctx, t, "the leader has saved what it knows", func() bool { return hasSaved(t, leader, m, witnessed) })
 			c.Kill(leader)
 			c.Start(leader)
 			c.Ready(ctx, others...)
@@ -103,13 +110,32 @@ func wantRecovery(ctx context.Context, c *harness.Cluster, m *harness.Member, d 
 	}
 }
 
-// witness waits until another member knows that m has got beyond all entries that it can have now.
-func witness(ctx context.Context, c *harness.Cluster, m *harness.Member) {
+// witness waits until another member knows that m has got beyond all entries that it can have now. It returns the entry that m has reached.
+func witness(ctx context.Context, c *harness.Cluster, m *harness.Member) api.Submitted {
 	c.T.Helper()
 	marker := harness.TextOf("office", "marker", 1, 1)
 	request := marker.Request()
 	request.Query.Set("durability", "all")
-	c.MustSubmitAs(ctx, c.Others(m)[0], marker, request)
+	return c.MustSubmitAs(ctx, c.Others(m)[0], marker, request).Submitted
+}
+
+// hasSaved reports whether the file PROMISES of witness says that m has reached an entry. A member writes that file in the background,
+// so a kill can erase the only evidence of a rollback.
+func hasSaved(t *testing.T, witness, m *harness.Member, entry api.Submitted) bool {
+	t.Helper()
+	b, err := os.ReadFile(filepath.Join(witness.Dir, "PROMISES"))
+	if errors.Is(err, fs.ErrNotExist) {
+		return false
+	} else if err != nil {
+		t.Fatal(err)
+	}
+	var saved nodepb.Promises
+	if err := proto.Unmarshal(b[crc32.Size:], &saved); err != nil {
+		t.Fatal(err)
+	}
+	return slices.ContainsFunc(saved.Promises, func(p *nodepb.Promise) bool {
+		return p.Member == uint64(m.ID) && (p.Term > entry.Term || p.Index >= entry.Index)
+	})
 }
 
 // wantRefusal starts a member, which must end and name the remedy.

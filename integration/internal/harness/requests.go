@@ -40,12 +40,14 @@ func (c *Cluster) MustSubmit(ctx context.Context, via *Client, d *Document) {
 }
 
 // MustSubmitAs is MustSubmit with a request of another form, sent to one member.
-func (c *Cluster) MustSubmitAs(ctx context.Context, m *Member, d *Document, r *Request) {
+func (c *Cluster) MustSubmitAs(ctx context.Context, m *Member, d *Document, r *Request) *api.Job {
 	c.T.Helper()
-	if _, err := d.SendAs(ctx, m.Client, r); err != nil {
+	job, err := d.SendAs(ctx, m.Client, r)
+	if err != nil {
 		c.T.Fatalf("%s as %q through member %d: %v", r.Method, r.ContentType, m.ID, err)
 	}
 	c.Remember(d)
+	return job
 }
 
 // Remember adds documents to the audit that were submitted in another way.
