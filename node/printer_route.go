@@ -9,7 +9,10 @@ import (
 
 // OwnDevices returns the devices in the printer's settings, whether they print its jobs or not. An alias has none.
 func (s *PrinterStatus) OwnDevices() []*queue.Device {
-	if s.Route.At != "" {
+	switch {
+	case s.Settings.AliasOf != "":
+		return nil
+	case s.Route.Redirected:
 		return s.Route.Bypassed
 	}
 	return s.Devices

@@ -136,7 +136,7 @@ type Route struct {
 	Offers map[string]string
 	// Limits are the printer's own limits for jobs. They apply wherever the jobs print.
 	Limits JobLimits
-	// Bypassed are the devices of a redirected printer.
+	// Bypassed are the devices that would print the jobs without the redirect.
 	Bypassed []*Device
 	// Staying are the jobs that a redirect leaves at their devices, because some of their pages may have come out there.
 	Staying []uint64
@@ -187,10 +187,8 @@ func (s *State) Route(name string) (r Route) {
 		maps.Copy(r.Offers, byName(p.Settings.Offers))
 		return r
 	}
-	for _, d := range p.devices {
-		r.Bypassed = append(r.Bypassed, s.Device(d.Id))
-	}
 	for _, d := range p.home().devices {
+		r.Bypassed = append(r.Bypassed, s.Device(d.Id))
 		for _, j := range append(slices.Clip(d.ahead), cmp.Or(d.job, d.reserved())) {
 			if j != nil && (j.printer == p || d.printer == p) {
 				r.Staying = append(r.Staying, j.Id)

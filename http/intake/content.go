@@ -36,15 +36,20 @@ func (p *Printer) labelWarnings(r *Request, found document.Found) (warnings []ti
 	return warnings
 }
 
-// madeForDPI returns Intake.MadeForDpi. It is 0 for a label that seems to be made for another printer.
+// madeForDPI returns Intake.MadeForDpi. It is 0 for a label that seems to be made for another printer. Senders do not know of a redirect,
+// so their labels are made for the usual devices.
 func (j *Job) madeForDPI() uint32 {
+	p, warnings := j.printer, j.Warnings
+	if p.usual != nil {
+		p, warnings = p.usual, slices.Concat(warnings, p.usual.labelWarnings(j.request, j.document.Found))
+	}
 	inDots := j.Format == document.ZPL || j.Format == document.EPL
-	misfit := slices.ContainsFunc(j.Warnings, func(w ticket.Warning) bool { return w.Code == ticket.Flaw+"label-size" })
-	if !inDots || misfit || j.printer.Edition < queue.TextEdition || len(j.printer.Devices) == 0 {
+	misfit := slices.ContainsFunc(warnings, func(w ticket.Warning) bool { return w.Code == ticket.Flaw+"label-size" })
+	if !inDots || misfit || p.Edition < queue.TextEdition || len(p.Devices) == 0 {
 		return 0
 	}
-	dpi := j.printer.Devices[0].Drawing.DPI
-	if slices.ContainsFunc(j.printer.Devices, func(d Device) bool { return !d.Drawing.Roll() || d.guessesDPI || d.Drawing.DPI != dpi }) {
+	dpi := p.Devices[0].Drawing.DPI
+	if slices.ContainsFunc(p.Devices, func(d Device) bool { return !d.Drawing.Roll() || d.guessesDPI || d.Drawing.DPI != dpi }) {
 		return 0
 	}
 	return uint32(dpi)

@@ -30,16 +30,30 @@ func TestDownloadToAPoolWarns(t *testing.T) {
 }
 
 func TestIntakeRecordsTheResolution(t *testing.T) {
+	zebras := func(dpis []int) (devices []*queue.Device) {
+		for _, dpi := range dpis {
+			devices = append(devices, &queue.Device{Uri: fmt.Sprint("socket://zebra?speaks=zpl&media=4x6in&dpi=", dpi)})
+		}
+		return devices
+	}
 	const label, for300 = "^XA^FDa^FS^XZ", "^XA^PW1200^LL1800^FDa^FS^XZ"
 	for _, c := range []struct {
-		doc  string
-		dpis []int
-		want uint32
-	}{{label, []int{203}, 203}, {label, []int{300, 300}, 300}, {label, []int{203, 300}, 0}, {for300, []int{203}, 0}, {"text", []int{203}, 0}} {
-		status := &node.PrinterStatus{Printer: new(queue.Printer), Edition: queue.Edition(queue.Version)}
-		for _, dpi := range c.dpis {
-			status.Devices = append(status.Devices, &queue.Device{Uri: fmt.Sprint("socket://zebra?speaks=zpl&media=4x6in&dpi=", dpi)})
-		}
+		doc            string
+		dpis, bypassed []int
+		want           uint32
+	}{
+		{label, []int{203}, nil, 203},
+		{label, []int{300, 300}, nil, 300},
+		{label, []int{203, 300}, nil, 0},
+		{for300, []int{203}, nil, 0},
+		{"text", []int{203}, nil, 0},
+		{label, []int{300}, []int{203}, 203},
+		{label, []int{300}, []int{203, 300}, 0},
+		{for300, []int{300}, []int{203}, 0},                       // it is made for the printer that stands in
+		{"^XA^PW812^LL1218^FDa^FS^XZ", []int{300}, []int{203}, 0}, // it has a warning already
+	} {
+		status := &node.PrinterStatus{Printer: new(queue.Printer), Edition: queue.Edition(queue.Version), Devices: zebras(c.dpis)}
+		status.Route = queue.Route{Redirected: c.bypassed != nil, Bypassed: zebras(c.bypassed)}
 		p, r := For(status), new(Request)
 		d, err := p.Receive(r, strings.NewReader(c.doc), func(body io.Reader) (*node.Document, error) {
 			_, err := io.Copy(io.Discard, body)
@@ -53,7 +67,7 @@ func TestIntakeRecordsTheResolution(t *testing.T) {
 			t.Fatal(err)
 		}
 		if got := j.intake(nil, 1).MadeForDpi; got != c.want {
-			t.Errorf("%q at %v dpi: got %d, want %d", c.doc, c.dpis, got, c.want)
+			t.Errorf("%q at %v dpi instead of %v: got %d, want %d", c.doc, c.dpis, c.bypassed, got, c.want)
 		}
 	}
 }

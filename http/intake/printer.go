@@ -27,6 +27,7 @@ type Printer struct {
 	Limits   queue.JobLimits
 	Devices  []Device
 
+	usual  *Printer // the printer without its redirect; nil if it has none
 	offers map[string]string
 	pool   bool     // its own devices are several
 	speaks []string // what the devices read; nil if that is not known of one
@@ -54,6 +55,9 @@ func For(status *node.PrinterStatus) *Printer {
 	maps.Copy(p.Defaults, status.Settings.Defaults)
 	p.enforceDefaults()
 	p.pool = len(status.Devices) > 1 && !status.Route.Redirected
+	if bypassed := status.Route.Bypassed; len(bypassed) > 0 {
+		p.usual = For(&node.PrinterStatus{Printer: status.Printer, Settings: status.Settings, Edition: status.Edition, Devices: bypassed})
+	}
 	for _, record := range status.Devices {
 		state := profile.State(record)
 		d := Device{Device: profile.Device(profile.URI(record), state), Drawing: state.Drawing, pjl: state.Options.PJL}
