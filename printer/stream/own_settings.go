@@ -18,7 +18,7 @@ import (
 //
 // The printer answers only after it has printed all earlier labels. Without the option status, a job completes as soon as it is sent,
 // so the printer may still hold minutes of work. If the answer is late, the driver asks the printer for its state, and keeps waiting
-// while the printer is printing or stopped. If the printer reports no state, the driver estimates how long the earlier labels take.
+// while the printer may be printing or is stopped. If the printer reports no state, the driver estimates how long the earlier labels take.
 
 // maxSettingsAnswer limits how many bytes are kept of the response to a query. A label printer's whole configuration fits.
 const maxSettingsAnswer = 16 << 10
@@ -33,11 +33,12 @@ type ownSettings struct {
 // A settingsQuery runs in the background. It outlasts a call of Ready, because the caller cannot cancel a job during that call.
 type settingsQuery struct {
 	*setting.Query
-	attempt uint64
-	patient bool        // the query also waits for earlier labels to print
-	limit   *time.Timer // calls stop
-	stop    context.CancelFunc
-	answer  chan []byte // gets one value; nil means that the printer has not answered
+	attempt  uint64
+	patient  bool        // the query also waits for earlier labels to print
+	limit    *time.Timer // calls stop
+	extended bool        // the printer's state has extended the limit
+	stop     context.CancelFunc
+	answer   chan []byte // gets one value; nil means that the printer has not answered
 }
 
 // errPrinting makes the caller show a notice, and call Ready again.
@@ -150,11 +151,13 @@ func (d *Device) ask(ctx context.Context, text []byte, q *settingsQuery) (said [
 		if !q.patient || asking.Err() != nil {
 			continue
 		}
-		switch busy, known := q.State(state); {
-		case known && busy:
-			state = nil
-			q.limit.Reset(transport.LingerLimit)
-		case known: // the printer is idle, so it answers now or never
+		switch reported := q.State(state); reported {
+		case setting.Busy, setting.MaybeBusy:
+			if reported == setting.Busy || !q.extended { // an idle printer would repeat MaybeBusy forever
+				q.limit.Reset(transport.LingerLimit)
+			}
+			state, q.extended = nil, true
+		case setting.Idle: // the printer answers now or never
 			q.limit.Reset(d.p.Probe)
 			stopAsking()
 		}

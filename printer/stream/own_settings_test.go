@@ -1,13 +1,20 @@
 package stream_test
 
 import (
+	"bufio"
 	"context"
+	"errors"
+	"io"
+	"net"
 	"strings"
 	"testing"
+	"testing/synctest"
+	"time"
 
 	"printq/integration/emulator"
 	"printq/printer/device"
 	"printq/printer/document"
+	"printq/printer/stream"
 	"printq/printer/stream/internal/send"
 	"printq/printer/stream/internal/streamtest"
 	"printq/printer/stream/internal/transport"
@@ -55,5 +62,62 @@ func TestOwnSpeedIsRead(t *testing.T) {
 				})
 			})
 		}
+	}
+}
+
+// serveEPL plays a printer that answers ^ee on arrival, and UQ with report once it has printed a batch. An empty report is never sent.
+func serveEPL(conn net.Conn, printed <-chan struct{}, report string) {
+	defer conn.Close()
+	for lines := bufio.NewScanner(conn); lines.Scan(); {
+		switch {
+		case lines.Text() == "^ee":
+			go io.WriteString(conn, "00\r\n")
+		case lines.Text() == "UQ" && report != "":
+			go func() {
+				<-printed
+				io.WriteString(conn, report)
+			}()
+		}
+	}
+}
+
+// The batch is from an earlier leader, so the driver knows nothing about it. EPL has no code for "printing".
+func TestOwnSpeedOfAPrintingEPLPrinter(t *testing.T) {
+	const batch = 5 * time.Minute
+	for name, c := range map[string]struct {
+		report, restores string
+		wait             time.Duration
+	}{
+		"late report":       {"I8,0,001 rN JF WN\r\nS4 D12 R008,000 ZT UN\r\n", "\nS4\n", batch},
+		"unreadable report": {"Speed: 4\r\n", "\nS2\n", batch},
+		"no report":         {"", "\nS2\n", transport.LingerLimit},
+	} {
+		t.Run(name, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
+				printed, began := make(chan struct{}), time.Now()
+				time.AfterFunc(batch, func() { close(printed) })
+				d := streamtest.NewFromQuery("labels", func(context.Context) (stream.Conn, error) {
+					here, there := net.Pipe()
+					go serveEPL(there, printed, c.report)
+					return here, nil
+				}, "speaks=epl")
+				defer d.Printer.Abort()
+				d.Printer.Socket = true
+				ready := func(j device.Job) {
+					_, err := d.Ready(t.Context(), j)
+					for errors.As(err, new(device.Underway)) {
+						_, err = d.Ready(t.Context(), j)
+					}
+					streamtest.Must(t, err)
+				}
+				ready(device.Job{Attempt: 1, Format: document.EPL, Units: 1, Copies: 1, Options: map[string]string{ticket.Speed: "7620"}})
+				waited := time.Since(began).Truncate(time.Minute)
+				ready(device.Job{Attempt: 2, Format: document.EPL, Units: 1, Copies: 1})
+				if waited != c.wait || d.Printer.Restore != c.restores {
+					t.Errorf("waited %v and restores with %q, want %v and %q", waited, d.Printer.Restore, c.wait, c.restores)
+				}
+				<-printed
+			})
+		})
 	}
 }

@@ -1,7 +1,6 @@
 package setting
 
 import (
-	"cmp"
 	"testing"
 
 	"printq/printer/device"
@@ -59,24 +58,28 @@ func TestStateOfAPrinterThatAnswersLate(t *testing.T) {
 		noError, noLabels = "\x02 PRINTER STATUS\r\n ERRORS: 0 00000000 00000000\r\n\x03", "\x02 PRINTER STATUS\r\n ERRORS: 1 00000000 00000001\r\n\x03"
 		first             = "\x02030,0,0,1245,000,0,0,0,000,0,0,0\x03\r\n"
 	)
-	for _, c := range []struct{ format, said, want string }{
-		{document.ZPL, noError, "unknown"},
-		{document.ZPL, noLabels, "busy"},
-		{document.ZPL, first, "unknown"},
-		{document.ZPL, noError + first + "\x02000,0,0,0,1,2,4,0,00000007,1,000\x03", "busy"},
-		{document.ZPL, first + "\x02000,0,0,0,1,2,4,0,00000000,1,000\x03", "idle"},
-		{document.EPL, "00\r\n", "unknown"},
-		{document.EPL, "00\r\n07\r\n", "busy"},
-		{document.EPL, "01,11\r\n", "busy"},
-		{document.EPL, "I8,0,001 rN JF WN\r\nq812 Q1218,12\r\n", "unknown"},
-		{document.TSPL, "\x00", "idle"},
-		{document.TSPL, "\x04", "busy"},
-		{document.TSPL, "\x20", "busy"},
-		{document.TSPL, "SPEED=\r\n", "unknown"},
+	for _, c := range []struct {
+		format, said string
+		want         State
+	}{
+		{document.ZPL, noError, Unknown},
+		{document.ZPL, noLabels, Busy},
+		{document.ZPL, first, Unknown},
+		{document.ZPL, noError + first + "\x02000,0,0,0,1,2,4,0,00000007,1,000\x03", Busy},
+		{document.ZPL, first + "\x02000,0,0,0,1,2,4,0,00000000,1,000\x03", Idle},
+		{document.EPL, "0", Unknown},
+		{document.EPL, "00\r\n", MaybeBusy},
+		{document.EPL, "00\r\n07\r\n", Busy},
+		{document.EPL, "01,11\r\n", Busy},
+		{document.EPL, "I8,0,001 rN JF WN\r\nq812 Q1218,12\r\n", Idle},
+		{document.TSPL, "\x00", Idle},
+		{document.TSPL, "\x04", Busy},
+		{document.TSPL, "\x20", Busy},
+		{document.TSPL, "SPEED=\r\n", Unknown},
 	} {
-		busy, known := QueryBefore(0, device.Job{Format: c.format, Options: map[string]string{ticket.Speed: "7620"}}).State([]byte(c.said))
-		if got := map[[2]bool]string{{true, true}: "busy", {false, true}: "idle"}[[2]bool{busy, known}]; cmp.Or(got, "unknown") != c.want {
-			t.Errorf("%q: busy is %t and known is %t, want %s", c.said, busy, known, c.want)
+		query := QueryBefore(0, device.Job{Format: c.format, Options: map[string]string{ticket.Speed: "7620"}})
+		if got := query.State([]byte(c.said)); got != c.want {
+			t.Errorf("%q: the state is %d, want %d", c.said, got, c.want)
 		}
 	}
 }
