@@ -51,7 +51,7 @@ const (
 	nameReplaced         // the printer has not answered, and may have printed the query
 )
 
-// errReplaced keeps a printer from getting its predecessor's queries, each of which it may print.
+// errReplaced keeps a printer from getting its predecessor's queries and language, which it may print as text.
 var errReplaced = &device.Trouble{Reason: reasonTimedOut, Detail: "the printer ignores status queries, and no longer says what it is: " +
 	"if it has been replaced, run printq printer adopt"}
 
@@ -142,7 +142,7 @@ func (c *Core) inquiryBefore(now time.Time, op *Operation) *Operation {
 	detect := &Operation{Kind: DetectPrinter, Work: op.Work, inquiry: inquiry, drivenAs: d.URI}
 	if paused && inquiry.OnlyName {
 		detect.ifNameless = errIgnores
-	} else if state.naming == nameReplaced && inquiry.Name != "" {
+	} else if state.naming == nameReplaced && inquiry.Name != "" || inquiry.Name == profile.ReceiptPrinter {
 		detect.ifNameless = errReplaced
 	}
 	return detect
@@ -275,6 +275,7 @@ func (c *Core) noteDetection(now time.Time, op *Operation, r Result) bool {
 		state.unanswered = false
 		return false
 	case r.Err != nil:
+		state.wasOff = state.wasOff || errors.Is(r.Err, errReplaced) // ask again before the next attempt
 		return false
 	}
 	if c.session.ready = (readiness{}); op.Work != nil {

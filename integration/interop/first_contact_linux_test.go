@@ -440,6 +440,59 @@ func TestReceiptPrinterReplacesNamelessZebra(t *testing.T) {
 	}
 }
 
+// The receipt printer gets no status queries, so nothing but its answer to DLE EOT shows that it is still there.
+func TestNamelessReceiptPrinterLeavesAgain(t *testing.T) {
+	o := newOffice(t)
+	o.openShop(t)
+	zebra, epson := emulator.ZebraZT410, emulator.EpsonTMT88V
+	zebra.DeviceID, epson.DeviceID = "", ""
+	const label = "^XA^FDAnn^FS^XZ"
+	for i, c := range []struct{ name, options, remedy string }{
+		{"adopted", "", "adopt"}, {"adopted-at-site", "?site=shop", "adopt"}, {"named", "", "kind"}, {"back", "", "till"}, {"back-at-site", "?site=shop", "till"},
+	} {
+		t.Run(c.name, func(t *testing.T) {
+			t.Parallel()
+			ip := fmt.Sprint("127.99.5.", 1+i)
+			p := plugIn(t, ip, zebra)
+			o.printq(t, "printer", "set", c.name, "--device", "socket://"+ip+c.options)
+			o.wantOutput(t, o.submit(t, c.name, label), "confirmed")
+			p.Close()
+			p = plugIn(t, ip, epson)
+			o.wantOutput(t, o.submit(t, c.name, "Tea\n"), "sent")
+			p.Close()
+			time.Sleep(swapTime)
+			p = plugIn(t, ip, zebra)
+			id := o.submit(t, c.name, "Bed 4\n")
+			harness.Until(o.ctx, t, "the printer asks to be adopted", func() bool {
+				if job, err := o.WaitJob(o.ctx, id, func(*api.Job) bool { return true }); err != nil || harness.Ended(job) {
+					t.Fatalf("the Zebra has received a receipt: %v", err)
+				}
+				return strings.Contains(o.device(t, c.name).Detail, "printer adopt")
+			})
+			switch c.remedy {
+			case "till":
+				p.Close()
+				plugIn(t, ip, epson)
+				o.wantOutput(t, id, "sent")
+				return
+			case "kind":
+				o.printq(t, "printer", "edit", c.name, "--kind", "zebra", "--paper", "100x50mm")
+			case "adopt":
+				o.printq(t, "printer", "adopt", c.name)
+				if job := o.await(t, id); job.Reason != "language-unknown" {
+					t.Fatalf("the job is %s (%s)", job.State, job.Reason)
+				}
+				o.wantOutput(t, o.submit(t, c.name, label), "confirmed")
+				o.printq(t, "job", "release", fmt.Sprint(id))
+			}
+			o.wantOutput(t, id, "confirmed")
+			if pages := p.Pages(); !bytes.Contains(pages[len(pages)-1].Data, []byte("^GF")) {
+				t.Errorf("the last label is %.80q", pages[len(pages)-1].Data)
+			}
+		})
+	}
+}
+
 func TestZebraWithoutSNMPIsFoundByItsFirstLabel(t *testing.T) {
 	o := newOffice(t)
 	model := emulator.ZebraZT410

@@ -99,8 +99,16 @@ const byIPP, bySNMP, byStar = "IPP: ", "SNMP: ", "Star: "
 
 const maxName = len(bySNMP) + maxText
 
-// isNamed asks for the printer's name. It stays away from the ports for printing, and leaves the survey unchanged.
+// isNamed asks for the printer's name. It sends nothing that could print, and leaves the survey unchanged.
 func (s survey) isNamed(ctx context.Context, name string) bool {
+	if name == profile.ReceiptPrinter {
+		conn, err := s.dial(ctx, s.ports.Raw)
+		if err != nil {
+			return false
+		}
+		defer conn.Close()
+		return answersESCPOS(conn)
+	}
 	switch protocol, _, _ := strings.Cut(name, " "); protocol + " " {
 	case byIPP:
 		s.ports.SNMP = 0
@@ -140,7 +148,7 @@ func (s *survey) answer(ctx context.Context, q profile.Inquiry) (_ Result, uncha
 	case name == "" && q.OnlyName && closed:
 		return off(), false
 	case name == "" && q.IgnoresZPL && s.opened != nil && answersESCPOS(s.opened):
-		s.id = deviceID{commands: []string{"ESCPOS"}}
+		s.id, s.name = deviceID{commands: []string{"ESCPOS"}}, profile.ReceiptPrinter
 	case name == "" && q.OnlyName, name != "" && name == q.Name:
 		return s.result(false, ""), true
 	}

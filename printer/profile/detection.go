@@ -42,6 +42,10 @@ type Inquiry struct {
 	Trusts bool `json:"-"`
 }
 
+// ReceiptPrinter is the Finding.Name of a printer that has no name of its own, but answers in ESC/POS (see Inquiry.IgnoresZPL). Its driver
+// sends no status queries, so only another inquiry can show that it is still there.
+const ReceiptPrinter = "ESC/POS: receipt printer"
+
 // LostName reports whether a printer that had a name no longer says anything about itself.
 func (q Inquiry) LostName(f Finding) bool { return q.Name != "" && f.Nameless() }
 
@@ -75,7 +79,10 @@ func Settle(given string, earlier *queue.Detection, f Finding) *queue.Detection 
 		renamed := f.Name != "" && earlier.Name != "" && f.Name != earlier.Name
 		if found == "" && !renamed {
 			found, next.Model, next.Learned = earlier.Found, earlier.Model, cmp.Or(f.Learned, earlier.Learned)
-			next.Name = cmp.Or(f.Name, earlier.Name)
+			kindChanged := field.Language(given).Keyword != field.Language(earlier.Uri).Keyword
+			if earlier.Name != ReceiptPrinter || !kindChanged {
+				next.Name = cmp.Or(f.Name, earlier.Name)
+			}
 		} else if uri.Has(earlier.Found, "pin") && !f.NewKey {
 			found = withKey(found, earlier.Found)
 		}
