@@ -1,6 +1,7 @@
 package transport_test
 
 import (
+	"context"
 	"io"
 	"net"
 	"net/url"
@@ -74,5 +75,52 @@ func TestPromptResetUnderDefaults(t *testing.T) {
 				t.Errorf("got %s, want %s", got, c.want)
 			}
 		})
+	}
+}
+
+// A slowReader reports the end of a connection only after printq has closed its side, as on a busy machine.
+type slowReader struct {
+	*net.TCPConn
+	ended, closed chan struct{}
+}
+
+func (c *slowReader) Read(p []byte) (int, error) {
+	n, err := c.TCPConn.Read(p)
+	if err != nil {
+		close(c.ended)
+		<-c.closed
+		time.Sleep(transport.SettleTime / 10)
+	}
+	return n, err
+}
+
+func (c *slowReader) CloseWrite() error {
+	defer close(c.closed)
+	<-c.ended
+	return c.TCPConn.CloseWrite()
+}
+
+func TestResetJustBeforeTheClose(t *testing.T) {
+	t.Parallel()
+	d := ServedSocket(t, url.Values{"speaks": {"zpl"}, "snmp": {"off"}}, func(printer *net.TCPConn) {
+		if n, _ := io.CopyN(io.Discard, printer, 10); n > 0 {
+			time.Sleep(transport.SettleTime / 10)
+			printer.SetLinger(0)
+		}
+	})
+	_, err := d.Open(t.Context(), device.Opening{})
+	Must(t, err)
+	dial := d.Printer.Dial
+	d.Printer.Dial = func(ctx context.Context) (transport.Raw, error) {
+		d.Printer.Dial = dial // the next connection only checks that the printer is on
+		conn, err := dial(ctx)
+		Must(t, err)
+		return &slowReader{TCPConn: conn.(*net.TCPConn), ended: make(chan struct{}), closed: make(chan struct{})}, nil
+	}
+	w := DocumentWindow(document.ZPL, "^XA^FDlabel^FS^XZ")
+	_, err = d.Ready(t.Context(), w.Job)
+	Must(t, err)
+	if sent, err := d.Send(t.Context(), w); sent.Out > 0 || !sent.Unclear {
+		t.Errorf("the job is not in doubt: %+v, %v", sent, err)
 	}
 }
