@@ -10,6 +10,7 @@ import (
 	"strings"
 	"sync"
 	"testing"
+	"time"
 
 	"github.com/chromedp/cdproto/log"
 	"github.com/chromedp/cdproto/runtime"
@@ -145,4 +146,39 @@ func readAxe(t *testing.T) string {
 	}
 	harness.Missing(t, "PRINTQ_BROWSER", "axe-core is not in NODE_PATH (see docs/internals/testing.md)")
 	return ""
+}
+
+// click clicks on the element that an XPath selects. A picture that arrives can move the element after the pointer has aimed at it.
+// Such a click is discarded and repeated.
+func (b *browser) click(xpath string) {
+	b.t.Helper()
+	watch := chromedp.Evaluate[chromedp.Void](fmt.Sprintf(`{
+		window.aim = Object.assign(new AbortController(), {missed: false});
+		addEventListener("click", (event) => {
+			const found = document.evaluate(%q, document, null, XPathResult.ORDERED_NODE_SNAPSHOT_TYPE);
+			aim.missed = !Array.from({length: found.snapshotLength}, (_, i) => found.snapshotItem(i)).some((e) => e.contains(event.target));
+			if (aim.missed) event.preventDefault(), event.stopImmediatePropagation();
+		}, {capture: true, once: true, signal: aim.signal});
+	}`, xpath))
+	harness.Until(b.ctx, b.t, "a click reaches "+xpath, func() bool {
+		b.run(pause, watch, chromedp.Click(xpath))
+		missed, _ := chromedp.Run(b.ctx, chromedp.Evaluate[bool](`(aim.abort(), aim.missed)`)) // it fails if the click has loaded another page
+		return !missed
+	})
+}
+
+func TestPressFollowsAControlThatMoves(t *testing.T) {
+	t.Parallel()
+	b := openBrowser(harness.Within(t, 30*time.Second), t)
+	b.run(chromedp.Navigate("about:blank"), chromedp.Evaluate[chromedp.Void](`{
+		document.body.innerHTML = "<main><button>Answer</button></main>";
+		const button = document.querySelector("button");
+		window.presses = 0;
+		button.onclick = () => presses++;
+		addEventListener("mousedown", () => { button.style.marginTop = "100px"; });
+	}`))
+	b.press("Answer")
+	if n := evaluate[int](b, "presses"); n != 1 {
+		t.Errorf("the button was pressed %d times", n)
+	}
 }

@@ -139,7 +139,7 @@ func (b *browser) signIn(password string) {
 // press clicks on the button or link with a text.
 func (b *browser) press(text string) {
 	b.t.Helper()
-	b.run(pause, chromedp.Click(fmt.Sprintf(`//main//*[self::button or self::a][starts-with(normalize-space(.), %q)]`, text)))
+	b.click(fmt.Sprintf(`//main//*[self::button or self::a][starts-with(normalize-space(.), %q)]`, text))
 }
 
 // pause keeps the page from taking the next click for the second half of a double click. A test is faster than any person.

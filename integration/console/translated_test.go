@@ -110,7 +110,7 @@ func (b *browser) readsGerman(text string) {
 // pressGerman clicks on a button or link by its text, as soon as it takes a press.
 func (b *browser) pressGerman(text string) {
 	b.t.Helper()
-	b.run(pause, chromedp.Click(fmt.Sprintf(`//*[self::button or self::a][not(@aria-disabled="true")][normalize-space(.)="%s" or b="%[1]s"]`, pseudo(text))))
+	b.click(fmt.Sprintf(`//*[self::button or self::a][not(@aria-disabled="true")][normalize-space(.)="%s" or b="%[1]s"]`, pseudo(text)))
 }
 
 func (b *browser) block(url string) {
