@@ -8,12 +8,12 @@ func (p *Printer) TakesAnything() bool {
 	return slices.ContainsFunc(p.Devices, func(d Device) bool { return len(d.Reads) == 0 && !d.Stores && !d.Spools })
 }
 
-// FormatsBeyond returns the formats that the printer is known to read, and that another one is known not to print.
-func (p *Printer) FormatsBeyond(other *Printer) []string {
-	if other.speaks == nil {
+// LostFormats returns the formats that the printer's usual devices read, but that the target of its redirect is known not to print.
+func (p *Printer) LostFormats() []string {
+	if p.usual == nil || p.speaks == nil {
 		return nil
 	}
-	formats := slices.DeleteFunc(slices.Clone(p.speaks), other.MayPrint)
+	formats := slices.DeleteFunc(slices.Clone(p.usual.speaks), p.MayPrint)
 	slices.Sort(formats)
 	return slices.Compact(formats)
 }

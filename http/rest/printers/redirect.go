@@ -82,8 +82,7 @@ func redirectWarnings(p *node.PrinterStatus) (warnings []api.Warning) {
 		warn("redirect-no-device", "%s has no device, and holds only new jobs for their owners: those that wait already (%d) do not print "+
 			"until you move them, or end the redirect", p.Route.At, p.Pending)
 	}
-	own := intake.For(&node.PrinterStatus{Devices: p.Route.Bypassed})
-	if lost := own.FormatsBeyond(intake.For(p)); len(lost) > 0 {
+	if lost := intake.For(p).LostFormats(); len(lost) > 0 {
 		warn("formats-differ", "%s does not take %s: such jobs are held or refused", p.Route.At, strings.Join(lost, ", "))
 	}
 	return warnings
