@@ -51,7 +51,7 @@ const (
 	nameReplaced         // the printer has not answered, and may have printed the query
 )
 
-// errReplaced keeps a printer from getting its predecessor's queries and language, which it may print as text.
+// errReplaced makes jobs wait at a printer that may have been replaced. The new printer could print data for the old one as text.
 var errReplaced = &device.Trouble{Reason: reasonTimedOut, Detail: "the printer ignores status queries, and no longer says what it is: " +
 	"if it has been replaced, run printq printer adopt"}
 

@@ -36,8 +36,8 @@ func (p *Printer) labelWarnings(r *Request, found document.Found) (warnings []ti
 	return warnings
 }
 
-// madeForDPI returns Intake.MadeForDpi. It is 0 for a label that seems to be made for another printer. Senders do not know of a redirect,
-// so their labels are made for the usual devices.
+// madeForDPI returns the resolution for which the job's labels were presumably made: that of the printer's usual devices, even during a
+// redirect. It returns 0 if that is unknown, or if the label's size suggests another printer.
 func (j *Job) madeForDPI() uint32 {
 	p, warnings := j.printer, j.Warnings
 	if p.usual != nil {

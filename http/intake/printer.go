@@ -27,7 +27,7 @@ type Printer struct {
 	Limits   queue.JobLimits
 	Devices  []Device
 
-	usual  *Printer // the printer without its redirect; nil if it has none
+	usual  *Printer // the same printer with the devices that a redirect bypasses; nil if there are none
 	offers map[string]string
 	pool   bool     // its own devices are several
 	speaks []string // what the devices read; nil if that is not known of one

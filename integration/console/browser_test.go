@@ -148,8 +148,8 @@ func readAxe(t *testing.T) string {
 	return ""
 }
 
-// click clicks on the element that an XPath selects. A picture that arrives can move the element after the pointer has aimed at it.
-// Such a click is discarded and repeated.
+// click clicks on the element that an XPath selects. If the click misses, for example because a picture has loaded and moved the
+// element, click discards it and tries again.
 func (b *browser) click(xpath string) {
 	b.t.Helper()
 	watch := chromedp.Evaluate[chromedp.Void](fmt.Sprintf(`{

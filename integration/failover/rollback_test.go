@@ -119,8 +119,8 @@ func witness(ctx context.Context, c *harness.Cluster, m *harness.Member) api.Sub
 	return c.MustSubmitAs(ctx, c.Others(m)[0], marker, request).Submitted
 }
 
-// hasSaved reports whether the file PROMISES of witness says that m has reached an entry. A member writes that file in the background,
-// so a kill can erase the only evidence of a rollback.
+// hasSaved reports whether witness has recorded in its file PROMISES that m has reached an entry. A member writes that file in the
+// background. If the witness is killed before that, it forgets the entry, and cannot detect the rollback of m.
 func hasSaved(t *testing.T, witness, m *harness.Member, entry api.Submitted) bool {
 	t.Helper()
 	b, err := os.ReadFile(filepath.Join(witness.Dir, "PROMISES"))

@@ -440,7 +440,7 @@ func TestReceiptPrinterReplacesNamelessZebra(t *testing.T) {
 	}
 }
 
-// The receipt printer gets no status queries, so nothing but its answer to DLE EOT shows that it is still there.
+// A receipt printer replaces a Zebra, and then the Zebra returns. Neither has SNMP. The Zebra must not receive ESC/POS.
 func TestNamelessReceiptPrinterLeavesAgain(t *testing.T) {
 	o := newOffice(t)
 	o.openShop(t)

@@ -42,8 +42,8 @@ type Inquiry struct {
 	Trusts bool `json:"-"`
 }
 
-// ReceiptPrinter is the Finding.Name of a printer that has no name of its own, but answers in ESC/POS (see Inquiry.IgnoresZPL). Its driver
-// sends no status queries, so only another inquiry can show that it is still there.
+// ReceiptPrinter is the Finding.Name of a printer that was identified only by its answer to an ESC/POS query (see Inquiry.IgnoresZPL).
+// Having a name makes the leader repeat that query, which is the only way to notice that this printer has been replaced.
 const ReceiptPrinter = "ESC/POS: receipt printer"
 
 // LostName reports whether a printer that had a name no longer says anything about itself.

@@ -18,7 +18,7 @@ import (
 //
 // The printer answers only after it has printed all earlier labels. Without the option status, a job completes as soon as it is sent,
 // so the printer may still hold minutes of work. If the answer is late, the driver asks the printer for its state, and keeps waiting
-// while the printer may be printing or is stopped. If the printer reports no state, the driver estimates how long the earlier labels take.
+// unless the printer is idle. If the printer reports no state, the driver estimates how long the earlier labels take.
 
 // maxSettingsAnswer limits how many bytes are kept of the response to a query. A label printer's whole configuration fits.
 const maxSettingsAnswer = 16 << 10

@@ -65,7 +65,8 @@ func TestOwnSpeedIsRead(t *testing.T) {
 	}
 }
 
-// serveEPL plays a printer that answers ^ee on arrival, and UQ with report once it has printed a batch. An empty report is never sent.
+// serveEPL imitates an EPL printer. It answers ^ee at once. It answers UQ with report after the channel printed is closed, or never if
+// report is empty.
 func serveEPL(conn net.Conn, printed <-chan struct{}, report string) {
 	defer conn.Close()
 	for lines := bufio.NewScanner(conn); lines.Scan(); {

@@ -1,7 +1,6 @@
 package setting
 
 import (
-	"bytes"
 	"fmt"
 	"slices"
 	"strconv"
@@ -48,61 +47,6 @@ type Query struct {
 	AskState string
 	// State parses the answer to AskState.
 	State func(said []byte) State
-}
-
-// A State says whether earlier labels delay the answer to a Query.
-type State int
-
-const (
-	Unknown State = iota // the printer has not answered, or its answer is incomplete
-	Idle
-	Busy      // the printer is printing, or has stopped
-	MaybeBusy // the printer has not stopped, but does not say whether it is printing
-)
-
-func zplState(said []byte) State {
-	for answers := zpl.NewReader(bytes.NewReader(said)); ; {
-		switch s, err := answers.Next(); {
-		case err != nil:
-			return Unknown
-		case s.ErrorsOnly && !s.Stopped(): // the answer to ~HS may follow
-		case s.Idle():
-			return Idle
-		default:
-			return Busy
-		}
-	}
-}
-
-// The answer to ^ee is a line of two-digit codes. EPL has codes for no paper or ribbon (07), an open print head (11) and a pause (12), but
-// none for printing.
-var (
-	eplText  = texts.LazyRegexp(`[A-Za-z]{2}`)
-	eplCodes = texts.LazyRegexp(`(?m)^\d\d[,\r\n]`)
-	eplStop  = texts.LazyRegexp(`(?m)^(?:\d\d,)*(?:07|11|12)[,\r\n]`)
-)
-
-func eplState(said []byte) State {
-	switch {
-	case eplStop().Match(said):
-		return Busy
-	case eplText().Match(said): // the printer has begun to answer UQ
-		return Idle
-	case eplCodes().Match(said):
-		return MaybeBusy
-	}
-	return Unknown
-}
-
-// tsplState reads the byte that answers <ESC>!?. Its six low bits mean that the printer has stopped or is printing.
-func tsplState(said []byte) State {
-	switch {
-	case len(said) != 1:
-		return Unknown
-	case said[0]&0x3f != 0:
-		return Busy
-	}
-	return Idle
 }
 
 // A labelLanguage says how to read and restore each of labelSettings.

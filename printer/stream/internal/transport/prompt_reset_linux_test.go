@@ -78,7 +78,7 @@ func TestPromptResetUnderDefaults(t *testing.T) {
 	}
 }
 
-// A slowReader reports the end of a connection only after printq has closed its side, as on a busy machine.
+// A slowReader imitates a busy machine: Read returns the connection's error only after CloseWrite has returned.
 type slowReader struct {
 	*net.TCPConn
 	ended, closed chan struct{}
