@@ -125,7 +125,7 @@ func (c *Core) inquiryBefore(now time.Time, op *Operation) *Operation {
 	switch scheme := uri.Scheme(d.Given); {
 	case d.Adopt && state.doubted && c.isStuck() && (scheme == "socket" || uri.IsIPP(scheme)): // it cannot even settle an interrupted job
 	case paused, asksESCPOS:
-		inquiry.OnlyName, inquiry.IgnoresZPL = true, asksESCPOS
+		inquiry.OnlyName, inquiry.IgnoresZPL, inquiry.MayBeBusy = true, asksESCPOS, paused
 	case between && c.knowsBetter(learned):
 		inquiry.Learned = learned
 	case scheme != "socket" && scheme != "lpd" && !uri.IsIPP(scheme):
@@ -140,8 +140,8 @@ func (c *Core) inquiryBefore(now time.Time, op *Operation) *Operation {
 	}
 	inquiry.URI, inquiry.Trusts = d.Given, d.Adopt || d.About == ""
 	detect := &Operation{Kind: DetectPrinter, Work: op.Work, inquiry: inquiry, drivenAs: d.URI}
-	if paused && inquiry.OnlyName {
-		detect.ifNameless = errIgnores
+	if inquiry.MayBeBusy {
+		detect.ifNameless = state.ignored.pauseError()
 	} else if state.naming == nameReplaced && inquiry.Name != "" || inquiry.Name == profile.ReceiptPrinter {
 		detect.ifNameless = errReplaced
 	}
@@ -260,6 +260,9 @@ func (p *planner) identified(w *queue.Work) bool {
 func (c *Core) noteDetection(now time.Time, op *Operation, r Result) bool {
 	d, state := &c.drive, &c.detection
 	state.ignored.askedESCPOS = state.ignored.askedESCPOS || op.inquiry.IgnoresZPL
+	if op.inquiry.MayBeBusy && r.found != nil {
+		state.ignored.free = !r.found.Busy
+	}
 	switch {
 	case op.Kind == CountPages:
 		return false
@@ -283,7 +286,7 @@ func (c *Core) noteDetection(now time.Time, op *Operation, r Result) bool {
 	}
 	state.askedZPL = state.askedZPL || op.inquiry.GetsZPL
 	if r.found == nil {
-		state.ignored = ignoredQueries{wasOff: true}
+		state.ignored = afterOff
 		if state.naming == nameReplaced { // it is off now, and may have been off for that query, too
 			state.naming = named
 		}

@@ -2,6 +2,7 @@ package printer
 
 import (
 	"errors"
+	"fmt"
 	"slices"
 	"time"
 
@@ -11,20 +12,28 @@ import (
 )
 
 // A printer without IPP or SNMP has no name, so only a status query can show that it has been replaced. But a replacement of another kind
-// may print that query as text. Two rules limit the wasted paper:
+// may print that query as text. These rules limit the wasted paper:
 //
 //   - If a Zebra ignores a query, the leader checks whether it has become a receipt printer.
 //   - If a printer has been off and stays silent, it gets only a few queries.
+//   - If it has not been off, the pause doubles after each query. The queries never end, because a printer that is off behind a serial
+//     server looks the same.
 //
-// There is no limit for a silent printer that has not been off, because it may be serving another host.
+// A printer that serves another host is silent, too. So during a pause the leader sends empty connections, which a free printer closes.
+// (CUPS's socket backend relies on that close as well.) If the last query may have met a busy printer, the pause ends once it is free.
 
-// queryPauses are the waits between those queries. The first gives the printer time to start. The second is how long a Zebra keeps a
-// broken connection open by default (internal_wired.ip.timeout.value). It answers no other connection during that time.
+// queryPauses are the waits between the queries of a printer that has been off. The first gives the printer time to start. The second is
+// how long a Zebra keeps a broken connection open by default (internal_wired.ip.timeout.value). It answers no other connection until then.
 var queryPauses = [...]time.Duration{swapTime, 5 * time.Minute}
 
-// errIgnores is what the printer shows while its queries are paused.
-var errIgnores = &device.Trouble{Reason: reasonTimedOut, Detail: "the printer has been off, and now ignores status queries: " +
-	"switch it off and on; if it has been replaced, run printq printer adopt"}
+// The printer shows one of these errors while its queries are paused.
+var (
+	errIgnores = &device.Trouble{Reason: reasonTimedOut, Detail: "the printer has been off, and now ignores status queries: " +
+		"switch it off and on; if it has been replaced, run printq printer adopt"}
+	errAskedRarely = &device.Trouble{Reason: reasonTimedOut, Detail: "the printer ignores status queries, so it is asked less and less often: " +
+		"check that it is on; if it has been replaced, run printq printer adopt"}
+	errBusy = fmt.Errorf("the printer %w, and does not close an empty connection: %w, probably by another host", device.ErrSilent, device.ErrUsed)
+)
 
 // ignoredQueries counts the queries that a printer has ignored since it last answered or was off.
 type ignoredQueries struct {
@@ -32,17 +41,29 @@ type ignoredQueries struct {
 	count       int
 	last        time.Time
 	askedESCPOS bool // an inquiry has asked whether it is a receipt printer
+	free        bool // it has closed the last empty connection, or has been off since
+	askedFree   bool // it was free before the last query
 }
+
+// afterOff is the state of a printer that is unreachable.
+var afterOff = ignoredQueries{wasOff: true, free: true}
 
 // inheritedQueries returns the state with which a new leader starts. If the previous leader had paused the queries, one more is allowed.
 func inheritedQueries(d queue.Drive) ignoredQueries {
-	if d.Detail == errIgnores.Detail {
-		return ignoredQueries{wasOff: true, count: len(queryPauses)}
+	switch {
+	case d.Detail == errIgnores.Detail:
+		q := afterOff
+		q.count = len(queryPauses)
+		return q
+	case isOff(d.Condition):
+		return afterOff
 	}
-	return ignoredQueries{wasOff: isOff(d.Condition)}
+	return ignoredQueries{}
 }
 
-func (q *ignoredQueries) noteSilence(now time.Time) { q.count, q.last = q.count+1, now }
+func (q *ignoredQueries) noteSilence(now time.Time) {
+	q.count, q.last, q.askedFree = q.count+1, now, q.free
+}
 
 // noteResult takes note of the result of an operation that queries the printer.
 func (q *ignoredQueries) noteResult(now time.Time, err error) {
@@ -50,7 +71,7 @@ func (q *ignoredQueries) noteResult(now time.Time, err error) {
 	case errors.Is(err, device.ErrSilent):
 		q.noteSilence(now)
 	case errors.Is(err, device.ErrUnreachable), offBehindAgent(err):
-		*q = ignoredQueries{wasOff: true}
+		*q = afterOff
 	case err == nil, needsAttention(err):
 		*q = ignoredQueries{}
 	}
@@ -60,7 +81,7 @@ func (q *ignoredQueries) noteResult(now time.Time, err error) {
 func (q *ignoredQueries) notePoll(now time.Time, found *queue.Condition) {
 	switch {
 	case isOff(found):
-		*q = ignoredQueries{wasOff: true}
+		*q = afterOff
 	case found.Source != device.ByConnect:
 		*q = ignoredQueries{}
 	case slices.Contains(found.Reasons, reasonTimedOut):
@@ -88,9 +109,30 @@ func (c *Core) mayBeReceiptPrinter() bool {
 
 // pausesQueries reports whether the printer must not get a status query now.
 func (c *Core) pausesQueries(now time.Time) bool {
-	q := &c.detection.ignored
+	q, given := &c.detection.ignored, c.drive.Given
 	printable := !c.pollsQuery() || c.queriesInZPL()
-	return q.wasOff && c.ignoresQueries() && printable && (q.count > len(queryPauses) || now.Sub(q.last) < queryPauses[q.count-1])
+	switch {
+	case !c.ignoresQueries(), !printable, q.free && !q.askedFree:
+		return false
+	case q.wasOff:
+		return q.count > len(queryPauses) || now.Sub(q.last) < queryPauses[q.count-1]
+	case uri.Has(given, "status"), uri.Has(given, "pjl"): // a person has asked for the queries
+		return false
+	case uri.Has(c.drive.URI, "tls"): // a replacement would have another key
+		return false
+	}
+	return now.Sub(q.last) < swapTime<<(q.count-1)
+}
+
+// pauseError returns the result of an inquiry that finds the printer free during a pause. It is nil if that ends the pause.
+func (q *ignoredQueries) pauseError() error {
+	switch {
+	case !q.askedFree:
+		return nil
+	case q.wasOff:
+		return errIgnores
+	}
+	return errAskedRarely
 }
 
 // queriesPrinter reports whether an operation begins with a status query.

@@ -6,23 +6,30 @@ import (
 	"time"
 
 	"printq/printer/device"
+	"printq/printer/profile"
 	"printq/queue"
 )
 
 func TestQueriesOfANamelessPrinterAreLimited(t *testing.T) {
 	const zebra, laser, till = "socket://p.example?status=zpl", "socket://p.example?pjl=on", "socket://p.example?status=escpos"
 	silent, off := fmt.Errorf("it %w: %w", device.ErrSilent, device.ErrUsed), device.ErrUnreachable
-	const limited, always = "[0s 10s 5m10s]", "every second"
+	const limited, doubling, always = "[0s 10s 5m10s]", "[0s 2s 22s 1m2s 2m22s 5m2s 10m22s 21m2s 42m22s]", "every second"
 
-	// queries tries an operation once a second for an hour, and returns when it was allowed.
+	// queries tries an operation once a second for an hour, and returns when it was allowed. Otherwise an inquiry asks whether the
+	// printer is busy, which may depend on the time since the start and since the last query.
 	now := time.Now()
+	never := func(_, _ time.Duration) bool { return false }
+	busy := never
 	queries := func(c *Core, err error) string {
 		var times []time.Duration
 		for i := range 3600 {
 			if now = now.Add(time.Second); !c.pausesQueries(now) {
 				times = append(times, time.Duration(i)*time.Second)
 				c.noteDetection(now, &Operation{Kind: OpenDevice}, Result{Err: err})
+				continue
 			}
+			found := profile.Finding{Busy: busy(time.Duration(i)*time.Second, now.Sub(c.detection.ignored.last))}
+			c.noteDetection(now, &Operation{Kind: DetectPrinter, inquiry: profile.Inquiry{MayBeBusy: true}}, Result{found: &found})
 		}
 		if len(times) == 3600 {
 			return always
@@ -36,7 +43,7 @@ func TestQueriesOfANamelessPrinterAreLimited(t *testing.T) {
 	}{
 		{"replaced Zebra", zebra, "", off, silent, limited},
 		{"replaced laser", laser, "", off, silent, limited},
-		{"busy", zebra, "", nil, silent, always},
+		{"asked for by a person", zebra, "", nil, silent, always},
 		{"empty, and answers only ~HI", zebra, "", off, device.ErrUsed, always},
 		{"empty", zebra, "", off, &device.Trouble{Reason: "media-empty"}, always},
 		{"has a name", zebra, "SNMP: ZT410", off, silent, always},
@@ -48,6 +55,30 @@ func TestQueriesOfANamelessPrinterAreLimited(t *testing.T) {
 			t.Errorf("%s: queries at %s, want %s", c.name, got, c.want)
 		}
 	}
+
+	// The options of these printers are detected.
+	for _, c := range []struct {
+		name, uri string
+		before    error
+		busy      func(sinceStart, sinceQuery time.Duration) bool
+		want      string
+	}{
+		{"Zebra replaced at once", zebra, nil, never, doubling},
+		{"laser replaced at once", laser, nil, never, doubling},
+		{"has a key", zebra + "&tls=on", nil, never, always},
+		{"never closes", zebra, nil, func(_, _ time.Duration) bool { return true }, "[0s 10s 30s 1m10s 2m30s 5m10s 10m30s 21m10s 42m30s]"},
+		{"busy for 100 s", zebra, nil, func(d, _ time.Duration) bool { return d < 100*time.Second }, "[0s 10s 30s 1m10s 1m41s 4m21s 9m41s 20m21s 41m41s]"},
+		{"prints each query for 15 s", laser, nil, func(_, d time.Duration) bool { return d < 15*time.Second }, "[0s 10s 26s 1m6s 2m26s 5m6s 10m26s 21m6s 42m26s]"},
+		{"busy for 100 s after it was off", zebra, off, func(d, _ time.Duration) bool { return d < 100*time.Second }, "[0s 10s 1m41s]"},
+	} {
+		core := Core{drive: queue.Drive{URI: c.uri, Given: "socket://p.example"}}
+		core.noteDetection(now, &Operation{Kind: OpenDevice}, Result{Err: c.before})
+		busy = c.busy
+		if got := queries(&core, silent); got != c.want {
+			t.Errorf("%s: queries at %s, want %s", c.name, got, c.want)
+		}
+	}
+	busy = never
 
 	for name, c := range map[string]struct {
 		event func(c *Core, d queue.Drive)

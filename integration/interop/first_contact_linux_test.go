@@ -589,3 +589,54 @@ func (l keyListener) Accept() (net.Conn, error) {
 	}
 	return l.key.Server(conn), nil
 }
+
+// The Zebra is never found off. A silent printer has taken its place, or another computer keeps it busy.
+func TestNamelessZebraFallsSilent(t *testing.T) {
+	o := newOffice(t)
+	o.openShop(t)
+	zebra := emulator.ZebraZT410
+	zebra.DeviceID = ""
+	const label = "^XA^FDAnn^FS^XZ"
+	for i, c := range []struct {
+		name, options string
+		replaced      bool
+	}{{"busy", "", false}, {"busy-at-site", "?site=shop", false}, {"replaced", "", true}, {"replaced-at-site", "?site=shop", true}} {
+		t.Run(c.name, func(t *testing.T) {
+			t.Parallel()
+			ip := fmt.Sprint("127.99.6.", 1+i)
+			p := plugIn(t, ip, zebra)
+			o.printq(t, "printer", "set", c.name, "--device", "socket://"+ip+c.options)
+			o.wantOutput(t, o.submit(t, c.name, label), "confirmed")
+			detailHas := func(text string) func() bool {
+				return func() bool { return strings.Contains(o.device(t, c.name).Detail, text) }
+			}
+			if c.replaced {
+				p.Close()
+				p = plugIn(t, ip, emulator.EpsonTMT20)
+				o.submit(t, c.name, label)
+				harness.Until(o.ctx, t, "the queries pause", func() bool {
+					const most = 4 // a poll that the job has interrupted, two queries, and the empty page of DLE EOT
+					if n := len(p.Pages()); n > most {
+						t.Fatalf("%d queries have printed", n)
+					}
+					return detailHas("ignores status queries")()
+				})
+				return
+			}
+			other, err := net.Dial("tcp", ip+":9100")
+			if err != nil {
+				t.Fatal(err)
+			}
+			defer other.Close()
+			id := o.submit(t, c.name, label)
+			o.awaitReason(t, c.name, "connecting-to-device")
+			for until := time.Now().Add(3 * swapTime); time.Now().Before(until); time.Sleep(time.Second / 4) { // time for several queries
+				if detailHas("printer adopt")() {
+					t.Fatal("the busy Zebra is taken for a replacement")
+				}
+			}
+			other.Close()
+			o.wantOutput(t, id, "confirmed")
+		})
+	}
+}

@@ -46,7 +46,7 @@ func (s *Service) Inquire(ctx context.Context, q profile.Inquiry) (profile.Findi
 	case a.Refusal != "": // opening the device says more about a forbidden address
 		return profile.Finding{}, nil
 	case a.Unchanged:
-		return profile.Finding{Name: a.Name}, nil
+		return profile.Finding{Name: a.Name, Busy: a.Busy}, nil
 	case !d.Found:
 		return profile.Finding{}, fmt.Errorf("%w: %s", device.ErrUnreachable, strings.TrimSuffix(cmp.Or(string(a.Absence), d.Summary), "."))
 	case len(d.Candidates) == 0 && field.LeavesLanguageOpen(q.URI):
@@ -83,14 +83,14 @@ func addressOf(device string) string {
 
 func (d *Detector) inquire(ctx context.Context, q profile.Inquiry) answer {
 	var name string
-	var unchanged bool
+	var unchanged, busy bool
 	a := answerOf(d.examine(ctx, addressOf(q.URI), nil, func(s *survey) (result Result, _ error) {
 		s.restrict(q, d.Ports)
 		result, unchanged = s.answer(ctx, q)
-		name = strings.TrimSpace(s.name)
+		name, busy = strings.TrimSpace(s.name), s.busy
 		return result, nil
 	}))
-	a.Name, a.Unchanged = name, unchanged
+	a.Name, a.Unchanged, a.Busy = name, unchanged, busy
 	return a
 }
 
@@ -149,6 +149,9 @@ func (s *survey) answer(ctx context.Context, q profile.Inquiry) (_ Result, uncha
 		return off(), false
 	case name == "" && q.IgnoresZPL && s.opened != nil && answersESCPOS(s.opened):
 		s.id, s.name = deviceID{commands: []string{"ESCPOS"}}, profile.ReceiptPrinter
+	case name == "" && q.MayBeBusy && s.opened != nil:
+		s.busy = !device.Visit(ctx, s.opened.(*net.TCPConn), nil)
+		return s.result(false, ""), true
 	case name == "" && q.OnlyName, name != "" && name == q.Name:
 		return s.result(false, ""), true
 	}

@@ -38,6 +38,7 @@ type answer struct {
 	// These answer an inquiry. Name is profile.Finding.Name, and Unchanged says that the inquiry has ended because of it.
 	Name      string `json:"name,omitempty"`
 	Unchanged bool   `json:"unchanged,omitempty"`
+	Busy      bool   `json:"busy,omitempty"` // profile.Finding.Busy
 }
 
 // answerOf takes the results of Detector.Detect.

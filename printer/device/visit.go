@@ -22,7 +22,8 @@ type PollConn interface {
 }
 
 // Visit runs talk on the connection of a poll, and then closes the connection in order. talk may be nil; its reads fail once ctx has ended.
-func Visit(ctx context.Context, conn PollConn, talk func()) {
+// It reports whether the printer has closed its side, too.
+func Visit(ctx context.Context, conn PollConn, talk func()) (hungUp bool) {
 	defer func() { _ = conn.Close() }()
 	defer context.AfterFunc(ctx, func() {
 		_ = conn.CloseWrite()
@@ -33,5 +34,6 @@ func Visit(ctx context.Context, conn PollConn, talk func()) {
 	}
 	_ = conn.CloseWrite()
 	_ = conn.SetReadDeadline(time.Now().Add(hangUpTime))
-	_, _ = io.Copy(io.Discard, conn) // however it ends, the connection is over
+	_, err := io.Copy(io.Discard, conn)
+	return err == nil
 }

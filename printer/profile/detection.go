@@ -38,6 +38,8 @@ type Inquiry struct {
 	GetsZPL bool `json:"gets_zpl,omitempty"`
 	// IgnoresZPL says that a Zebra has stopped answering in ZPL. If it gives no name, it is asked whether it is a receipt printer now.
 	IgnoresZPL bool `json:"ignores_zpl,omitempty"`
+	// MayBeBusy says that the printer has ignored a query. If it gives no name, an empty connection shows whether it is busy.
+	MayBeBusy bool `json:"may_be_busy,omitempty"`
 	// Trusts allows to remember the key of an ipps: printer that no authority vouches for.
 	Trusts bool `json:"-"`
 }
@@ -57,6 +59,8 @@ type Finding struct {
 	Name string
 	// Learned is the device's device.State.Learned, if that was the reason for the contact or has guided it.
 	Learned string
+	// Busy says that the printer has not closed an empty connection. See Inquiry.MayBeBusy.
+	Busy bool
 	// NewKey accepts another TLS key than the one that was found before.
 	NewKey bool
 	// Anew drops the earlier result, even if the contact has shown nothing.
