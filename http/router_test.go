@@ -68,7 +68,7 @@ func oddTargets(path string) (targets []string) {
 }
 
 func TestRouterAnswersAsServeMux(t *testing.T) {
-	testsize.SkipQuick(t, "it sends every method to many spellings of each route")
+	testsize.NeedFull(t, "it sends every method to many spellings of each route")
 	ours, standard := echoRouters(t)
 	targets := []string{"*", "localhost:631", "http://localhost", "http://localhost?a", "http://localhost//livez", "/console?"}
 	for _, route := range newServer(t, nodetest.New()).routes() {

@@ -34,7 +34,10 @@ func withCounter(t *testing.T, name string, change func(*emulator.Options), test
 	change(&p.model)
 	for _, way := range []string{direct, behindHead, atShop} {
 		if way == direct || testsize.Full() {
-			t.Run(name+"/"+way, func(t *testing.T) { onWay(t, way, p.model, p.options, test) })
+			t.Run(name+"/"+way, func(t *testing.T) {
+				sampleAgents(t, name, way)
+				onWay(t, way, p.model, p.options, test)
+			})
 		}
 	}
 }

@@ -134,6 +134,7 @@ func TestLogoShifts(t *testing.T) {
 		for i, way := range []string{direct, atShop} {
 			t.Run(e.name+"/"+way, func(t *testing.T) {
 				testsize.Sample(t, e.name, i, 2)
+				testsize.SampleFull(t, e.name, i, 2)
 				for seed := range e.count {
 					p := defaultPrinterNamed("zebra")
 					p.job, p.model.Thermal.DrawsLate = bartenderWithLogo, true

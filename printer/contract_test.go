@@ -1,6 +1,7 @@
 package printer
 
 import (
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -70,9 +71,17 @@ func onModels(t *testing.T, name, printers string, scenario func(*route), lookUp
 		for j, way := range ways {
 			t.Run(name+"/"+printer+"/"+way, func(t *testing.T) {
 				testsize.Sample(t, name, i*len(ways)+j, len(models)*len(ways))
+				sampleAgents(t, name+printer, way)
 				onWay(t, way, model, options, scenario)
 			})
 		}
+	}
+}
+
+// sampleAgents leaves one of the two ways through an agent to the long run. TestAccidents always takes both.
+func sampleAgents(t *testing.T, scenario, way string) {
+	if i := slices.Index([]string{behindHead, atShop}, way); i >= 0 {
+		testsize.SampleFull(t, scenario, i, 2)
 	}
 }
 

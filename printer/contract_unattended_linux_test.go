@@ -68,8 +68,11 @@ func TestUnattendedShifts(t *testing.T) {
 	testsize.NeedFull(t, "it prints thousands of sheets")
 	for _, e := range routineEvents {
 		for _, p := range defaultPrinters {
-			for _, way := range []string{direct, atShop} {
-				t.Run(e.name+"/"+p.name+"/"+way, func(t *testing.T) { e.measure(t, p, way) })
+			for i, way := range []string{direct, atShop} {
+				t.Run(e.name+"/"+p.name+"/"+way, func(t *testing.T) {
+					testsize.SampleFull(t, e.name+p.name, i, 2)
+					e.measure(t, p, way)
+				})
 			}
 		}
 		if e.name == leaderKill {

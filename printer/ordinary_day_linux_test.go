@@ -370,6 +370,7 @@ func TestOrdinaryDay(t *testing.T) {
 			for j, way := range []string{direct, atShop} {
 				t.Run(way, func(t *testing.T) {
 					testsize.Sample(t, "day", 2*i+j, 11)
+					testsize.SampleFull(t, p.name, j, 2)
 					for seed := range uint64(days) {
 						jobs += p.spendDay(t, way, seed, counts)
 					}

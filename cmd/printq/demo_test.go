@@ -14,7 +14,7 @@ import (
 // TestDemoDetectsMissingFence checks that the demo can fail. With a device that gets some requests twice and has no fence, it
 // must report doubled pages and exit with an error. With a fence, the repeated requests do no harm.
 func TestDemoDetectsMissingFence(t *testing.T) {
-	testsize.NeedFull(t, "builds two programs and runs six processes")
+	testsize.NeedLong(t, "builds two programs and runs six processes")
 	for _, c := range []struct {
 		tag   string
 		fails bool

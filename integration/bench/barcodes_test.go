@@ -130,7 +130,7 @@ func TestReadLabel(t *testing.T) {
 
 // TestBarcodeBenchmark runs a small part of the benchmark.
 func TestBarcodeBenchmark(t *testing.T) {
-	testsize.NeedFull(t, "it starts a cluster and CUPS")
+	testsize.NeedLong(t, "it runs a benchmark")
 	needTools(t, "gs", "zbarimg", "lp", "lpstat")
 	if _, err := cups.Find(); err != nil {
 		harness.CUPSMissing(t, err.Error())

@@ -37,6 +37,8 @@ func TestRules(t *testing.T) {
 				c.states = 100
 			} else if !testsize.Full() {
 				c.states = 300
+			} else if !testsize.Long() && !*full {
+				c.states = min(c.states, 5000)
 			}
 			r := newModel(c.bounds, none).search()
 			t.Logf("%-48s %v", c.name, r)

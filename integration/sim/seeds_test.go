@@ -26,7 +26,7 @@ var (
 )
 
 const (
-	// defaultSeeds are run without -seeds.
+	// defaultSeeds are those of the long run without -seeds.
 	defaultSeeds = 400
 	// enoughSeeds are enough for everything in Required to occur.
 	enoughSeeds = 400
@@ -41,12 +41,16 @@ func run(t *testing.T, p Plan, m Mutant) Result {
 	return Run(p, m)
 }
 
-// TestSeeds runs the plans of many seeds, and checks that every kind of fault and every race occurred.
+// TestSeeds runs the plans of many seeds. The long run has enough of them to check that every kind of fault and every race occurred.
 func TestSeeds(t *testing.T) {
 	if ranApart(t) {
 		return
 	}
-	runPlans(t, plansBy(t, defaultSeeds, seedPlan), enoughSeeds, Required())
+	count := uint64(defaultSeeds)
+	if testsize.Full() && !testsize.Long() {
+		count /= 4
+	}
+	runPlans(t, plansBy(t, count, seedPlan), enoughSeeds, Required())
 }
 
 // seedPlan gives two in seven seeds jobs ahead, and one in five lasers without a counter. The default seeds leave those to TestAhead and
@@ -66,7 +70,8 @@ func seedPlan(seed uint64) Plan {
 	return p.WithDefect().WithFlood()
 }
 
-// runPlans runs plans. If there are enough of them, everything that is required must occur.
+// runPlans runs plans. If there are enough of them, everything that is required must occur. The full run ends as soon as it has,
+// but not before a third of the plans.
 func runPlans(t *testing.T, all iter.Seq[Plan], enough int, required []string) {
 	var counts Counts
 	var total Result
@@ -85,6 +90,10 @@ func runPlans(t *testing.T, all iter.Seq[Plan], enough int, required []string) {
 		if r.Violation != nil {
 			failed++
 			report(t, p, r, failed <= maxShrunk)
+		}
+		if !testsize.Long() && *seeds == "" && n >= enough/3 && !slices.ContainsFunc(required, func(what string) bool { return counts[what] == 0 }) {
+			enough = n
+			break
 		}
 	}
 	t.Logf("%d seeds in %v: %.1f virtual hours, %d entries, %d pages",

@@ -1,7 +1,6 @@
 package sites
 
 import (
-	"cmp"
 	"context"
 	"flag"
 	"math/rand/v2"
@@ -50,6 +49,7 @@ func TestWindowsSiteCampaign(t *testing.T) {
 // TestWindowsPaperOut lets each kind of printer run out of paper in a job. The printer without status closes its TCP window, so
 // the agent's writes time out. No byte may be lost or repeated.
 func TestWindowsPaperOut(t *testing.T) {
+	testsize.NeedLong(t, "it repeats the faults of this package under Wine")
 	t.Parallel()
 	wine.Need(t)
 	ctx := harness.Within(t, time.Minute)
@@ -74,17 +74,15 @@ func TestWindowsPaperOut(t *testing.T) {
 	b.judge(ctx)
 }
 
-var kills = flag.Int("kills", 0, "the number of kills in TestWindowsKills; 0 means 3, or 100 with PRINTQ_LONG=1")
+var kills = flag.Int("kills", 100, "the number of kills in TestWindowsKills")
 
 // TestWindowsKills kills the agent, the leader or both while four printers are printing. Every page must come out once. Only the
 // agent's death may leave a doubt, and the doubt must agree with the paper.
 func TestWindowsKills(t *testing.T) {
+	testsize.NeedLong(t, "it repeats the faults of this package under Wine")
 	t.Parallel()
 	wine.Need(t)
-	rounds := cmp.Or(*kills, 3)
-	if testsize.Long() {
-		rounds = cmp.Or(*kills, 100)
-	}
+	rounds := *kills
 	ctx, random := harness.Within(t, time.Duration(rounds)*20*time.Second), newRandom(t)
 	b := newDataCenter(ctx, t, "--poll", "3s").newBranch("north", "on").open(ctx)
 	victims, happened := deck[string]{kinds: []string{"agent", "leader", "both"}}, map[string]int{}
@@ -126,6 +124,7 @@ func (b *branch) loadUntilMidJob(ctx context.Context, random *rand.Rand) {
 
 // TestWindowsCleanStop stops and starts the agent while four printers are printing, as an upgrade does. No job may be in doubt.
 func TestWindowsCleanStop(t *testing.T) {
+	testsize.NeedLong(t, "it repeats the faults of this package under Wine")
 	t.Parallel()
 	wine.Need(t)
 	ctx := harness.Within(t, time.Minute)

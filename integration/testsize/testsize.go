@@ -54,7 +54,19 @@ func NeedLong(t testing.TB, why string) {
 // from 0, is skipped unless the scenario's name selects it. The choice is the same in every run. The long run tests all variants.
 func Sample(t testing.TB, scenario string, i, n int) {
 	t.Helper()
-	if int(crc32.ChecksumIEEE([]byte(scenario))%uint32(n)) != i%n && !Long() {
+	if !isChosen(scenario, i, n) && !Long() {
 		NeedFull(t, "this run tests a sample of these variants")
 	}
+}
+
+// SampleFull is like [Sample] for the full run. It skips nothing in the other runs.
+func SampleFull(t testing.TB, scenario string, i, n int) {
+	t.Helper()
+	if !isChosen(scenario, i, n) && Full() {
+		NeedLong(t, "this run tests a sample of these variants")
+	}
+}
+
+func isChosen(scenario string, i, n int) bool {
+	return int(crc32.ChecksumIEEE([]byte(scenario))%uint32(n)) == i%n
 }

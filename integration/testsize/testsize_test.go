@@ -43,6 +43,26 @@ func TestSizes(t *testing.T) {
 	}
 }
 
+func TestSampleFull(t *testing.T) {
+	for _, c := range []struct {
+		full, long string
+		want       int
+	}{{"", "", 3}, {"1", "", 1}, {"", "1", 3}} {
+		t.Setenv("PRINTQ_FULL", c.full)
+		t.Setenv("PRINTQ_LONG", c.long)
+		runs := 0
+		for i := range 3 {
+			s := &spy{TB: t}
+			if SampleFull(s, "scenario", i, 3); s.skipped == "" {
+				runs++
+			}
+		}
+		if runs != c.want {
+			t.Errorf("%+v: %d variants run", c, runs)
+		}
+	}
+}
+
 func TestSample(t *testing.T) {
 	t.Setenv("PRINTQ_LONG", "")
 	for full, want := range map[string]int{"": 1, "1": 3} {

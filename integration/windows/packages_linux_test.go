@@ -13,6 +13,7 @@ import (
 
 	"printq/integration/internal/harness"
 	"printq/integration/internal/wine"
+	"printq/integration/testsize"
 )
 
 // TestPackages runs Windows builds of the tests of the agent's packages.
@@ -29,6 +30,9 @@ func TestPackages(t *testing.T) {
 		{dir: "printer/site"},
 	} {
 		t.Run(c.dir, func(t *testing.T) {
+			if c.dir == "printer" {
+				testsize.NeedLong(t, "it repeats the contract tests under Wine")
+			}
 			t.Parallel()
 			wine.Need(t)
 			dir, err := filepath.Abs(filepath.Join("../..", c.dir))
