@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"strings"
 	"time"
 
 	"printq/printer/device"
@@ -109,14 +110,14 @@ func (c *Core) mayBeReceiptPrinter() bool {
 
 // pausesQueries reports whether the printer must not get a status query now.
 func (c *Core) pausesQueries(now time.Time) bool {
-	q, given := &c.detection.ignored, c.drive.Given
+	q := &c.detection.ignored
 	printable := !c.pollsQuery() || c.queriesInZPL()
 	switch {
 	case !c.ignoresQueries(), !printable, q.free && !q.askedFree:
 		return false
 	case q.wasOff:
 		return q.count > len(queryPauses) || now.Sub(q.last) < queryPauses[q.count-1]
-	case uri.Has(given, "status"), uri.Has(given, "pjl"): // a person has asked for the queries
+	case strings.EqualFold(uri.Get(c.drive.Given, "snmp"), "off"): // this is how people mark an external print server
 		return false
 	case uri.Has(c.drive.URI, "tls"): // a replacement would have another key
 		return false

@@ -43,7 +43,8 @@ func TestQueriesOfANamelessPrinterAreLimited(t *testing.T) {
 	}{
 		{"replaced Zebra", zebra, "", off, silent, limited},
 		{"replaced laser", laser, "", off, silent, limited},
-		{"asked for by a person", zebra, "", nil, silent, always},
+		{"of a kind that a person has named", zebra, "", nil, silent, doubling},
+		{"behind a print server", zebra + "&snmp=off", "", nil, silent, always},
 		{"empty, and answers only ~HI", zebra, "", off, device.ErrUsed, always},
 		{"empty", zebra, "", off, &device.Trouble{Reason: "media-empty"}, always},
 		{"has a name", zebra, "SNMP: ZT410", off, silent, always},
