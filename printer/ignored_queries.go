@@ -20,8 +20,9 @@ import (
 //   - If it has not been off, the pause doubles after each query. The queries never end, because a printer that is off behind a serial
 //     server looks the same.
 //
-// A printer that serves another host is silent, too. So during a pause the leader sends empty connections, which a free printer closes.
-// (CUPS's socket backend relies on that close as well.) If the last query may have met a busy printer, the pause ends once it is free.
+// A printer that serves another host is silent, too. To tell the two apart, the leader connects during a pause and sends only a FIN.
+// A free printer then closes the connection, which CUPS's socket backend also waits for. If the printer may have been busy during the
+// last query, it gets the next one as soon as it is free.
 
 // queryPauses are the waits between the queries of a printer that has been off. The first gives the printer time to start. The second is
 // how long a Zebra keeps a broken connection open by default (internal_wired.ip.timeout.value). It answers no other connection until then.
@@ -125,7 +126,7 @@ func (c *Core) pausesQueries(now time.Time) bool {
 	return now.Sub(q.last) < swapTime<<(q.count-1)
 }
 
-// pauseError returns the result of an inquiry that finds the printer free during a pause. It is nil if that ends the pause.
+// pauseError returns the error to show if an inquiry finds the printer free. It returns nil if the printer may then be queried again.
 func (q *ignoredQueries) pauseError() error {
 	switch {
 	case !q.askedFree:

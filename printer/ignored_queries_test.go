@@ -15,8 +15,8 @@ func TestQueriesOfANamelessPrinterAreLimited(t *testing.T) {
 	silent, off := fmt.Errorf("it %w: %w", device.ErrSilent, device.ErrUsed), device.ErrUnreachable
 	const limited, doubling, always = "[0s 10s 5m10s]", "[0s 2s 22s 1m2s 2m22s 5m2s 10m22s 21m2s 42m22s]", "every second"
 
-	// queries tries an operation once a second for an hour, and returns when it was allowed. Otherwise an inquiry asks whether the
-	// printer is busy, which may depend on the time since the start and since the last query.
+	// queries tries an operation once a second for an hour, and returns the times at which it was allowed.
+	// During a pause it runs an inquiry instead, and the function busy decides what that inquiry finds.
 	now := time.Now()
 	never := func(_, _ time.Duration) bool { return false }
 	busy := never

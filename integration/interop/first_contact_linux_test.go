@@ -590,7 +590,7 @@ func (l keyListener) Accept() (net.Conn, error) {
 	return l.key.Server(conn), nil
 }
 
-// The Zebra is never found off. A silent printer has taken its place, or another computer keeps it busy.
+// A Zebra stops answering without having been unreachable. Either a silent printer has replaced it, or another computer keeps it busy.
 func TestNamelessZebraFallsSilent(t *testing.T) {
 	o := newOffice(t)
 	o.openShop(t)

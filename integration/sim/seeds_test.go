@@ -26,7 +26,7 @@ var (
 )
 
 const (
-	// defaultSeeds are those of the long run without -seeds.
+	// defaultSeeds is the number of seeds in the long run, unless -seeds is given.
 	defaultSeeds = 400
 	// enoughSeeds are enough for everything in Required to occur.
 	enoughSeeds = 400
@@ -70,8 +70,8 @@ func seedPlan(seed uint64) Plan {
 	return p.WithDefect().WithFlood()
 }
 
-// runPlans runs plans. If there are enough of them, everything that is required must occur. The full run ends as soon as it has,
-// but not before a third of the plans.
+// runPlans runs plans. If there are enough of them, everything that is required must occur. Except in the long run, it stops early
+// once a third of the plans have run and all required events have occurred.
 func runPlans(t *testing.T, all iter.Seq[Plan], enough int, required []string) {
 	var counts Counts
 	var total Result
