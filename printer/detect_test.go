@@ -7,6 +7,8 @@ import (
 	"time"
 
 	"printq/printer/device"
+	"printq/printer/profile"
+	"printq/printer/uri/field"
 	"printq/queue"
 )
 
@@ -59,5 +61,19 @@ func TestPollAfterUnansweredInquiryCounts(t *testing.T) {
 		if got := core.detection.naming; got != c.want {
 			t.Errorf("%+v: the naming is %d", c, got)
 		}
+	}
+}
+
+// Release 0.16 wrote a Zebra's resolution into its URI. Without SNMP, only the printer's first answer shows that it is a Zebra.
+func TestInheritedZebraIsExaminedAtItsFirstAnswer(t *testing.T) {
+	const given = "socket://p.example?status=zpl&dpi=203"
+	learned := field.LearnedResolution(203)
+	core := Core{drive: queue.Drive{Given: given, Detection: profile.Settle(given, nil, profile.Finding{Inherited: true})}}
+	if !core.knowsBetter(learned) {
+		t.Error("the printer is not examined, so it never gains its counter")
+	}
+	core.drive.Detection = profile.Settle(given, core.drive.Detection, profile.Finding{Learned: learned})
+	if core.knowsBetter(learned) {
+		t.Error("the printer is examined again")
 	}
 }
