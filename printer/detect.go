@@ -259,7 +259,9 @@ func (p *planner) identified(w *queue.Work) bool {
 // noteDetection takes note of the result of any operation, and reports whether that has dealt with the result.
 func (c *Core) noteDetection(now time.Time, op *Operation, r Result) bool {
 	d, state := &c.drive, &c.detection
-	state.ignored.askedESCPOS = state.ignored.askedESCPOS || op.inquiry.IgnoresZPL
+	if op.inquiry.IgnoresZPL {
+		state.ignored.askedESCPOS = now
+	}
 	if op.inquiry.MayBeBusy && r.found != nil {
 		state.ignored.free = !r.found.Busy
 	}

@@ -17,8 +17,10 @@ import (
 //
 //   - If a Zebra ignores a query, the leader checks whether it has become a receipt printer.
 //   - If a printer has been off and stays silent, it gets only a few queries.
-//   - If it has not been off, the pause doubles after each query. The queries never end, because a printer that is off behind a serial
-//     server looks the same.
+//   - If it has not been off, the pause doubles after each query.
+//
+// There are no pauses behind a print server. The server accepts connections while its printer is off, so silence is normal there, and
+// only a query shows that the printer is on again.
 //
 // A printer that serves another host is silent, too. To tell the two apart, the leader connects during a pause and sends only a FIN.
 // A free printer then closes the connection, which CUPS's socket backend also waits for. If the printer may have been busy during the
@@ -42,9 +44,9 @@ type ignoredQueries struct {
 	wasOff      bool // the printer has not answered since it was unreachable
 	count       int
 	last        time.Time
-	askedESCPOS bool // an inquiry has asked whether it is a receipt printer
-	free        bool // it has closed the last empty connection, or has been off since
-	askedFree   bool // it was free before the last query
+	askedESCPOS time.Time // when an inquiry last asked whether it is a receipt printer
+	free        bool      // it has closed the last empty connection, or has been off since
+	askedFree   bool      // it was free before the last query
 }
 
 // afterOff is the state of a printer that is unreachable.
@@ -101,12 +103,24 @@ func (c *Core) ignoresQueries() bool {
 
 func (c *Core) queriesInZPL() bool { return uri.Get(c.drive.URI, "status") == "zpl" }
 
-// mayBeReceiptPrinter reports whether the next inquiry has to ask in ESC/POS. A printer that falls silent in the middle of a job is not
-// asked unless it has been off, because the inquiry would delay the job's recovery.
+// mayBeReceiptPrinter reports whether the next inquiry has to ask in ESC/POS. A print server is asked after each query, because a printer
+// can be attached to it at any time. A printer that falls silent in the middle of a job is not asked unless it has been off, because
+// the inquiry would delay the job's recovery.
 func (c *Core) mayBeReceiptPrinter() bool {
 	q, w := &c.detection.ignored, c.drive.Oldest()
 	printing := w != nil && w.Intended > w.Printed
-	return c.ignoresQueries() && c.queriesInZPL() && !q.askedESCPOS && (q.wasOff || !printing)
+	due := q.askedESCPOS.IsZero() || c.mayHavePrintServer() && q.askedESCPOS.Before(q.last)
+	return c.ignoresQueries() && c.queriesInZPL() && due && (q.wasOff || !printing)
+}
+
+// mayHavePrintServer reports whether the address may belong to a print server. A Zebra tells its own address. PJL has no such query, but a
+// laser's own interface listens on the standard port, and people mark an external print server with snmp=off.
+func (c *Core) mayHavePrintServer() bool {
+	if c.queriesInZPL() {
+		return !c.drive.Detection.GetOwnAddress()
+	}
+	_, port := uri.HostOf(c.drive.Given)
+	return port != "" && port != uri.DefaultPort("socket") || strings.EqualFold(uri.Get(c.drive.Given, "snmp"), "off")
 }
 
 // pausesQueries reports whether the printer must not get a status query now.
@@ -114,12 +128,10 @@ func (c *Core) pausesQueries(now time.Time) bool {
 	q := &c.detection.ignored
 	printable := !c.pollsQuery() || c.queriesInZPL()
 	switch {
-	case !c.ignoresQueries(), !printable, q.free && !q.askedFree:
+	case !c.ignoresQueries(), !printable, c.mayHavePrintServer(), q.free && !q.askedFree:
 		return false
 	case q.wasOff:
 		return q.count > len(queryPauses) || now.Sub(q.last) < queryPauses[q.count-1]
-	case strings.EqualFold(uri.Get(c.drive.Given, "snmp"), "off"): // this is how people mark an external print server
-		return false
 	case uri.Has(c.drive.URI, "tls"): // a replacement would have another key
 		return false
 	}

@@ -44,16 +44,25 @@ func TestQueriesOfANamelessPrinterAreLimited(t *testing.T) {
 		{"replaced Zebra", zebra, "", off, silent, limited},
 		{"replaced laser", laser, "", off, silent, limited},
 		{"of a kind that a person has named", zebra, "", nil, silent, doubling},
-		{"behind a print server", zebra + "&snmp=off", "", nil, silent, always},
+		{"laser behind a print server", laser + "&snmp=off", "", nil, silent, always},
+		{"laser at a print server's second port", "socket://p.example:9101?pjl=on", "", off, silent, always},
 		{"empty, and answers only ~HI", zebra, "", off, device.ErrUsed, always},
 		{"empty", zebra, "", off, &device.Trouble{Reason: "media-empty"}, always},
 		{"has a name", zebra, "SNMP: ZT410", off, silent, always},
 		{"query cannot print", till, "", off, silent, always},
 	} {
-		core := Core{drive: queue.Drive{URI: c.uri, Given: c.uri, Detection: &queue.Detection{Name: c.printerName}}}
+		core := Core{drive: queue.Drive{URI: c.uri, Given: c.uri, Detection: &queue.Detection{Name: c.printerName, OwnAddress: true}}}
 		core.noteDetection(now, &Operation{Kind: OpenDevice}, Result{Err: c.before})
 		if got := queries(&core, c.then); got != c.want {
 			t.Errorf("%s: queries at %s, want %s", c.name, got, c.want)
+		}
+	}
+
+	for _, before := range []error{nil, off} {
+		core := Core{drive: queue.Drive{URI: zebra, Given: zebra, Detection: new(queue.Detection)}}
+		core.noteDetection(now, &Operation{Kind: OpenDevice}, Result{Err: before})
+		if got := queries(&core, silent); got != always {
+			t.Errorf("Zebra behind a print server, after %v: queries at %s", before, got)
 		}
 	}
 
@@ -72,7 +81,7 @@ func TestQueriesOfANamelessPrinterAreLimited(t *testing.T) {
 		{"prints each query for 15 s", laser, nil, func(_, d time.Duration) bool { return d < 15*time.Second }, "[0s 10s 26s 1m6s 2m26s 5m6s 10m26s 21m6s 42m26s]"},
 		{"busy for 100 s after it was off", zebra, off, func(d, _ time.Duration) bool { return d < 100*time.Second }, "[0s 10s 1m41s]"},
 	} {
-		core := Core{drive: queue.Drive{URI: c.uri, Given: "socket://p.example"}}
+		core := Core{drive: queue.Drive{URI: c.uri, Given: "socket://p.example", Detection: &queue.Detection{OwnAddress: true}}}
 		core.noteDetection(now, &Operation{Kind: OpenDevice}, Result{Err: c.before})
 		busy = c.busy
 		if got := queries(&core, silent); got != c.want {
@@ -91,7 +100,7 @@ func TestQueriesOfANamelessPrinterAreLimited(t *testing.T) {
 		"a new leader": {func(c *Core, d queue.Drive) { d.Detail = errIgnores.Detail; c.Lead(2, d) }, "[0s]"},
 		"off and on":   {func(c *Core, _ queue.Drive) { c.noteDetection(now, &Operation{Kind: DetectPrinter}, Result{}) }, limited},
 	} {
-		core := Core{drive: queue.Drive{URI: zebra, Given: zebra}}
+		core := Core{drive: queue.Drive{URI: zebra, Given: zebra, Detection: &queue.Detection{OwnAddress: true}}}
 		core.noteDetection(now, &Operation{Kind: OpenDevice}, Result{Err: off})
 		queries(&core, silent)
 		c.event(&core, core.drive)

@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"cmp"
 	"fmt"
+	"net"
 	"regexp"
 	"slices"
 	"strconv"
@@ -191,10 +192,15 @@ func (z *zplReader) setGetDo(from *session, verb, name, value string) {
 	case o.PrintsQueries:
 		z.add(z.printing(slices.Clone(z.text), 1))
 	case o.Old:
-	case verb == "getvar" && o.LineEnd:
-		z.answer(from, `"`+z.variable(name)+"\"\r\n")
 	case verb == "getvar":
-		z.answer(from, `"`+z.variable(name)+`"`)
+		value = z.variable(name)
+		if name == "ip.addr" {
+			value, _, _ = net.SplitHostPort(from.conn.LocalAddr().String())
+		}
+		if value = `"` + value + `"`; o.LineEnd {
+			value += "\r\n"
+		}
+		z.answer(from, value)
 	case name == "media.speed":
 		z.speed = value
 	case !isUserVar || o.NoUserVars:

@@ -53,7 +53,7 @@ func (s *Service) Inquire(ctx context.Context, q profile.Inquiry) (profile.Findi
 		return profile.Finding{}, &device.Trouble{Reason: "other", Detail: d.Summary}
 	}
 	f := findingOf(a.Detection, q)
-	f.Name = a.Name
+	f.Name, f.OwnAddress = a.Name, a.OwnAddress
 	return f, nil
 }
 
@@ -82,15 +82,15 @@ func addressOf(device string) string {
 }
 
 func (d *Detector) inquire(ctx context.Context, q profile.Inquiry) answer {
-	var name string
-	var unchanged, busy bool
+	var unchanged bool
+	asked := new(survey)
 	a := answerOf(d.examine(ctx, addressOf(q.URI), nil, func(s *survey) (result Result, _ error) {
 		s.restrict(q, d.Ports)
 		result, unchanged = s.answer(ctx, q)
-		name, busy = strings.TrimSpace(s.name), s.busy
+		asked = s
 		return result, nil
 	}))
-	a.Name, a.Unchanged, a.Busy = name, unchanged, busy
+	a.Name, a.Unchanged, a.Busy, a.OwnAddress = strings.TrimSpace(asked.name), unchanged, asked.busy, asked.ownAddress
 	return a
 }
 

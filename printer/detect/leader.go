@@ -38,7 +38,9 @@ type answer struct {
 	// These answer an inquiry. Name is profile.Finding.Name, and Unchanged says that the inquiry has ended because of it.
 	Name      string `json:"name,omitempty"`
 	Unchanged bool   `json:"unchanged,omitempty"`
-	Busy      bool   `json:"busy,omitempty"` // profile.Finding.Busy
+	// These are as in profile.Finding.
+	Busy       bool `json:"busy,omitempty"`
+	OwnAddress bool `json:"own_address,omitempty"`
 }
 
 // answerOf takes the results of Detector.Detect.

@@ -49,6 +49,8 @@ func answersESCPOS(conn net.Conn) (answers bool) {
 
 func (s *survey) ask(d *dialect.Dialect, conn net.Conn) {
 	s.learn(d.Survey(conn, io.LimitReader(conn, maxAnswers)))
+	dialed, _, _ := net.SplitHostPort(conn.RemoteAddr().String())
+	s.ownAddress = s.said.Address == dialed
 	if what := strings.ToUpper(d.Name) + " query"; s.said.Answers {
 		s.note(what, "answered")
 	} else {

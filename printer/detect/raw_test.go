@@ -11,7 +11,8 @@ import (
 
 const (
 	pjlQuery = "\x1b%-12345X@PJL\r\n@PJL INFO ID\r\n@PJL INFO PAGECOUNT\r\n@PJL INFO CONFIG\r\n@PJL DINQUIRE PAPER\r\n@PJL ECHO printq detect\r\n\x1b%-12345X"
-	zplQuery = "~HI\r\n! U1 getvar \"ezpl.print_width\"\r\n! U1 getvar \"zpl.label_length\"\r\n! U1 getvar \"ezpl.media_type\"\r\n! U1 getvar \"odometer.total_label_count\"\r\n"
+	zplQuery = "~HI\r\n! U1 getvar \"ezpl.print_width\"\r\n! U1 getvar \"zpl.label_length\"\r\n! U1 getvar \"ezpl.media_type\"\r\n! U1 getvar \"odometer.total_label_count\"\r\n" +
+		"! U1 getvar \"ip.addr\"\r\n"
 )
 
 func withID(o emulator.Options, id string) emulator.Options {

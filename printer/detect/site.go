@@ -59,7 +59,7 @@ func (s *Service) askAgent(ctx context.Context, at siteAddress, inquiry *profile
 	if err != nil {
 		return answer{Absence: absence(fmt.Sprintf("%s cannot be examined at site %s: %v", at.Address, at.Site, err))}, nil
 	}
-	return answer{Detection: a.Detection, Name: clean(a.Name, maxName), Unchanged: a.Unchanged, Busy: a.Busy}, nil
+	return answer{Detection: a.Detection, Name: clean(a.Name, maxName), Unchanged: a.Unchanged, Busy: a.Busy, OwnAddress: a.OwnAddress}, nil
 }
 
 // hostsOf returns devices with only as much of their URIs as an agent needs to leave them alone.

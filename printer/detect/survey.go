@@ -30,7 +30,8 @@ type survey struct {
 	opened  net.Conn // to the raw port, if that was tried first
 	unasked bool     // a person has ruled out queries
 	getsZPL bool     // profile.Inquiry.GetsZPL
-	busy    bool     // profile.Finding.Busy
+
+	busy, ownAddress bool // as in profile.Finding
 
 	tried     []Probe
 	forbidden error // why the policy has refused a port

@@ -61,6 +61,8 @@ type Finding struct {
 	Learned string
 	// Busy says that the printer has not closed an empty connection. See Inquiry.MayBeBusy.
 	Busy bool
+	// OwnAddress says that the printer has reported the device's IP address as its own.
+	OwnAddress bool
 	// NewKey accepts another TLS key than the one that was found before.
 	NewKey bool
 	// Anew drops the earlier result, even if the contact has shown nothing.
@@ -78,11 +80,12 @@ func Settle(given string, earlier *queue.Detection, f Finding) *queue.Detection 
 		earlier = &queue.Detection{Uri: given, Effective: given, Found: uri.Base(given) + "?speaks=zpl&dpi=" + dpi}
 	}
 	found := f.URI
-	next := &queue.Detection{Uri: given, Model: f.Model, Learned: f.Learned, Name: f.Name}
+	next := &queue.Detection{Uri: given, Model: f.Model, Learned: f.Learned, Name: f.Name, OwnAddress: f.OwnAddress}
 	if queue.IsDetected(given, earlier) && !f.Anew {
 		renamed := f.Name != "" && earlier.Name != "" && f.Name != earlier.Name
 		if found == "" && !renamed {
 			found, next.Model, next.Learned = earlier.Found, earlier.Model, cmp.Or(f.Learned, earlier.Learned)
+			next.OwnAddress = earlier.OwnAddress
 			kindChanged := field.Language(given).Keyword != field.Language(earlier.Uri).Keyword
 			if earlier.Name != ReceiptPrinter || !kindChanged {
 				next.Name = cmp.Or(f.Name, earlier.Name)

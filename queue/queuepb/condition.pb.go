@@ -271,7 +271,9 @@ type Detection struct {
 	// The Resume.learned that was taken into account.
 	Learned string `protobuf:"bytes,5,opt,name=learned,proto3" json:"learned,omitempty"`
 	// What the printer calls itself in a protocol that cannot print. The leader asks for it again to notice a replacement.
-	Name          string `protobuf:"bytes,6,opt,name=name,proto3" json:"name,omitempty"`
+	Name string `protobuf:"bytes,6,opt,name=name,proto3" json:"name,omitempty"`
+	// The printer has reported the device's IP address as its own, so it is not behind a print server. Only a Zebra is asked.
+	OwnAddress    bool `protobuf:"varint,7,opt,name=own_address,json=ownAddress,proto3" json:"own_address,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -346,6 +348,13 @@ func (x *Detection) GetName() string {
 		return x.Name
 	}
 	return ""
+}
+
+func (x *Detection) GetOwnAddress() bool {
+	if x != nil {
+		return x.OwnAddress
+	}
+	return false
 }
 
 // A LateReset is a connection that a printer without status has reset after it received a whole job.
@@ -423,14 +432,16 @@ const file_condition_proto_rawDesc = "" +
 	"\tcondition\x18\x02 \x01(\v2\x1a.printq.queue.v1.ConditionR\tcondition\x12\x1b\n" +
 	"\treset_job\x18\x03 \x01(\x04R\bresetJob\x128\n" +
 	"\tdetection\x18\x04 \x01(\v2\x1a.printq.queue.v1.DetectionR\tdetection\x12\x16\n" +
-	"\x06forget\x18\x05 \x01(\bR\x06forget\"\x95\x01\n" +
+	"\x06forget\x18\x05 \x01(\bR\x06forget\"\xb6\x01\n" +
 	"\tDetection\x12\x10\n" +
 	"\x03uri\x18\x01 \x01(\tR\x03uri\x12\x14\n" +
 	"\x05model\x18\x02 \x01(\tR\x05model\x12\x14\n" +
 	"\x05found\x18\x03 \x01(\tR\x05found\x12\x1c\n" +
 	"\teffective\x18\x04 \x01(\tR\teffective\x12\x18\n" +
 	"\alearned\x18\x05 \x01(\tR\alearned\x12\x12\n" +
-	"\x04name\x18\x06 \x01(\tR\x04name\"1\n" +
+	"\x04name\x18\x06 \x01(\tR\x04name\x12\x1f\n" +
+	"\vown_address\x18\a \x01(\bR\n" +
+	"ownAddress\"1\n" +
 	"\tLateReset\x12\x10\n" +
 	"\x03job\x18\x01 \x01(\x04R\x03job\x12\x12\n" +
 	"\x04time\x18\x02 \x01(\x03R\x04timeB\x16Z\x14printq/queue/queuepbb\x06proto3"

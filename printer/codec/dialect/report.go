@@ -24,6 +24,7 @@ type Facts struct {
 	Answers, Counts bool
 	Model, Paper    string
 	Fault           string // why a receipt printer cannot print
+	Address         string // a Zebra's own IP address
 	Languages       []string
 	DPI             int
 	Width, Length   float64 // of labels, in millimeters; continuous media has no length

@@ -102,6 +102,7 @@ func surveyZPL(to io.Writer, from io.Reader) (f Facts) {
 		f.Length = 0
 	}
 	_, f.Counts = zpl.ParseCount(getVariable(to, answers, zpl.LabelCount))
+	f.Address = getVariable(to, answers, zpl.Address)
 	return f
 }
 

@@ -24,6 +24,8 @@ const (
 	Due = "device.user_vars." + dueName
 	// Speed is the print speed in inches per second, such as "4.0".
 	Speed = "media.speed"
+	// Address is the printer's current IP address. The default is 0.0.0.0.
+	Address = "ip.addr"
 	// OwnSpeed is the volatile variable that SaveSpeed makes.
 	OwnSpeed = "device.user_vars." + speedName
 
