@@ -4,7 +4,6 @@ import (
 	"errors"
 	"fmt"
 	"slices"
-	"strings"
 	"time"
 
 	"printq/printer/device"
@@ -17,10 +16,11 @@ import (
 //
 //   - If a Zebra ignores a query, the leader checks whether it has become a receipt printer.
 //   - If a printer has been off and stays silent, it gets only a few queries.
-//   - If it has not been off, the pause doubles after each query.
+//   - If a Zebra has not been off, the pause doubles after each query.
 //
-// There are no pauses behind a print server. The server accepts connections while its printer is off, so silence is normal there, and
-// only a query shows that the printer is on again.
+// A print server accepts connections while its printer is off. Silence is normal there, and only a query shows that the printer is on
+// again. So a Zebra gets pauses only if it has reported the address as its own. A laser cannot report that, and gets pauses only after
+// its address has been unreachable.
 //
 // A printer that serves another host is silent, too. To tell the two apart, the leader connects during a pause and sends only a FIN.
 // A free printer then closes the connection, which CUPS's socket backend also waits for. If the printer may have been busy during the
@@ -109,30 +109,20 @@ func (c *Core) queriesInZPL() bool { return uri.Get(c.drive.URI, "status") == "z
 func (c *Core) mayBeReceiptPrinter() bool {
 	q, w := &c.detection.ignored, c.drive.Oldest()
 	printing := w != nil && w.Intended > w.Printed
-	due := q.askedESCPOS.IsZero() || c.mayHavePrintServer() && q.askedESCPOS.Before(q.last)
+	due := q.askedESCPOS.IsZero() || !c.drive.Detection.GetOwnAddress() && q.askedESCPOS.Before(q.last)
 	return c.ignoresQueries() && c.queriesInZPL() && due && (q.wasOff || !printing)
-}
-
-// mayHavePrintServer reports whether the address may belong to a print server. A Zebra tells its own address. PJL has no such query, but a
-// laser's own interface listens on the standard port, and people mark an external print server with snmp=off.
-func (c *Core) mayHavePrintServer() bool {
-	if c.queriesInZPL() {
-		return !c.drive.Detection.GetOwnAddress()
-	}
-	_, port := uri.HostOf(c.drive.Given)
-	return port != "" && port != uri.DefaultPort("socket") || strings.EqualFold(uri.Get(c.drive.Given, "snmp"), "off")
 }
 
 // pausesQueries reports whether the printer must not get a status query now.
 func (c *Core) pausesQueries(now time.Time) bool {
-	q := &c.detection.ignored
-	printable := !c.pollsQuery() || c.queriesInZPL()
+	q, ownAddress := &c.detection.ignored, c.drive.Detection.GetOwnAddress()
+	mayPause := !c.pollsQuery() || c.queriesInZPL() && ownAddress // the other polled printers get queries that cannot print
 	switch {
-	case !c.ignoresQueries(), !printable, c.mayHavePrintServer(), q.free && !q.askedFree:
+	case !c.ignoresQueries(), !mayPause, q.free && !q.askedFree:
 		return false
 	case q.wasOff:
 		return q.count > len(queryPauses) || now.Sub(q.last) < queryPauses[q.count-1]
-	case uri.Has(c.drive.URI, "tls"): // a replacement would have another key
+	case !ownAddress, uri.Has(c.drive.URI, "tls"): // with TLS, a replacement would have another key
 		return false
 	}
 	return now.Sub(q.last) < swapTime<<(q.count-1)

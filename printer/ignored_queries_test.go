@@ -44,14 +44,13 @@ func TestQueriesOfANamelessPrinterAreLimited(t *testing.T) {
 		{"replaced Zebra", zebra, "", off, silent, limited},
 		{"replaced laser", laser, "", off, silent, limited},
 		{"of a kind that a person has named", zebra, "", nil, silent, doubling},
-		{"laser behind a print server", laser + "&snmp=off", "", nil, silent, always},
-		{"laser at a print server's second port", "socket://p.example:9101?pjl=on", "", off, silent, always},
+		{"laser that may be off behind a print server", laser, "", nil, silent, always},
 		{"empty, and answers only ~HI", zebra, "", off, device.ErrUsed, always},
 		{"empty", zebra, "", off, &device.Trouble{Reason: "media-empty"}, always},
 		{"has a name", zebra, "SNMP: ZT410", off, silent, always},
 		{"query cannot print", till, "", off, silent, always},
 	} {
-		core := Core{drive: queue.Drive{URI: c.uri, Given: c.uri, Detection: &queue.Detection{Name: c.printerName, OwnAddress: true}}}
+		core := Core{drive: queue.Drive{URI: c.uri, Given: c.uri, Detection: &queue.Detection{Name: c.printerName, OwnAddress: c.uri == zebra}}}
 		core.noteDetection(now, &Operation{Kind: OpenDevice}, Result{Err: c.before})
 		if got := queries(&core, c.then); got != c.want {
 			t.Errorf("%s: queries at %s, want %s", c.name, got, c.want)
@@ -74,11 +73,10 @@ func TestQueriesOfANamelessPrinterAreLimited(t *testing.T) {
 		want      string
 	}{
 		{"Zebra replaced at once", zebra, nil, never, doubling},
-		{"laser replaced at once", laser, nil, never, doubling},
 		{"has a key", zebra + "&tls=on", nil, never, always},
 		{"never closes", zebra, nil, func(_, _ time.Duration) bool { return true }, "[0s 10s 30s 1m10s 2m30s 5m10s 10m30s 21m10s 42m30s]"},
 		{"busy for 100 s", zebra, nil, func(d, _ time.Duration) bool { return d < 100*time.Second }, "[0s 10s 30s 1m10s 1m41s 4m21s 9m41s 20m21s 41m41s]"},
-		{"prints each query for 15 s", laser, nil, func(_, d time.Duration) bool { return d < 15*time.Second }, "[0s 10s 26s 1m6s 2m26s 5m6s 10m26s 21m6s 42m26s]"},
+		{"prints each query for 15 s", zebra, nil, func(_, d time.Duration) bool { return d < 15*time.Second }, "[0s 10s 26s 1m6s 2m26s 5m6s 10m26s 21m6s 42m26s]"},
 		{"busy for 100 s after it was off", zebra, off, func(d, _ time.Duration) bool { return d < 100*time.Second }, "[0s 10s 1m41s]"},
 	} {
 		core := Core{drive: queue.Drive{URI: c.uri, Given: "socket://p.example", Detection: &queue.Detection{OwnAddress: true}}}

@@ -62,21 +62,21 @@ func TestPrinterIsOffBehindASerialServer(t *testing.T) {
 	oldZebra.Thermal.Old = true
 	const label = "^XA^FDAnn^FS^XZ"
 	for i, c := range []struct {
-		name, port, options string
-		model               emulator.Options
-		document, output    string
-		powerCut, replaced  bool
+		name, options      string
+		model              emulator.Options
+		document, output   string
+		powerCut, replaced bool
 	}{
-		{name: "zebra", port: ":9100", model: zebra, document: label, output: "confirmed"},
-		{name: "at-site", port: ":9100", options: "?site=shop", model: zebra, document: label, output: "confirmed"},
-		{name: "old", port: ":9100", options: "?status=zpl", model: oldZebra, document: label, output: "sent"},
-		{name: "power-cut", port: ":9100", model: zebra, document: label, output: "confirmed", powerCut: true},
-		{name: "laser", port: ":9101", options: "?speaks=pcl&pjl=on", model: emulator.BrotherHLL5100DN, document: "note\n", output: "confirmed"},
-		{name: "replaced", port: ":9100", options: "?status=zpl&media=80x50mm", model: zebra, document: "Tea\n", output: "confirmed", replaced: true},
+		{name: "zebra", model: zebra, document: label, output: "confirmed"},
+		{name: "at-site", options: "?site=shop", model: zebra, document: label, output: "confirmed"},
+		{name: "old", options: "?status=zpl", model: oldZebra, document: label, output: "sent"},
+		{name: "power-cut", model: zebra, document: label, output: "confirmed", powerCut: true},
+		{name: "laser", options: "?speaks=pcl&pjl=on", model: emulator.BrotherHLL5100DN, document: "note\n", output: "confirmed"},
+		{name: "replaced", options: "?status=zpl&media=80x50mm", model: zebra, document: "Tea\n", output: "confirmed", replaced: true},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			t.Parallel()
-			addr, ip := fmt.Sprint("127.99.7.", 1+i, c.port), fmt.Sprint("127.99.8.", 1+i)
+			addr, ip := fmt.Sprint("127.99.7.", 1+i, ":9100"), fmt.Sprint("127.99.8.", 1+i)
 			server, p := startSerialServer(t, addr, ip), plugIn(t, ip, c.model)
 			o.printq(t, "printer", "set", c.name, "--device", "socket://"+addr+c.options)
 			o.wantOutput(t, o.submit(t, c.name, c.document), c.output)
