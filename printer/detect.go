@@ -36,6 +36,7 @@ type detection struct {
 	beforePoll   bool             // an inquiry is due before the next poll
 	pollsUnasked bool             // the last poll began after an inquiry that got no answer
 	askedZPL     bool             // an inquiry has had GetsZPL since the printer was last off
+	sentZPL      bool             // an unidentified printer has received a ZPL document since it was last asked in ZPL
 	attempt      uint64           // the last attempt before which the printer was asked
 	naming       naming
 	ignored      ignoredQueries
@@ -132,6 +133,8 @@ func (c *Core) inquiryBefore(now time.Time, op *Operation) *Operation {
 		return nil
 	case between && !known:
 		inquiry.Learned = learned
+	case between && op.Work == nil && c.mayAnswerZPL():
+		inquiry.GetsZPL = true
 	case between && (state.doubted || state.wasOff && c.unidentified()):
 	case known && c.mayBeReplaced(now) && (between || state.wasOff && keepsFailing):
 		inquiry.Name, inquiry.OnlyName = d.Detection.Name, !between
@@ -158,11 +161,15 @@ func isSilent(c *queue.Condition) bool {
 	return isOff(c) || slices.Contains(c.GetReasons(), reasonTimedOut) || slices.Contains(c.GetReasons(), queue.KeyChanged)
 }
 
-// asksBeforePoll reports whether an idle printer may have been replaced, and so must not get its predecessor's queries. If so, the next
-// Step asks for its name.
+// mayAnswerZPL reports whether to repeat the ZPL query that an unidentified printer has ignored. The printer may have been off behind a
+// print server. The query is repeated only after a ZPL document, and only while the printer is idle, so that jobs do not wait for it.
+func (c *Core) mayAnswerZPL() bool { return c.detection.sentZPL && c.unidentified() }
+
+// asksBeforePoll reports whether an idle printer needs an inquiry before its next poll. If so, the next Step starts the inquiry.
+// For example, a printer that may have been replaced must not get its predecessor's queries.
 func (c *Core) asksBeforePoll(now time.Time) bool {
 	state := &c.detection
-	doubtful := (c.pollsQuery() || state.wasOff) && c.mayBeReplaced(now) || c.pausesQueries(now) || c.mayBeReceiptPrinter()
+	doubtful := (c.pollsQuery() || state.wasOff) && c.mayBeReplaced(now) || c.pausesQueries(now) || c.mayBeReceiptPrinter() || c.mayAnswerZPL()
 	state.beforePoll = c.detects && !state.unanswered && doubtful
 	state.pollsUnasked = state.unanswered
 	state.unanswered = false // the poll tries the printer, as any operation does
@@ -249,6 +256,8 @@ func (p *planner) identified(w *queue.Work) bool {
 	case format == document.ZPL && !p.detection.askedZPL:
 		p.begin(&Operation{Kind: DetectPrinter, Work: w, inquiry: profile.Inquiry{URI: p.drive.Given, GetsZPL: true}, drivenAs: p.drive.URI})
 		return false
+	case format == document.ZPL:
+		p.detection.sentZPL = true
 	case language.Of(format).Paper == language.Sheets:
 		p.settle(profile.Finding{URI: uri.With(uri.Base(p.drive.Given), "pjl", "auto")})
 		return p.detectionRecorded()
@@ -259,6 +268,7 @@ func (p *planner) identified(w *queue.Work) bool {
 // noteDetection takes note of the result of any operation, and reports whether that has dealt with the result.
 func (c *Core) noteDetection(now time.Time, op *Operation, r Result) bool {
 	d, state := &c.drive, &c.detection
+	state.sentZPL = state.sentZPL && !op.inquiry.GetsZPL
 	if op.inquiry.IgnoresZPL {
 		state.ignored.askedESCPOS = now
 	}

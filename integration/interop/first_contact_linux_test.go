@@ -30,11 +30,11 @@ type office struct {
 	ctx context.Context
 }
 
-func newOffice(t *testing.T) office {
+func newOffice(t *testing.T, args ...string) office {
 	testsize.NeedFull(t, "it waits for a server")
 	harness.NeedIsolation(t)
 	ctx := harness.Within(t, 3*time.Minute)
-	return office{harness.StartSingle(ctx, t), ctx}
+	return office{harness.StartSingle(ctx, t, args...), ctx}
 }
 
 func (o office) printq(t *testing.T, args ...string) string {

@@ -111,3 +111,24 @@ func TestPrinterIsOffBehindASerialServer(t *testing.T) {
 		})
 	}
 }
+
+func TestZebraIsOffBehindASerialServerAtItsFirstLabel(t *testing.T) {
+	o := newOffice(t, "--poll", "10s")
+	o.openShop(t)
+	zebra := emulator.ZebraZT410
+	zebra.DeviceID = ""
+	const label = "^XA^FDAnn^FS^XZ"
+	for i, options := range []string{"", "?site=shop"} {
+		name, addr, ip := fmt.Sprint("late", i), fmt.Sprint("127.99.9.", 1+i, ":9100"), fmt.Sprint("127.99.10.", 1+i)
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			startSerialServer(t, addr, ip)
+			o.printq(t, "printer", "set", name, "--device", "socket://"+addr+options)
+			o.wantOutput(t, o.submit(t, name, label), "sent")
+			plugIn(t, ip, zebra)
+			o.await(t, o.submit(t, name, label))
+			harness.Until(o.ctx, t, "the Zebra is identified", func() bool { return strings.Contains(o.device(t, name).EffectiveURI, "status=zpl") })
+			o.wantOutput(t, o.submit(t, name, label), "confirmed")
+		})
+	}
+}

@@ -2,7 +2,7 @@
 //
 // It never sends a byte that an unknown printer might print. It asks by IPP, SNMP and Star's discovery protocol, which do not print, and then opens empty
 // connections to the raw and LPD ports. Only a printer whose IEEE 1284 device ID lists PJL is asked in PJL, and only a Zebra whose ID lists
-// ZPL, or an unknown printer for which a ZPL document is waiting, is asked in ZPL. Only a printer that sends Star's status unasked gets a query of Star's.
+// ZPL, or an unknown printer that gets ZPL documents, is asked in ZPL. Only a printer that sends Star's status unasked gets a query of Star's.
 // A Zebra without a name that has stopped answering gets a status query in ESC/POS.
 // An Epson TM or an unknown printer gets an empty ePOS-Print request on its web ports. A recent Epson TM is asked for its count of cuts,
 // but on the raw port only if Secure Printing is known to be off. The TLS port gets nothing without TLS.

@@ -34,7 +34,7 @@ type Inquiry struct {
 	Name string `json:"name,omitempty"`
 	// OnlyName also ends it if the printer gives no name, because the printer may be in the middle of a job.
 	OnlyName bool `json:"only_name,omitempty"`
-	// GetsZPL says that a ZPL document is waiting. A printer that does not say what it is may then be asked in ZPL.
+	// GetsZPL says that a ZPL document is waiting or has just been sent. A printer that does not say what it is may then be asked in ZPL.
 	GetsZPL bool `json:"gets_zpl,omitempty"`
 	// IgnoresZPL says that a Zebra has stopped answering in ZPL. If it gives no name, it is asked whether it is a receipt printer now.
 	IgnoresZPL bool `json:"ignores_zpl,omitempty"`
