@@ -228,7 +228,7 @@ func (c *Core) knowsBetter(learned string) bool {
 	case learned == c.drive.Detection.GetLearned():
 		return false
 	case dpi != "":
-		return dpi != uri.Get(found, "dpi") || !uri.Has(found, "status")
+		return dpi != uri.Get(found, "dpi") || !uri.Has(found, "status") // a detection without status has not examined the Zebra yet
 	}
 	return learned == stream.AnswersPJL && uri.Scheme(c.drive.Given) == "socket" && uri.Get(found, "pjl") != "on"
 }

@@ -16,15 +16,15 @@ import (
 //
 //   - If a Zebra ignores a query, the leader checks whether it has become a receipt printer.
 //   - If a printer has been off and stays silent, it gets only a few queries.
-//   - If a Zebra has not been off, the pause doubles after each query.
+//   - If a Zebra falls silent without having been off, the pause between its queries doubles each time.
 //
 // A print server accepts connections while its printer is off. Silence is normal there, and only a query shows that the printer is on
 // again. So a Zebra gets pauses only if it has reported the address as its own. A laser cannot report that, and gets pauses only after
 // its address has been unreachable.
 //
-// A printer that serves another host is silent, too. To tell the two apart, the leader connects during a pause and sends only a FIN.
-// A free printer then closes the connection, which CUPS's socket backend also waits for. If the printer may have been busy during the
-// last query, it gets the next one as soon as it is free.
+// A printer that is busy with another host also ignores queries. So during a pause, the leader opens a connection and sends only a FIN.
+// A free printer closes that connection. CUPS's socket backend relies on the same behavior. If the printer may have been busy during the
+// last query, the pause ends as soon as it is free.
 
 // queryPauses are the waits between the queries of a printer that has been off. The first gives the printer time to start. The second is
 // how long a Zebra keeps a broken connection open by default (internal_wired.ip.timeout.value). It answers no other connection until then.
@@ -103,9 +103,9 @@ func (c *Core) ignoresQueries() bool {
 
 func (c *Core) queriesInZPL() bool { return uri.Get(c.drive.URI, "status") == "zpl" }
 
-// mayBeReceiptPrinter reports whether the next inquiry has to ask in ESC/POS. A print server is asked after each query, because a printer
-// can be attached to it at any time. A printer that falls silent in the middle of a job is not asked unless it has been off, because
-// the inquiry would delay the job's recovery.
+// mayBeReceiptPrinter reports whether the next inquiry has to ask in ESC/POS. Behind a print server, that happens after each ignored
+// query, because a receipt printer can be attached at any time. A printer that falls silent in the middle of a job is not asked unless it
+// has been off, because the inquiry would delay the job's recovery.
 func (c *Core) mayBeReceiptPrinter() bool {
 	q, w := &c.detection.ignored, c.drive.Oldest()
 	printing := w != nil && w.Intended > w.Printed

@@ -13,10 +13,11 @@ import (
 func TestQueriesOfANamelessPrinterAreLimited(t *testing.T) {
 	const zebra, laser, till = "socket://p.example?status=zpl", "socket://p.example?pjl=on", "socket://p.example?status=escpos"
 	silent, off := fmt.Errorf("it %w: %w", device.ErrSilent, device.ErrUsed), device.ErrUnreachable
+	nameless, ownAddress := new(queue.Detection), &queue.Detection{OwnAddress: true}
 	const limited, doubling, always = "[0s 10s 5m10s]", "[0s 2s 22s 1m2s 2m22s 5m2s 10m22s 21m2s 42m22s]", "every second"
 
 	// queries tries an operation once a second for an hour, and returns the times at which it was allowed.
-	// During a pause it runs an inquiry instead, and the function busy decides what that inquiry finds.
+	// During a pause it runs an inquiry instead, which finds the printer busy if the function busy returns true.
 	now := time.Now()
 	never := func(_, _ time.Duration) bool { return false }
 	busy := never
@@ -37,31 +38,26 @@ func TestQueriesOfANamelessPrinterAreLimited(t *testing.T) {
 		return fmt.Sprint(times)
 	}
 	for _, c := range []struct {
-		name, uri, printerName string
-		before, then           error
-		want                   string
+		name, uri    string
+		detection    *queue.Detection
+		before, then error
+		want         string
 	}{
-		{"replaced Zebra", zebra, "", off, silent, limited},
-		{"replaced laser", laser, "", off, silent, limited},
-		{"of a kind that a person has named", zebra, "", nil, silent, doubling},
-		{"laser that may be off behind a print server", laser, "", nil, silent, always},
-		{"empty, and answers only ~HI", zebra, "", off, device.ErrUsed, always},
-		{"empty", zebra, "", off, &device.Trouble{Reason: "media-empty"}, always},
-		{"has a name", zebra, "SNMP: ZT410", off, silent, always},
-		{"query cannot print", till, "", off, silent, always},
+		{"replaced Zebra", zebra, ownAddress, off, silent, limited},
+		{"replaced laser", laser, nameless, off, silent, limited},
+		{"of a kind that a person has named", zebra, ownAddress, nil, silent, doubling},
+		{"Zebra behind a print server", zebra, nameless, nil, silent, always},
+		{"Zebra behind a print server that was off", zebra, nameless, off, silent, always},
+		{"laser that may be off behind a print server", laser, nameless, nil, silent, always},
+		{"empty, and answers only ~HI", zebra, ownAddress, off, device.ErrUsed, always},
+		{"empty", zebra, ownAddress, off, &device.Trouble{Reason: "media-empty"}, always},
+		{"has a name", zebra, &queue.Detection{Name: "SNMP: ZT410", OwnAddress: true}, off, silent, always},
+		{"query cannot print", till, nameless, off, silent, always},
 	} {
-		core := Core{drive: queue.Drive{URI: c.uri, Given: c.uri, Detection: &queue.Detection{Name: c.printerName, OwnAddress: c.uri == zebra}}}
+		core := Core{drive: queue.Drive{URI: c.uri, Given: c.uri, Detection: c.detection}}
 		core.noteDetection(now, &Operation{Kind: OpenDevice}, Result{Err: c.before})
 		if got := queries(&core, c.then); got != c.want {
 			t.Errorf("%s: queries at %s, want %s", c.name, got, c.want)
-		}
-	}
-
-	for _, before := range []error{nil, off} {
-		core := Core{drive: queue.Drive{URI: zebra, Given: zebra, Detection: new(queue.Detection)}}
-		core.noteDetection(now, &Operation{Kind: OpenDevice}, Result{Err: before})
-		if got := queries(&core, silent); got != always {
-			t.Errorf("Zebra behind a print server, after %v: queries at %s", before, got)
 		}
 	}
 
@@ -79,7 +75,7 @@ func TestQueriesOfANamelessPrinterAreLimited(t *testing.T) {
 		{"prints each query for 15 s", zebra, nil, func(_, d time.Duration) bool { return d < 15*time.Second }, "[0s 10s 26s 1m6s 2m26s 5m6s 10m26s 21m6s 42m26s]"},
 		{"busy for 100 s after it was off", zebra, off, func(d, _ time.Duration) bool { return d < 100*time.Second }, "[0s 10s 1m41s]"},
 	} {
-		core := Core{drive: queue.Drive{URI: c.uri, Given: "socket://p.example", Detection: &queue.Detection{OwnAddress: true}}}
+		core := Core{drive: queue.Drive{URI: c.uri, Given: "socket://p.example", Detection: ownAddress}}
 		core.noteDetection(now, &Operation{Kind: OpenDevice}, Result{Err: c.before})
 		busy = c.busy
 		if got := queries(&core, silent); got != c.want {
@@ -98,7 +94,7 @@ func TestQueriesOfANamelessPrinterAreLimited(t *testing.T) {
 		"a new leader": {func(c *Core, d queue.Drive) { d.Detail = errIgnores.Detail; c.Lead(2, d) }, "[0s]"},
 		"off and on":   {func(c *Core, _ queue.Drive) { c.noteDetection(now, &Operation{Kind: DetectPrinter}, Result{}) }, limited},
 	} {
-		core := Core{drive: queue.Drive{URI: zebra, Given: zebra, Detection: &queue.Detection{OwnAddress: true}}}
+		core := Core{drive: queue.Drive{URI: zebra, Given: zebra, Detection: ownAddress}}
 		core.noteDetection(now, &Operation{Kind: OpenDevice}, Result{Err: off})
 		queries(&core, silent)
 		c.event(&core, core.drive)

@@ -52,7 +52,7 @@ func (s *serialServer) relay(host net.Conn, printerAddr string) {
 	io.Copy(host, printer)
 }
 
-// A printer that is off behind a serial server is as silent as a replacement, but its queries must not pause.
+// printq must keep querying a printer that is off behind a serial server, although it looks like a silent replacement.
 func TestPrinterIsOffBehindASerialServer(t *testing.T) {
 	o := newOffice(t)
 	o.openShop(t)

@@ -70,8 +70,8 @@ func seedPlan(seed uint64) Plan {
 	return p.WithDefect().WithFlood()
 }
 
-// runPlans runs plans. If there are enough of them, everything that is required must occur. Except in the long run, it stops early
-// once a third of the plans have run and all required events have occurred.
+// runPlans runs the plans. If there are enough of them, it fails unless all required events occur.
+// It stops early once those events have occurred and a third of the plans have run. The long run never stops early.
 func runPlans(t *testing.T, all iter.Seq[Plan], enough int, required []string) {
 	var counts Counts
 	var total Result

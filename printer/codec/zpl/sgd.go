@@ -16,6 +16,8 @@ import (
 const (
 	// LabelCount is the number of labels that the printer has ever printed, without feeds and calibration.
 	LabelCount = "odometer.total_label_count"
+	// Address is the printer's current IP address.
+	Address = "ip.addr"
 	// Uptime is for how long the printer has been on.
 	Uptime = "device.uptime"
 	// BootID is the variable that CreateBootID makes. The printer forgets it when it loses power.
@@ -24,8 +26,6 @@ const (
 	Due = "device.user_vars." + dueName
 	// Speed is the print speed in inches per second, such as "4.0".
 	Speed = "media.speed"
-	// Address is the printer's current IP address. The default is 0.0.0.0.
-	Address = "ip.addr"
 	// OwnSpeed is the volatile variable that SaveSpeed makes.
 	OwnSpeed = "device.user_vars." + speedName
 
